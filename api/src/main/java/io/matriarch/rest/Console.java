@@ -22,30 +22,30 @@ public interface Console {
     /**
      * Begins something that changes the cluster. Who asks has been let in.
      *
-     * @param order         as the page sent it
+     * @param action         as the page sent it
      * @param authorization the login that came with it, as that header has it
      */
-    Answer order(Map<String, Object> order, Optional<String> authorization);
+    Answer act(Map<String, Object> action, Optional<String> authorization);
 
     /**
-     * Has a reader told what changes, until the result is closed.
+     * Has a subscriber told what changes, until the result is closed.
      *
      * @return empty while there are too many
      */
-    Optional<Subscription> follow(Reader reader);
+    Optional<Subscription> follow(Subscriber subscriber);
 
     /** @param json one value */
     record Answer(int status, String json) {
     }
 
     /** Who keeps a stream of events open. */
-    interface Reader {
+    interface Subscriber {
 
         /**
          * Gets an event, and never waits.
          *
-         * @param event   in the form of {@code text/event-stream}, shared with other readers
-         * @param lasting whether it has to arrive, unless a newer one does; others may be left out for a slow reader
+         * @param event   in the form of {@code text/event-stream}, shared with other subscribers
+         * @param lasting whether it has to arrive, unless a newer one does; others may be left out for a slow subscriber
          */
         void tell(byte[] event, boolean lasting);
     }

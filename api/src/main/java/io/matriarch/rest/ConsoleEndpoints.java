@@ -3,7 +3,7 @@ package io.matriarch.rest;
 import java.util.Map;
 import java.util.Optional;
 
-/** The documents of the console, and its orders. */
+/** The documents of the console, and its actions. */
 final class ConsoleEndpoints {
 
     private final Optional<Console> console;
@@ -19,16 +19,16 @@ final class ConsoleEndpoints {
                 .orElseGet(() -> new Console.Answer(404, JsonText.write(Map.of("error", "there is nothing at " + request.path())))));
     }
 
-    Reply order(Request request) throws Refusal {
+    Reply act(Request request) throws Refusal {
         if (console.isEmpty() || !name(request).equals("action")) {
             return reply(new Console.Answer(404, JsonText.write(Map.of("error", "there is nothing to send to " + request.path()))));
         }
-        Map<String, Object> order = request.body().required();
-        return reply(console.get().order(order, request.authorization()));
+        Map<String, Object> action = request.body().required();
+        return reply(console.get().act(action, request.authorization()));
     }
 
     private static Reply reply(Console.Answer answer) {
-        return ConsoleDoor.guarded(Reply.jsonText(answer.status(), answer.json()));
+        return ConsoleRoutes.guarded(Reply.jsonText(answer.status(), answer.json()));
     }
 
     /** What follows the first segment. */

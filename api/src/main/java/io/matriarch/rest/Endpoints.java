@@ -67,7 +67,7 @@ final class Endpoints {
                 Map.entry("GET doctor", r -> Reply.json(200, probes.beside(ports.facts().get(), ports.ticker().now()))),
                 Map.entry("GET events", new EventsEndpoint(new ClusterEvents(ports.journal(), ports.dcs(), ports.name()))::events),
                 Map.entry("GET console", console::get),
-                Map.entry("POST console", console::order),
+                Map.entry("POST console", console::act),
                 Map.entry("GET failsafe", r -> information.failsafe()),
                 Map.entry("PATCH config", config::patch),
                 Map.entry("PUT config", config::put),

@@ -36,7 +36,13 @@ public record RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dc
     /** Without figures of its own. */
     public RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dcs dcs, AgentControl control, PeerProbe peers,
                      String scope, String name, String version) {
-        this(board, ticker, wall, dcs, control, peers, scope, name, version, config -> List.of(), Optional.empty(), Map::of, new EventJournal(), Optional.empty());
+        this(board, ticker, wall, dcs, control, peers, scope, name, version, config -> List.of());
+    }
+
+    /** Without a doctor and a console, and with an empty journal. */
+    public RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dcs dcs, AgentControl control, PeerProbe peers,
+                     String scope, String name, String version, Function<RestApiConfig, List<Measurement>> measurements) {
+        this(board, ticker, wall, dcs, control, peers, scope, name, version, measurements, Optional.empty(), Map::of, new EventJournal(), Optional.empty());
     }
 
     /** The same with a console. */

@@ -124,7 +124,7 @@ final class Agent {
         RestPorts ports = new RestPorts(board, ticker, InstantSource.system(), dcs,
                 loop.control(), peers, config.scope(), config.name(), Version.SURFACE,
                 figures, Optional.of(Version.PRODUCT), doctor::document, events, Optional.empty());
-        console = new LiveConsole(ports, new LiveConsole.Means(doctor::findings, () -> GroupPeers.of(store.group()), new MemberCalls(ticker, memberTls)));
+        console = new LiveConsole(ports, new LiveConsole.Sources(doctor::findings, () -> GroupPeers.of(store.group()), new MemberCalls(ticker, memberTls)));
         rest = former.isPresent() ? former.get().replace(config.restapi(), ports.with(console), now -> keeper.hold().isValidAt(now)) : RestServer.start(config.restapi(), ports.with(console));
     }
 

@@ -19,7 +19,6 @@ import io.matriarch.rest.Evidence;
 import io.matriarch.rest.ExplanationOfPast;
 import io.matriarch.rest.JsonText;
 import io.matriarch.rest.RestPorts;
-import io.matriarch.rest.StatusDocument;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,25 +44,22 @@ public final class LiveConsole implements Console, AutoCloseable {
     /** Of a document that is given again. */
     private static final Duration SAME = Duration.ofMillis(900);
     private static final Duration STORE = Duration.ofMillis(300);
-    private static final Duration MEMBERS = Duration.ofMillis(400);
     /** The own peer hears from the Raft leader several times a second. */
     private static final Duration CURRENT = Duration.ofSeconds(2);
     private static final Duration EVER = Duration.ofDays(36_500);
-    private static final String MEMBER = "/console/member";
     /** How old the looks at PostgreSQL may get while somebody watches. */
-    private static final String MAX_AGE = "max_age";
     private static final Duration LOOK = Duration.ofSeconds(2);
     private static final ClusterView NOTHING = new ClusterView(Revision.ABSENT, Optional.empty(), Optional.empty(), new TreeMap<>(), DynamicConfig.ABSENT,
             Optional.empty(), TimelineHistory.ABSENT, new ClusterStatus(Lsn.ZERO, Map.of(), List.of()), Optional.empty(), Map.of());
 
     private final RestPorts ports;
-    private final Means means;
+    private final Sources sources;
     private final MemberName me;
     private final LiveMembers members;
     private final ClusterEvents events;
-    private final StatusDocument status;
-    private final LiveOrders orders;
-    private final LiveReaders readers = new LiveReaders();
+    private final LiveMember self;
+    private final LiveActions actions;
+    private final LiveSubscribers subscribers = new LiveSubscribers();
     private final Curves curves = new Curves();
     private final Background.Repetition samples;
     private Optional<Background.Repetition> rounds = Optional.empty();
@@ -80,22 +76,22 @@ public final class LiveConsole implements Console, AutoCloseable {
      * @param group    the voters as the own peer sees them; empty without one
      * @param calls    the way to the other members, for the console alone; closed with this
      */
-    public record Means(Supplier<List<Finding>> findings, Supplier<List<GroupPeer>> group, MemberCalls calls) {
+    public record Sources(Supplier<List<Finding>> findings, Supplier<List<GroupPeer>> group, MemberCalls calls) {
     }
 
-    private record Look(Tick at, Sight sight, Map<String, Object> state) {
+    private record Look(Tick at, Snapshot snapshot, Map<String, Object> state) {
     }
 
     /** Begins with the curves. */
-    public LiveConsole(RestPorts ports, Means means) {
+    public LiveConsole(RestPorts ports, Sources sources) {
         this.ports = ports;
-        this.means = means;
+        this.sources = sources;
         this.me = new MemberName(ports.name());
-        this.members = new LiveMembers(me, means.calls(), ports.wall());
-        this.orders = new LiveOrders(me, () -> now().sight(), means.calls());
+        this.members = new LiveMembers(me, sources.calls(), ports.ticker(), ports.wall());
+        this.actions = new LiveActions(me, () -> now().snapshot(), sources.calls());
         this.events = new ClusterEvents(ports.journal(), ports.dcs(), ports.name());
-        this.status = new StatusDocument(ports.version(), ports.scope(), ports.name(), ports.program());
-        this.samples = Background.repeat(LOG, "sample the curves", Curves.STEP, this::sample);
+        this.self = new LiveMember(ports, sources, members);
+        this.samples = Background.repeat(LOG, "sample the curves", Curves.STEP, () -> curves.add(self.position()));
     }
 
     @Override
@@ -109,46 +105,48 @@ public final class LiveConsole implements Console, AutoCloseable {
     public Optional<Answer> get(String name, Map<String, String> query) {
         return switch (name) {
             case "state" -> Optional.of(new Answer(200, JsonText.write(state())));
-            case "member" -> Optional.of(new Answer(200, member(query)));
-            case "plan" -> Optional.of(orders.plan(query));
-            case "action" -> Optional.of(orders.progress(Optional.ofNullable(query.get("id"))));
+            case "member" -> Optional.of(new Answer(200, self.document(Optional.ofNullable(query.get(LiveMember.MAX_AGE)).filter(text -> text.matches("\\d{1,9}"))
+                    .map(text -> Duration.ofMillis(Long.parseLong(text))))));
+            case "samples" -> Optional.of(new Answer(200, JsonText.write(curves.document())));
+            case "plan" -> Optional.of(actions.plan(query));
+            case "action" -> Optional.of(actions.progress(Optional.ofNullable(query.get("id"))));
             case "outage" -> Optional.of(outage(query));
-            case "curves" -> Optional.of(new Answer(200, JsonText.write(curves.document(wall()))));
+            case "curves" -> Optional.of(new Answer(200, JsonText.write(Curves.merge(Map.of(me, curves.document()), wall()))));
             default -> Optional.empty();
         };
     }
 
     @Override
-    public Answer order(Map<String, Object> order, Optional<String> authorization) {
-        return refusal.map(why -> LiveOrders.refused(403, why)).orElseGet(() -> orders.begin(order, authorization.orElse("")));
+    public Answer act(Map<String, Object> action, Optional<String> authorization) {
+        return refusal.map(why -> LiveActions.refused(403, why)).orElseGet(() -> actions.begin(action, authorization.orElse("")));
     }
 
-    /** As {@code explain failover N} tells it, in the zone of the reader. */
+    /** As {@code explain failover N} tells it, in the zone of the subscriber. */
     private Answer outage(Map<String, String> query) {
         String number = query.getOrDefault("n", "1");
         if (!number.matches("[1-9]\\d{0,5}")) {
-            return LiveOrders.refused(400, "n: a number from 1 on is expected");
+            return LiveActions.refused(400, "n: a number from 1 on is expected");
         }
         try {
-            Evidence seen = now().sight().seen().in(ZoneId.of(query.getOrDefault("zone", "Z")));
+            Evidence seen = now().snapshot().seen().in(ZoneId.of(query.getOrDefault("zone", "Z")));
             return new Answer(200, JsonText.write(Map.of("lines", ExplanationOfPast.failover(seen, Integer.parseInt(number)))));
         } catch (DateTimeException e) {
-            return LiveOrders.refused(400, "zone: a name such as Europe/Berlin is expected");
+            return LiveActions.refused(400, "zone: a name such as Europe/Berlin is expected");
         }
     }
 
     @Override
-    public Optional<Subscription> follow(Reader reader) {
-        Optional<Subscription> subscription = readers.add(reader);
+    public Optional<Subscription> follow(Subscriber subscriber) {
+        Optional<Subscription> subscription = subscribers.add(subscriber);
         if (subscription.isPresent()) {
             begin();
-            Background.run(LOG, "greet a page", CompletableFuture.runAsync(() -> LiveReaders.greet(reader, state())));
+            Background.run(LOG, "greet a page", CompletableFuture.runAsync(() -> LiveSubscribers.greet(subscriber, state())));
         }
         return subscription;
     }
 
     private void begin() {
-        synchronized (readers) {
+        synchronized (subscribers) {
             if (rounds.isEmpty()) {
                 rounds = Optional.of(Background.repeat(LOG, "watch the cluster", PACE, this::round));
             }
@@ -156,14 +154,14 @@ public final class LiveConsole implements Console, AutoCloseable {
     }
 
     private void round() {
-        synchronized (readers) {
-            if (readers.isEmpty()) {
+        synchronized (subscribers) {
+            if (subscribers.isEmpty()) {
                 rounds.ifPresent(Background.Repetition::close);
                 rounds = Optional.empty();
                 return;
             }
         }
-        readers.tell(state(), wall());
+        subscribers.tell(state(), wall());
     }
 
     private Map<String, Object> state() {
@@ -173,33 +171,26 @@ public final class LiveConsole implements Console, AutoCloseable {
     private synchronized Look now() {
         Tick now = ports.ticker().now();
         if (last.filter(look -> now.since(look.at()).compareTo(SAME) < 0).isEmpty()) {
-            Sight sight = look();
-            last = Optional.of(new Look(now, sight, StateDocument.of(sight)));
+            Snapshot snapshot = look();
+            last = Optional.of(new Look(now, snapshot, StateDocument.of(snapshot)));
         }
         return last.get();
     }
 
-    private Sight look() {
+    private Snapshot look() {
         Optional<ClusterView> current = ports.dcs().view(CURRENT, STORE);
         Optional<NodeStatus> known = ports.board().read();
         read = current.isPresent() ? wall() : known.map(NodeStatus::dcsLastSeen).filter(read::isBefore).orElse(read);
         ClusterView view = current.or(() -> known.flatMap(NodeStatus::cluster)).or(() -> ports.dcs().view(EVER, STORE)).orElse(NOTHING);
-        Map<MemberName, MemberAnswer> answers = answers(view, "?" + MAX_AGE + "=" + LOOK.toMillis());
-        return Sights.of(new Sights.Found(ports.scope(), view, current.isPresent(), read), answers, lags(view, answers), events.all(STORE),
-                wall(), new Sight.Server(me, ports.program().orElse(ports.version()), refusal));
+        Map<MemberName, MemberAnswer> answers = members.ask(view, LOOK);
+        MemberAnswer.parse(self.document(Optional.of(LOOK)), wall()).ifPresent(own -> answers.put(me, own));
+        return Snapshots.of(new Snapshots.Found(ports.scope(), view, current.isPresent(), read), answers, lags(view, answers), events.all(STORE),
+                wall(), new Snapshot.Server(me, ports.program().orElse(ports.version()), refusal));
     }
 
-    /** @param query what the others are asked with */
-    private Map<MemberName, MemberAnswer> answers(ClusterView view, String query) {
-        Map<MemberName, MemberAnswer> answers = new TreeMap<>(members.ask(view, MEMBER + query, MEMBERS));
-        MemberAnswer.parse(member(query.isEmpty() ? Map.of() : Map.of(MAX_AGE, String.valueOf(LOOK.toMillis()))), wall())
-                .ifPresent(own -> answers.put(me, own));
-        return answers;
-    }
-
-    private Map<MemberName, Sight.Lag> lags(ClusterView view, Map<MemberName, MemberAnswer> answers) {
+    private Map<MemberName, Snapshot.Lag> lags(ClusterView view, Map<MemberName, MemberAnswer> answers) {
         view.leader().map(lock -> answers.get(lock.holder())).ifPresent(leads -> leads.position().ifPresent(position -> wal.note(leads.at(), position)));
-        Map<MemberName, Sight.Lag> lags = new TreeMap<>();
+        Map<MemberName, Snapshot.Lag> lags = new TreeMap<>();
         answers.forEach((name, answer) -> {
             if (!view.isLockedBy(name)) {
                 answer.position().flatMap(position -> wal.lag(answer.at(), position)).ifPresent(lag -> lags.put(name, lag));
@@ -208,44 +199,17 @@ public final class LiveConsole implements Console, AutoCloseable {
         return lags;
     }
 
-    private synchronized void sample() {
-        Optional<ClusterView> view = ports.board().read().flatMap(NodeStatus::cluster);
-        if (view.isPresent()) {
-            Map<MemberName, Long> lags = new TreeMap<>();
-            lags(view.get(), answers(view.get(), "")).forEach((name, lag) -> lags.put(name, lag.bytes()));
-            Instant now = wall();
-            curves.add(new Curves.Sample(now, lags, wal.rate(now.minus(Curves.STEP), now)));
-        }
-    }
-
     /** To the millisecond, as journals have it. */
     private Instant wall() {
         return ports.wall().instant().truncatedTo(ChronoUnit.MILLIS);
     }
 
-    /** What this member says to the consoles of the others. It never waits: they would wait for each other. */
-    private String member(Map<String, String> query) {
-        Tick now = ports.ticker().now();
-        Optional<NodeStatus> known = ports.board().read();
-        Optional<Duration> age = known.map(seen -> now.since(seen.taken()));
-        Optional<Long> wanted = Optional.ofNullable(query.get(MAX_AGE)).filter(text -> text.matches("\\d{1,9}")).map(Long::valueOf);
-        if (wanted.isPresent() && age.filter(old -> old.toMillis() > wanted.get()).isPresent()) {
-            ports.control().wake(); // the next answer will be younger
-        }
-        Map<String, Object> document = status.of(known, ports.control().scheduledRestart(), now);
-        document.put(MemberAnswer.PART, StateDocument.map(MemberAnswer.AGE, age.map(Duration::toMillis).orElse(0L),
-                MemberAnswer.REACHES, known.flatMap(NodeStatus::cluster).map(members::reached).orElse(Map.of()),
-                MemberAnswer.FINDINGS, means.findings().get().stream().map(Sights::document).toList(),
-                MemberAnswer.GROUP, means.group().get().stream().map(GroupPeer::document).toList()));
-        return JsonText.write(document);
-    }
-
     @Override
     public void close() {
         samples.close();
-        synchronized (readers) {
+        synchronized (subscribers) {
             rounds.ifPresent(Background.Repetition::close);
         }
-        members.close();
+        sources.calls().close();
     }
 }

@@ -1,117 +1,137 @@
 package io.matriarch.rest.console;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.ha.Tick;
 import io.matriarch.loop.MemberCalls;
+import io.matriarch.loop.Ticker;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * Asks the other members, each by itself: one that stands still costs nobody else an answer, and counts as silent after a moment. Threads: any.
- */
-final class LiveMembers implements AutoCloseable {
+/** Asks the other members in parallel, so that one that hangs delays no other answer. Threads: any. */
+final class LiveMembers {
 
-    private static final Duration PATIENCE = Duration.ofMillis(2500);
-    /** An answer stands for a member that has not given the next one yet. */
-    private static final Duration STANDS = Duration.ofSeconds(3);
-    private static final Duration AGAIN = Duration.ofMillis(1500);
+    private static final Logger LOG = LoggerFactory.getLogger(LiveMembers.class);
+    private static final String MEMBER = "/console/member";
+    private static final Duration TIMEOUT = Duration.ofMillis(2500);
+    /** How long a refresh waits for a member whose previous answer can be used instead. */
+    private static final Duration BRIEFLY = Duration.ofMillis(400);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
+    /** An older result is from when a page was last open, and says nothing of now. */
+    private static final Duration VALID = Duration.ofSeconds(10);
 
     private final MemberName me;
     private final MemberCalls calls;
+    private final Ticker ticker;
     private final InstantSource wall;
-    private final Map<MemberName, Line> lines = new HashMap<>();
+    private final Map<MemberName, Contact> contacts = new HashMap<>();
 
-    LiveMembers(MemberName me, MemberCalls calls, InstantSource wall) {
+    LiveMembers(MemberName me, MemberCalls calls, Ticker ticker, InstantSource wall) {
         this.me = me;
         this.calls = calls;
+        this.ticker = ticker;
         this.wall = wall;
     }
 
-    /** What is known of one member. Changed under the lock of the outer object. */
-    private static final class Line {
-        private CompletableFuture<Void> question = CompletableFuture.completedFuture(null);
-        private Instant asked = Instant.MIN;
-        private Optional<Instant> heard = Optional.empty();
+    /** The last request to a member, and the last result. Guarded by the outer object. */
+    private static final class Contact {
+        private CompletableFuture<?> request = CompletableFuture.completedFuture(null);
+        private Optional<Tick> ended = Optional.empty();
         private Optional<MemberAnswer> answer = Optional.empty();
-        private boolean tried;
-
-        boolean answersAt(Instant now) {
-            return heard.filter(at -> at.isAfter(now.minus(STANDS))).isPresent();
-        }
     }
 
     /**
-     * Asks all that are not being asked already, and waits until each has answered or failed.
+     * The answers of the members that answer; of a slow one the previous answer.
      *
-     * @param path with a leading slash
-     * @param wait at most
-     * @return of those that answer, perhaps their last but one answer
+     * @param maxAge how old a member's observation of PostgreSQL may be before it makes a new one
      */
-    Map<MemberName, MemberAnswer> ask(ClusterView view, String path, Duration wait) {
-        calls.renew();
-        CompletableFuture<Void> all = CompletableFuture.allOf(begin(view, path, Duration.ZERO));
-        try {
-            all.get(wait.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            return answers(view); // those that are late
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    Map<MemberName, MemberAnswer> ask(ClusterView view, Duration maxAge) {
+        List<CompletableFuture<?>> awaited = new ArrayList<>();
+        boolean first;
+        synchronized (this) {
+            send(view, MEMBER + "?" + LiveMember.MAX_AGE + "=" + maxAge.toMillis(), Duration.ZERO);
+            first = contacts.values().stream().anyMatch(contact -> !isNewer(contact, VALID));
+            contacts.values().stream().filter(contact -> contact.answer.isPresent() || !isNewer(contact, VALID)).forEach(contact -> awaited.add(contact.request));
         }
-        return answers(view);
+        await(awaited, first ? TIMEOUT : BRIEFLY);
+        return answers();
     }
 
-    /** Who answers, as far as that was tried lately; looks again, and does not wait for that. */
-    synchronized Map<String, Boolean> reached(ClusterView view) {
-        begin(view, "/patroni", AGAIN);
-        Instant now = wall.instant();
-        Map<String, Boolean> reached = new TreeMap<>();
-        view.members().keySet().stream().filter(name -> lines.containsKey(name) && lines.get(name).tried)
-                .forEach(name -> reached.put(name.value(), lines.get(name).answersAt(now)));
-        return reached;
-    }
-
-    /** @param pause since the last question to a member */
-    private synchronized CompletableFuture<?>[] begin(ClusterView view, String path, Duration pause) {
-        Instant now = wall.instant();
-        lines.keySet().retainAll(view.members().keySet());
-        view.members().forEach((name, member) -> member.record().apiUrl().filter(url -> !name.equals(me)).ifPresent(url -> {
-            Line line = lines.computeIfAbsent(name, n -> new Line());
-            if (line.question.isDone() && !line.asked.plus(pause).isAfter(now)) {
-                line.asked = now;
-                line.question = calls.read(url, path, PATIENCE).handle((text, failure) -> take(line, Optional.ofNullable(text)));
-            }
-        }));
-        return lines.values().stream().map(line -> line.question).toArray(CompletableFuture[]::new);
-    }
-
-    private synchronized Void take(Line line, Optional<String> text) {
-        Instant now = wall.instant();
-        Optional<MemberAnswer> answer = text.flatMap(given -> MemberAnswer.parse(given, now));
-        line.tried = true;
-        line.heard = answer.map(given -> now);
-        line.answer = answer;
-        return null;
-    }
-
-    private synchronized Map<MemberName, MemberAnswer> answers(ClusterView view) {
-        Instant now = wall.instant();
+    private synchronized Map<MemberName, MemberAnswer> answers() {
         Map<MemberName, MemberAnswer> answers = new TreeMap<>();
-        lines.forEach((name, line) -> line.answer.filter(answer -> line.answersAt(now) && view.members().containsKey(name))
-                .ifPresent(answer -> answers.put(name, answer)));
+        contacts.forEach((name, contact) -> contact.answer.filter(answer -> isNewer(contact, VALID)).ifPresent(answer -> answers.put(name, answer)));
         return answers;
     }
 
-    @Override
-    public void close() {
-        calls.close();
+    /** Asks the members that were not asked lately, and does not wait. They ask nobody in turn, so the requests end with the last page. */
+    void probe(ClusterView view) {
+        send(view, MEMBER, PROBE_INTERVAL);
+    }
+
+    /** Whether each member answers, as far as that was tried lately. */
+    synchronized Map<String, Boolean> reached() {
+        Map<String, Boolean> reached = new TreeMap<>();
+        contacts.forEach((name, contact) -> {
+            if (isNewer(contact, VALID)) {
+                reached.put(name.value(), contact.answer.isPresent());
+            }
+        });
+        return reached;
+    }
+
+    /** One document of each of these members, without those that do not answer in time. */
+    Map<MemberName, String> read(Collection<Member> members, String path, Duration timeout) {
+        Map<MemberName, String> documents = new ConcurrentHashMap<>();
+        List<CompletableFuture<?>> requests = new ArrayList<>();
+        members.forEach(member -> member.record().apiUrl()
+                .ifPresent(url -> requests.add(calls.read(url, path, timeout).thenAccept(text -> documents.put(member.name(), text)))));
+        await(requests, timeout);
+        return Map.copyOf(documents);
+    }
+
+    private boolean isNewer(Contact contact, Duration age) {
+        return contact.ended.filter(at -> ticker.now().since(at).compareTo(age) < 0).isPresent();
+    }
+
+    /** @param interval since the last result from a member, at least */
+    private synchronized void send(ClusterView view, String path, Duration interval) {
+        calls.renew();
+        contacts.keySet().retainAll(view.members().keySet());
+        view.members().forEach((name, member) -> member.record().apiUrl().filter(url -> !name.equals(me)).ifPresent(url -> {
+            Contact contact = contacts.computeIfAbsent(name, unknown -> new Contact());
+            if (contact.request.isDone() && !isNewer(contact, interval)) {
+                contact.request = calls.read(url, path, TIMEOUT).whenComplete((text, failure) -> store(contact, Optional.ofNullable(text)));
+            }
+        }));
+    }
+
+    private synchronized void store(Contact contact, Optional<String> text) {
+        contact.ended = Optional.of(ticker.now());
+        contact.answer = text.flatMap(given -> MemberAnswer.parse(given, wall.instant()));
+    }
+
+    private static void await(List<CompletableFuture<?>> requests, Duration timeout) {
+        try {
+            CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new)).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            LOG.debug("a member did not answer the console: {}", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

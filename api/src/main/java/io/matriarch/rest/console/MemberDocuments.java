@@ -17,14 +17,14 @@ final class MemberDocuments {
 
     private static final String STREAMING = "streaming";
 
-    private final Sight sight;
+    private final Snapshot snapshot;
     private final ClusterView view;
     private final Map<MemberName, String> obstacles;
 
     /** @param obstacles what keeps members from leading */
-    MemberDocuments(Sight sight, Map<MemberName, String> obstacles) {
-        this.sight = sight;
-        this.view = sight.seen().view();
+    MemberDocuments(Snapshot snapshot, Map<MemberName, String> obstacles) {
+        this.snapshot = snapshot;
+        this.view = snapshot.seen().view();
         this.obstacles = obstacles;
     }
 
@@ -34,17 +34,17 @@ final class MemberDocuments {
 
     private Map<String, Object> document(Member member) {
         MemberName name = member.name();
-        Optional<MemberAnswer> answer = Optional.ofNullable(sight.answers().get(name));
+        Optional<MemberAnswer> answer = Optional.ofNullable(snapshot.answers().get(name));
         boolean leads = view.isLockedBy(name);
-        Optional<Sight.Lag> lag = Optional.ofNullable(sight.lags().get(name)).filter(known -> !leads);
+        Optional<Snapshot.Lag> lag = Optional.ofNullable(snapshot.lags().get(name)).filter(known -> !leads);
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("name", name.value());
         document.put("role", answer.flatMap(said -> said.text("role")).orElseGet(() -> role(member, leads)));
         document.put("state", answer.flatMap(said -> said.text("state")).orElse(member.record().state()));
         document.put("streaming", answer.flatMap(said -> said.text("replication_state")).filter(STREAMING::equals).isPresent());
         document.put("from", source(name).map(MemberName::value).orElse(null));
-        document.put("lag_bytes", lag.map(Sight.Lag::bytes).orElse(null));
-        document.put("lag_seconds", lag.flatMap(Sight.Lag::seconds).orElse(null));
+        document.put("lag_bytes", lag.map(Snapshot.Lag::bytes).orElse(null));
+        document.put("lag_seconds", lag.flatMap(Snapshot.Lag::seconds).orElse(null));
         document.put("lag_forbids", obstacles.getOrDefault(name, "").contains("maximum_lag_on_failover"));
         document.put("sync", ClusterMode.isInSync(view, name));
         document.put("timeline", answer.<Object>map(said -> said.status().get("timeline")).orElseGet(() -> member.record().timeline().map(Timeline::value).orElse(null)));
@@ -65,15 +65,15 @@ final class MemberDocuments {
 
     /** Who sends its log to a member. */
     private Optional<MemberName> source(MemberName to) {
-        return sight.answers().entrySet().stream().filter(answer -> answer.getValue().followers().contains(to)).map(Map.Entry::getKey).findFirst();
+        return snapshot.answers().entrySet().stream().filter(answer -> answer.getValue().followers().contains(to)).map(Map.Entry::getKey).findFirst();
     }
 
     /** By observer; null where that one cannot be asked, or has not tried. */
     private Map<String, Object> seenBy(MemberName name) {
         Map<String, Object> seen = new LinkedHashMap<>();
-        view.members().keySet().forEach(observer -> seen.put(observer.value(), observer.equals(name) ? (Object) (sight.answers().containsKey(name) ? true : null)
-                : observer.equals(sight.server().name()) ? (Object) sight.answers().containsKey(name)
-                : Optional.ofNullable(sight.answers().get(observer)).map(said -> said.reaches().get(name.value())).orElse(null)));
+        view.members().keySet().forEach(observer -> seen.put(observer.value(), observer.equals(name) ? (Object) (snapshot.answers().containsKey(name) ? true : null)
+                : observer.equals(snapshot.server().name()) ? (Object) snapshot.answers().containsKey(name)
+                : Optional.ofNullable(snapshot.answers().get(observer)).map(said -> said.reaches().get(name.value())).orElse(null)));
         return seen;
     }
 }

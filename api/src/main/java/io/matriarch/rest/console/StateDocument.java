@@ -31,53 +31,53 @@ public final class StateDocument {
     /** One that takes longer is no planned pause any more. */
     private static final Duration MOVING = Duration.ofSeconds(15);
 
-    private final Sight sight;
+    private final Snapshot snapshot;
     private final Evidence seen;
     private final ClusterView view;
     private final boolean works;
     private final Optional<MemberName> leader;
     private final Optional<Instant> lost;
-    private final Reigns reigns;
+    private final LeaderHistory history;
 
-    private StateDocument(Sight sight) {
-        this.sight = sight;
-        this.seen = sight.seen();
+    private StateDocument(Snapshot snapshot) {
+        this.snapshot = snapshot;
+        this.seen = snapshot.seen();
         this.view = seen.view();
         this.works = seen.works();
         this.leader = seen.leader().filter(name -> works);
         this.lost = works ? Optional.empty() : Outage.lastingSince(seen.events()).filter(seen.now()::isAfter);
-        this.reigns = new Reigns(seen.events(), leader, lost, seen.current(), seen.now());
+        this.history = new LeaderHistory(seen.events(), leader, lost, seen.current(), seen.now());
     }
 
     /** The document as a JSON value. Moments in sentences are written as {@code 2026-12-22T03:04:10Z}. */
-    public static Map<String, Object> of(Sight sight) {
-        return new StateDocument(sight).document();
+    public static Map<String, Object> of(Snapshot snapshot) {
+        return new StateDocument(snapshot).document();
     }
 
     private Map<String, Object> document() {
         Succession.Outlook outlook = seen.outlook();
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("cluster", seen.cluster());
-        document.put("served_by", sight.server().name().value());
+        document.put("served_by", snapshot.server().name().value());
         document.put("time", seen.now().toString());
-        document.put("as_of", sight.asOf().toString());
-        document.put("version", sight.server().version());
-        document.put("actions", map("allowed", sight.server().refusal().isEmpty(), "why_not", sight.server().refusal().orElse(null)));
+        document.put("as_of", snapshot.asOf().toString());
+        document.put("version", snapshot.server().version());
+        document.put("actions", map("allowed", snapshot.server().refusal().isEmpty(), "why_not", snapshot.server().refusal().orElse(null)));
         document.put("verdict", verdict());
-        document.put("view", map("quorum", seen.current(), "sentence", seen.current() ? null : sight.server().name() + " cannot reach a majority of the agents"
-                + (sight.asOf().equals(Instant.EPOCH) ? "." : "; what follows is of " + seconds(sight.asOf()) + ".")));
-        document.put("leader", leader.map(name -> map("name", name.value(), "since", reigns.since(seen.events(), name).map(Instant::toString).orElse(null),
-                "why", reigns.last(name).map(Outage::cause).orElse(null))).orElse(null));
+        document.put("view", map("quorum", seen.current(), "sentence", seen.current() ? null : snapshot.server().name() + " cannot reach a majority of the agents"
+                + (snapshot.asOf().equals(Instant.EPOCH) ? "." : "; what follows is of " + seconds(snapshot.asOf()) + ".")));
+        document.put("leader", leader.map(name -> map("name", name.value(), "since", history.since(seen.events(), name).map(Instant::toString).orElse(null),
+                "why", history.last(name).map(Outage::cause).orElse(null))).orElse(null));
         document.put("no_primary_since", seen.current() ? lost.map(Instant::toString).orElse(null) : null);
         document.put("moving", moving().map(request -> map("from", request.leader().or(seen::leader).map(MemberName::value).orElse(null), "to",
                 request.candidate().map(MemberName::value).orElse(null))).orElse(null));
         document.put("next", leader.map(name -> next(name, outlook)).orElse(null));
-        document.put("members", new MemberDocuments(sight, outlook.obstacles()).all());
-        document.put("group", GroupDocument.of(view, sight.answers(), sight.server().name()));
+        document.put("members", new MemberDocuments(snapshot, outlook.obstacles()).all());
+        document.put("group", GroupDocument.of(view, snapshot.answers(), snapshot.server().name()));
         document.put("pause", view.isPaused() ? pause() : null);
         document.put("left_behind", leftBehind());
-        document.put("strip", reigns.strip(seen.now()));
-        document.put("outages", reigns.outages());
+        document.put("strip", history.strip(seen.now()));
+        document.put("outages", history.outages());
         document.put("events", events());
         document.put("findings", findings());
         return document;
@@ -88,15 +88,15 @@ public final class StateDocument {
         List<String> lines = explanation.lines();
         int end = lines.indexOf(TO_DO);
         List<String> about = lines.subList(1, end < 0 ? lines.size() : end).stream().filter(this::isOfItsOwn).map(line -> line.strip().replaceAll(" +", " ")).toList();
-        List<Map<String, Object>> deeds = new ArrayList<>();
+        List<Map<String, Object>> remedies = new ArrayList<>();
         if (end >= 0) {
-            lines.subList(end + 1, lines.size()).forEach(line -> deeds.add(Deed.parse(line.strip()).document()));
+            lines.subList(end + 1, lines.size()).forEach(line -> remedies.add(Remedy.parse(line.strip()).document()));
         }
-        Optional<Instant> since = works ? leader.flatMap(name -> reigns.since(seen.events(), name)) : lost;
+        Optional<Instant> since = works ? leader.flatMap(name -> history.since(seen.events(), name)) : lost;
         boolean moves = !works && moving().isPresent() && since.filter(seen.now().minus(MOVING)::isBefore).isPresent();
         return map("level", LEVELS[moves ? 1 : explanation.exitCode()], "sentence", moves ? "Cluster " + seen.cluster() + " switches over. Writes fail for a moment."
                 : works || view.members().isEmpty() ? lines.get(0) : seen.current() ? "Cluster " + seen.cluster() + " has NO PRIMARY. Writes fail." : alone(), "since",
-                since.map(Instant::toString).orElse(null), "lines", about, "to_do", deeds);
+                since.map(Instant::toString).orElse(null), "lines", about, "to_do", remedies);
     }
 
     /** A switchover that was asked for and has not happened yet. */
@@ -106,9 +106,9 @@ public final class StateDocument {
 
     /** The others may have a majority without this one, and a primary. */
     private String alone() {
-        List<MemberName> silent = view.members().keySet().stream().filter(name -> !sight.answers().containsKey(name)).toList();
+        List<MemberName> silent = view.members().keySet().stream().filter(name -> !snapshot.answers().containsKey(name)).toList();
         return silent.isEmpty() ? "The agents of cluster " + seen.cluster() + " have no majority, so it has no primary. Writes fail."
-                : sight.server().name() + " does not reach " + names(silent) + ". Unless they reach each other, cluster " + seen.cluster() + " has no primary.";
+                : snapshot.server().name() + " does not reach " + names(silent) + ". Unless they reach each other, cluster " + seen.cluster() + " has no primary.";
     }
 
     /** Of a cluster that works, other parts of the document tell what its members do and who would lead next. */
@@ -146,7 +146,7 @@ public final class StateDocument {
         List<String> left = new ArrayList<>();
         view.failover().ifPresent(request -> request.scheduledAt().ifPresent(at -> left.add("switchover" + to(request) + " scheduled at " + at)));
         view.members().forEach((name, member) -> {
-            Map<?, ?> status = Optional.ofNullable(sight.answers().get(name)).<Map<?, ?>>map(MemberAnswer::status).orElse(member.record().extra());
+            Map<?, ?> status = Optional.ofNullable(snapshot.answers().get(name)).<Map<?, ?>>map(MemberAnswer::status).orElse(member.record().extra());
             if (Boolean.TRUE.equals(status.get("pending_restart"))) {
                 left.add("pending restart on " + name + (status.get("pending_restart_reason") instanceof Map<?, ?> reasons && !reasons.isEmpty()
                         ? " (" + reasons.keySet().stream().map(String::valueOf).sorted().collect(Collectors.joining(", ")) + ")" : ""));
@@ -176,7 +176,7 @@ public final class StateDocument {
     /** Of all members, the worst first. */
     private List<Map<String, Object>> findings() {
         Map<String, Map<String, Object>> findings = new TreeMap<>();
-        sight.answers().forEach((name, answer) -> answer.findings().forEach(finding -> findings.put(List.of("critical", "warning", "hint")
+        snapshot.answers().forEach((name, answer) -> answer.findings().forEach(finding -> findings.put(List.of("critical", "warning", "hint")
                 .indexOf(String.valueOf(finding.get("severity"))) + " " + finding.get("id") + " " + finding.get("member"), map("id", finding.get("id"), "severity",
                 finding.get("severity"), "member", finding.get("member"), "meaning", finding.get("meaning"), "remedy", finding.get("remedy")))));
         return List.copyOf(findings.values());

@@ -42,10 +42,10 @@ final class WalHistory {
      *
      * @return empty while nothing is known of the leader
      */
-    Optional<Sight.Lag> lag(Instant at, long position) {
+    Optional<Snapshot.Lag> lag(Instant at, long position) {
         return at(at).map(end -> {
             long bytes = Math.max(0, end - position);
-            return new Sight.Lag(bytes, bytes == 0 ? Optional.of(0.0) : passed(position).map(then -> Math.max(0, Duration.between(then, at).toMillis()) / MILLIS));
+            return new Snapshot.Lag(bytes, bytes == 0 ? Optional.of(0.0) : passed(position).map(then -> Math.max(0, Duration.between(then, at).toMillis()) / MILLIS));
         });
     }
 

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param lags    of those that follow the leader
  * @param asOf    when the store was read
  */
-public record Sight(Evidence seen, Map<MemberName, MemberAnswer> answers, Map<MemberName, Lag> lags, Instant asOf, Server server) {
+public record Snapshot(Evidence seen, Map<MemberName, MemberAnswer> answers, Map<MemberName, Lag> lags, Instant asOf, Server server) {
 
     /**
      * Who serves the document.

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What a browser gets below {@code /console}, and what the server does not take from it. */
-class ConsoleDoorTest {
+class ConsoleRoutesTest {
 
     private final FakePorts fake = new FakePorts(Situations.primary());
     private final Pages pages = new Pages();
@@ -32,11 +32,11 @@ class ConsoleDoorTest {
 
     /** A console of which the test is the inside. */
     private static final class Pages implements Console {
-        private final Set<Reader> readers = new CopyOnWriteArraySet<>();
+        private final Set<Subscriber> subscribers = new CopyOnWriteArraySet<>();
 
         @Override
         public void serve(RestApiConfig config) {
-            assertTrue(readers.isEmpty());
+            assertTrue(subscribers.isEmpty());
         }
 
         @Override
@@ -45,18 +45,18 @@ class ConsoleDoorTest {
         }
 
         @Override
-        public Answer order(Map<String, Object> order, Optional<String> authorization) {
-            return new Answer(202, JsonText.write(order));
+        public Answer act(Map<String, Object> action, Optional<String> authorization) {
+            return new Answer(202, JsonText.write(action));
         }
 
         @Override
-        public Optional<Subscription> follow(Reader reader) {
-            readers.add(reader);
-            return Optional.of(() -> readers.remove(reader));
+        public Optional<Subscription> follow(Subscriber subscriber) {
+            subscribers.add(subscriber);
+            return Optional.of(() -> subscribers.remove(subscriber));
         }
 
         private void tell(String event, boolean lasting) {
-            readers.forEach(reader -> reader.tell((event + "\n\n").getBytes(StandardCharsets.UTF_8), lasting));
+            subscribers.forEach(subscriber -> subscriber.tell((event + "\n\n").getBytes(StandardCharsets.UTF_8), lasting));
         }
     }
 
@@ -97,7 +97,7 @@ class ConsoleDoorTest {
             open[i] = new RawHttp(server.port()).connect();
             RawHttp.write(open[i], "GET /console/stream HTTP/1.1\r\nHost: x\r\n\r\n");
         }
-        while (pages.readers.size() < open.length) {
+        while (pages.subscribers.size() < open.length) {
             TimeUnit.MILLISECONDS.sleep(2);
         }
         pages.tell("event: state\ndata: {}", true);
@@ -110,7 +110,7 @@ class ConsoleDoorTest {
         for (Socket socket : open) {
             socket.close();
         }
-        while (!pages.readers.isEmpty()) {
+        while (!pages.subscribers.isEmpty()) {
             pages.tell("event: alive", false);
             TimeUnit.MILLISECONDS.sleep(2);
         }

@@ -32,10 +32,10 @@ import java.util.stream.Stream;
  * @param member whom it is about; for a switchover who shall lead, empty for whoever fits best
  * @param patch  of the dynamic configuration
  */
-record Order(Action action, Optional<MemberName> member, Map<String, Object> patch) {
+record Action(Kind kind, Optional<MemberName> member, Map<String, Object> patch) {
 
     /** What can be asked for. */
-    enum Action {
+    enum Kind {
         SWITCHOVER, RESTART, REINITIALIZE, PAUSE, RESUME, CONFIG;
 
         String word() {
@@ -49,27 +49,27 @@ record Order(Action action, Optional<MemberName> member, Map<String, Object> pat
     }
 
     /** A request to the REST API of a member. */
-    record Errand(Optional<MemberName> to, String method, String path, Map<String, Object> body) {
+    record Call(Optional<MemberName> to, String method, String path, Map<String, Object> body) {
     }
 
     /**
-     * Reads an order.
+     * Reads an action.
      *
      * @param fields from the body of a request, or from a query, where {@code patch} is a text
      * @throws IllegalArgumentException when it is none; the message says why
      */
-    static Order parse(Map<String, ?> fields) {
-        Action action = Stream.of(Action.values()).filter(known -> known.word().equals(fields.get("action"))).findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("action: one of " + Stream.of(Action.values()).map(Action::word).collect(Collectors.joining(", "))
+    static Action parse(Map<String, ?> fields) {
+        Kind kind = Stream.of(Kind.values()).filter(known -> known.word().equals(fields.get("action"))).findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("action: one of " + Stream.of(Kind.values()).map(Kind::word).collect(Collectors.joining(", "))
                         + " is expected"));
         Optional<String> name = Optional.ofNullable(fields.get("member")).map(String::valueOf).filter(text -> !text.isEmpty());
         if (name.filter(text -> text.indexOf('/') >= 0).isPresent()) {
             throw new IllegalArgumentException("member: no member has a slash in its name");
         }
-        if (name.isEmpty() && (action == Action.RESTART || action == Action.REINITIALIZE)) {
+        if (name.isEmpty() && (kind == Kind.RESTART || kind == Kind.REINITIALIZE)) {
             throw new IllegalArgumentException("member: the name of a member is expected");
         }
-        return new Order(action, name.map(MemberName::new), action == Action.CONFIG ? patch(fields.get("patch")) : Map.of());
+        return new Action(kind, name.map(MemberName::new), kind == Kind.CONFIG ? patch(fields.get("patch")) : Map.of());
     }
 
     private static Map<String, Object> patch(Object given) {
@@ -87,7 +87,7 @@ record Order(Action action, Optional<MemberName> member, Map<String, Object> pat
 
     /** The name that has to be typed: whose clients are disconnected, or whose data is removed. */
     Optional<MemberName> confirmation(ClusterView view) {
-        return switch (action) {
+        return switch (kind) {
             case SWITCHOVER -> view.leader().map(LeaderLock::holder);
             case RESTART -> member.filter(view::isLockedBy);
             case REINITIALIZE -> member;
@@ -95,15 +95,15 @@ record Order(Action action, Optional<MemberName> member, Map<String, Object> pat
         };
     }
 
-    Errand errand(ClusterView view) {
+    Call call(ClusterView view) {
         Optional<MemberName> leader = view.leader().map(LeaderLock::holder);
-        return switch (action) {
-            case SWITCHOVER -> new Errand(leader, "POST", "/switchover", switchover(leader));
-            case RESTART -> new Errand(member, "POST", "/restart", Map.of());
-            case REINITIALIZE -> new Errand(member, "POST", "/reinitialize", Map.of());
-            case PAUSE -> new Errand(leader, "PATCH", "/config", Map.of("pause", true));
-            case RESUME -> new Errand(leader, "PATCH", "/config", Collections.singletonMap("pause", null));
-            case CONFIG -> new Errand(leader, "PATCH", "/config", patch);
+        return switch (kind) {
+            case SWITCHOVER -> new Call(leader, "POST", "/switchover", switchover(leader));
+            case RESTART -> new Call(member, "POST", "/restart", Map.of());
+            case REINITIALIZE -> new Call(member, "POST", "/reinitialize", Map.of());
+            case PAUSE -> new Call(leader, "PATCH", "/config", Map.of("pause", true));
+            case RESUME -> new Call(leader, "PATCH", "/config", Collections.singletonMap("pause", null));
+            case CONFIG -> new Call(leader, "PATCH", "/config", patch);
         };
     }
 
@@ -126,8 +126,8 @@ record Order(Action action, Optional<MemberName> member, Map<String, Object> pat
         if (stranger.isPresent()) {
             return Plan.refused(stranger.get(), List.of());
         }
-        return switch (action) {
-            case SWITCHOVER -> LeaderPlan.of(ground, action.word(), switchover(view.leader().map(LeaderLock::holder)), events);
+        return switch (kind) {
+            case SWITCHOVER -> LeaderPlan.of(ground, kind.word(), switchover(view.leader().map(LeaderLock::holder)), events);
             case RESTART -> RestartPlan.of(ground, member.stream().toList(), Map.of(), false);
             case REINITIALIZE -> member.filter(view::isLockedBy).isPresent() ? Plan.refused(member.get() + " leads the cluster: its data is what the others copy", List.of())
                     : ReinitPlan.of(ground, member.stream().toList(), false, false, facts);
@@ -146,11 +146,11 @@ record Order(Action action, Optional<MemberName> member, Map<String, Object> pat
     String command(String cluster) {
         String in = " " + Words.shell(cluster);
         Optional<String> name = member.map(Words::shell);
-        return switch (action) {
+        return switch (kind) {
             case SWITCHOVER -> "matriarch switchover" + in + name.map(to -> " --candidate " + to).orElse("");
             case RESTART -> "matriarch restart" + in + " " + name.orElse("");
             case REINITIALIZE -> "matriarch reinit" + in + " " + name.orElse("");
-            case PAUSE, RESUME -> "matriarch " + action.word() + in;
+            case PAUSE, RESUME -> "matriarch " + kind.word() + in;
             case CONFIG -> "matriarch edit-config" + in;
         };
     }

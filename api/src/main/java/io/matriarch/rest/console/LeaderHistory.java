@@ -13,17 +13,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Who led when, and when nobody did, by the journals of the members. Pure. */
-final class Reigns {
+final class LeaderHistory {
 
     private static final Duration SHOWN = Duration.ofDays(1);
     private static final String LEADS = "LEADING";
     private static final double MILLIS = 1000.0;
 
     private final List<Outage> outages;
-    private final List<Reign> reigns = new ArrayList<>();
+    private final List<Period> periods = new ArrayList<>();
 
     /** @param primary empty while nobody accepted writes */
-    private record Reign(Instant from, Instant to, Optional<MemberName> primary) {
+    private record Period(Instant from, Instant to, Optional<MemberName> primary) {
     }
 
     /**
@@ -34,7 +34,7 @@ final class Reigns {
      * @param lost   since when nobody has led; empty when that is not known
      * @param sure   whether nobody else can lead since then, where it cannot be seen from here
      */
-    Reigns(List<JournalEvent> events, Optional<MemberName> leader, Optional<Instant> lost, boolean sure, Instant now) {
+    LeaderHistory(List<JournalEvent> events, Optional<MemberName> leader, Optional<Instant> lost, boolean sure, Instant now) {
         this.outages = Outage.in(events);
         Optional<Instant> since = first(events, leader);
         Optional<MemberName> who = outages.isEmpty() ? events.stream().filter(event -> event.name().startsWith(LEADS)).map(JournalEvent::member).findFirst().or(() -> leader)
@@ -62,7 +62,7 @@ final class Reigns {
 
     private void add(Instant from, Instant to, Optional<MemberName> primary) {
         if (from.isBefore(to)) {
-            reigns.add(new Reign(from, to, primary));
+            periods.add(new Period(from, to, primary));
         }
     }
 
@@ -80,11 +80,11 @@ final class Reigns {
     /** The last day, oldest first. */
     List<Map<String, Object>> strip(Instant now) {
         Instant begin = now.minus(SHOWN);
-        return reigns.stream().filter(reign -> reign.to().isAfter(begin)).map(reign -> {
+        return periods.stream().filter(period -> period.to().isAfter(begin)).map(period -> {
             Map<String, Object> document = new LinkedHashMap<>();
-            document.put("from", (reign.from().isBefore(begin) ? begin : reign.from()).toString());
-            document.put("to", reign.to().toString());
-            document.put("primary", reign.primary().map(MemberName::value).orElse(null));
+            document.put("from", (period.from().isBefore(begin) ? begin : period.from()).toString());
+            document.put("to", period.to().toString());
+            document.put("primary", period.primary().map(MemberName::value).orElse(null));
             return document;
         }).toList();
     }

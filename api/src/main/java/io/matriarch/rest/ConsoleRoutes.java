@@ -17,13 +17,13 @@ import org.eclipse.jetty.util.Callback;
  * Serves the files of the console and its stream of events from memory, on the thread that has read the request. All that is below
  * {@code /console} gets the headers that keep a browser from running or sending anything else. Other requests go on.
  */
-final class ConsoleDoor extends Handler.Wrapper {
+final class ConsoleRoutes extends Handler.Wrapper {
 
     static final String PATH = "/console";
     private static final String STREAM = "stream";
     private static final Map<String, String> HEADERS = Map.of(
             "Content-Security-Policy", "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; "
-                    + "frame-ancestors 'none'; form-action 'none'; base-uri 'none'",
+                    + "frame-ancestors 'none'; form-kind 'none'; base-uri 'none'",
             "X-Content-Type-Options", "nosniff",
             "Referrer-Policy", "no-referrer",
             "Cross-Origin-Resource-Policy", "same-origin",
@@ -33,7 +33,7 @@ final class ConsoleDoor extends Handler.Wrapper {
     private final Supplier<ReplyWriter> writer;
     private final ConsoleFiles files = new ConsoleFiles();
 
-    ConsoleDoor(Handler others, Optional<Console> console, Supplier<ReplyWriter> writer) {
+    ConsoleRoutes(Handler others, Optional<Console> console, Supplier<ReplyWriter> writer) {
         super(others);
         this.console = console;
         this.writer = writer;

@@ -11,24 +11,24 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 
 /** The open pages. All get the same bytes: the document when it says something else than before, and else a sign of life. Threads: any. */
-final class LiveReaders {
+final class LiveSubscribers {
 
     private static final int MOST = 200;
 
-    private final Set<Console.Reader> readers = new CopyOnWriteArraySet<>();
+    private final Set<Console.Subscriber> subscribers = new CopyOnWriteArraySet<>();
     private Map<String, Object> told = Map.of();
 
     /** Empty while there are too many. */
-    Optional<Console.Subscription> add(Console.Reader reader) {
-        if (readers.size() >= MOST) {
+    Optional<Console.Subscription> add(Console.Subscriber subscriber) {
+        if (subscribers.size() >= MOST) {
             return Optional.empty();
         }
-        readers.add(reader);
-        return Optional.of(() -> readers.remove(reader));
+        subscribers.add(subscriber);
+        return Optional.of(() -> subscribers.remove(subscriber));
     }
 
     boolean isEmpty() {
-        return readers.isEmpty();
+        return subscribers.isEmpty();
     }
 
     /** Tells everyone. */
@@ -37,15 +37,15 @@ final class LiveReaders {
         boolean changed = !news.equals(told);
         told = news;
         byte[] event = changed ? state(state) : event("alive", now.toString());
-        readers.forEach(reader -> reader.tell(event, changed));
+        subscribers.forEach(subscriber -> subscriber.tell(event, changed));
     }
 
     /** Tells the document to one that has just come. */
-    static void greet(Console.Reader reader, Map<String, Object> state) {
-        reader.tell(state(state), true);
+    static void greet(Console.Subscriber subscriber, Map<String, Object> state) {
+        subscriber.tell(state(state), true);
     }
 
-    /** Without what changes by itself: the last reign in the strip ends now, and the first began a day ago. */
+    /** Without what changes by itself: the last period in the strip ends now, and the first began a day ago. */
     private static Map<String, Object> lasting(Map<String, Object> state) {
         Map<String, Object> lasting = new HashMap<>(state);
         lasting.remove("time");

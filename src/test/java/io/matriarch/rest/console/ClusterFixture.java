@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.Set;
 
 /** A cluster of node1, node2 and node3 at one moment, healthy until a test changes something. node1 is the primary, and is asked. */
-final class Scene {
+final class ClusterFixture {
 
     static final Instant NOW = Instant.parse("2026-12-22T03:07:00Z");
     static final long END = 0x5A3F0D8;
@@ -52,11 +52,11 @@ final class Scene {
         Map<String, Object> tags = Map.of();
         String recorded = "running";
         Optional<String> replication = Optional.of("streaming");
-        Optional<Sight.Lag> lag = Optional.of(new Sight.Lag(0, Optional.of(0.0)));
+        Optional<Snapshot.Lag> lag = Optional.of(new Snapshot.Lag(0, Optional.of(0.0)));
         boolean answers = true;
     }
 
-    Scene() {
+    ClusterFixture() {
         NODES.forEach(name -> nodes.put(name, new Node()));
         NODES.forEach(name -> NODES.stream().filter(other -> !other.equals(name)).forEach(other -> nodes.get(name).reaches.put(other, true)));
         primary("node1");
@@ -143,7 +143,7 @@ final class Scene {
 
     Map<String, Object> document() {
         Map<MemberName, MemberAnswer> answers = new TreeMap<>();
-        Map<MemberName, Sight.Lag> lags = new TreeMap<>();
+        Map<MemberName, Snapshot.Lag> lags = new TreeMap<>();
         Set<String> answering = new TreeSet<>(nodes.keySet());
         answering.removeIf(name -> !node(name).answers);
         nodes.forEach((name, node) -> {
@@ -160,7 +160,7 @@ final class Scene {
                 node.lag.filter(lag -> !leader.equals(Optional.of(name))).ifPresent(lag -> lags.put(new MemberName(name), lag));
             }
         });
-        return StateDocument.of(Sights.of(new Sights.Found("main", view(), majority, asOf), answers, lags, events, NOW,
-                new Sight.Server(new MemberName(servedBy), "0.1.0", refusal)));
+        return StateDocument.of(Snapshots.of(new Snapshots.Found("main", view(), majority, asOf), answers, lags, events, NOW,
+                new Snapshot.Server(new MemberName(servedBy), "0.1.0", refusal)));
     }
 }

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The progress of orders, for the pages that have given them. Threads: any. */
-final class Errands {
+/** The progress of actions, for the pages that have given them. Threads: any. */
+final class ActionProgress {
 
     private static final int KEPT = 50;
 
     private final Map<String, Progress> all = new LinkedHashMap<>();
 
-    /** How far one order is: what has happened, and what goes on now. */
+    /** How far one action is: what has happened, and what goes on now. */
     static final class Progress {
         private final List<String> lines = new ArrayList<>();
         private Optional<String> present = Optional.empty();
@@ -64,17 +64,17 @@ final class Errands {
         return Optional.ofNullable(all.get(id));
     }
 
-    /** Whether an order has come to its end, as far as the cluster shows it. */
-    static Optional<String> end(Order order, Sight before, Sight now) {
-        return switch (order.action()) {
+    /** Whether an action has come to its end, as far as the cluster shows it. */
+    static Optional<String> end(Action action, Snapshot before, Snapshot now) {
+        return switch (action.kind()) {
             case SWITCHOVER -> now.seen().leader().filter(name -> now.seen().works() && !before.seen().leader().equals(Optional.of(name)))
                     .map(name -> name + " is the primary.");
-            case REINITIALIZE, RESTART -> order.member().filter(name -> isBack(now, name)).map(name -> name + " runs again.");
+            case REINITIALIZE, RESTART -> action.member().filter(name -> isBack(now, name)).map(name -> name + " runs again.");
             case PAUSE, RESUME, CONFIG -> Optional.of("All members take it within " + now.seen().view().config().document().getOrDefault("loop_wait", 10) + " s.");
         };
     }
 
-    private static boolean isBack(Sight now, MemberName name) {
+    private static boolean isBack(Snapshot now, MemberName name) {
         Optional<MemberAnswer> answer = Optional.ofNullable(now.answers().get(name));
         boolean leads = now.seen().view().isLockedBy(name);
         return answer.filter(said -> said.text("state").filter("running"::equals).isPresent() && said.position().isPresent()
@@ -82,10 +82,10 @@ final class Errands {
     }
 
     /** What a member does meanwhile. */
-    static String present(Order order, Sight now) {
-        Optional<MemberAnswer> answer = order.member().map(now.answers()::get);
+    static String present(Action action, Snapshot now) {
+        Optional<MemberAnswer> answer = action.member().map(now.answers()::get);
         String state = answer.flatMap(said -> said.text("state")).orElse("does not answer");
-        return order.member().map(MemberName::value).orElse("the cluster") + ": " + state + answer.flatMap(MemberAnswer::work)
+        return action.member().map(MemberName::value).orElse("the cluster") + ": " + state + answer.flatMap(MemberAnswer::work)
                 .filter(work -> work.get("done") instanceof Number).map(work -> ", " + Math.round(((Number) work.get("done")).doubleValue() * 100) + " % done").orElse("");
     }
 }

@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Puts together what was read and answered. Pure. */
-final class Sights {
+final class Snapshots {
 
-    private Sights() {
+    private Snapshots() {
     }
 
     /**
@@ -31,14 +31,14 @@ final class Sights {
     record Found(String cluster, ClusterView view, boolean current, Instant asOf) {
     }
 
-    static Sight of(Found found, Map<MemberName, MemberAnswer> answers, Map<MemberName, Sight.Lag> lags, List<JournalEvent> events, Instant now,
-                    Sight.Server server) {
+    static Snapshot of(Found found, Map<MemberName, MemberAnswer> answers, Map<MemberName, Snapshot.Lag> lags, List<JournalEvent> events, Instant now,
+                    Snapshot.Server server) {
         Map<MemberName, String> texts = new TreeMap<>();
         answers.forEach((name, answer) -> texts.put(name, answer.text()));
         List<Finding> findings = new ArrayList<>();
         answers.values().forEach(answer -> answer.findings().forEach(finding -> finding(finding).ifPresent(findings::add)));
         Evidence seen = Evidence.of(found.cluster(), found.view(), found.current(), texts, events, now, ZoneOffset.UTC).with(findings).asDated();
-        return new Sight(seen, answers, lags, found.asOf(), server);
+        return new Snapshot(seen, answers, lags, found.asOf(), server);
     }
 
     /** A finding as members tell it to each other. */

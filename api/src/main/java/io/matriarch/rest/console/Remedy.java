@@ -12,20 +12,20 @@ import java.util.regex.Pattern;
  * @param command to be typed; empty where there is none
  * @param on      the host where that has to be; empty for any node
  */
-record Deed(String text, Optional<String> command, Optional<String> on) {
+record Remedy(String text, Optional<String> command, Optional<String> on) {
 
     private static final String PROGRAM = "(?:matriarch|systemctl) [a-z]";
     private static final Pattern FIRST = Pattern.compile("(" + PROGRAM + "[^:]*): (.+)");
     private static final Pattern LAST = Pattern.compile("(.+): (" + PROGRAM + ".*?)(?: \\(on ([^()]+)\\))?");
 
-    static Deed parse(String line) {
+    static Remedy parse(String line) {
         Matcher first = FIRST.matcher(line);
         if (first.matches()) {
-            return new Deed(first.group(2), Optional.of(first.group(1)), Optional.empty());
+            return new Remedy(first.group(2), Optional.of(first.group(1)), Optional.empty());
         }
         Matcher last = LAST.matcher(line);
-        return last.matches() ? new Deed(last.group(1), Optional.of(last.group(2)), Optional.ofNullable(last.group(3)))
-                : new Deed(line, Optional.empty(), Optional.empty());
+        return last.matches() ? new Remedy(last.group(1), Optional.of(last.group(2)), Optional.ofNullable(last.group(3)))
+                : new Remedy(line, Optional.empty(), Optional.empty());
     }
 
     Map<String, Object> document() {

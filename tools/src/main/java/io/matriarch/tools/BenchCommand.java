@@ -1,6 +1,7 @@
 package io.matriarch.tools;
 
 import io.matriarch.tools.bench.BenchException;
+import io.matriarch.tools.bench.FailoverBench;
 import io.matriarch.tools.bench.LoadBench;
 import io.matriarch.tools.bench.PatroniCluster;
 import io.matriarch.tools.bench.PatroniPrograms;
@@ -21,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,6 +37,7 @@ import picocli.CommandLine.Parameters;
             "store: three members of etcd and three of this store in turn; a ratio above 1 is more than etcd's.",
             "tick: the loops of nine agents with 30 permanent slots, under a writer.",
             "probe: 500 health checks a second at a primary whose PostgreSQL works, then hangs.",
+            "failover: what a switchover, a killed postmaster and a killed node cost a writer, here and with Patroni.",
             "load: three agents, and three nodes of Patroni with etcd beside them, while the machine is in trouble.",
             "plan: what is foretold of twenty switchovers and lost primaries, beside what then comes of them."},
         footer = "%nExample: ${COMMAND-FULL-NAME} load --against patroni --phase busy,stall")
@@ -46,13 +50,14 @@ final class BenchCommand implements Callable<Integer> {
 
     private final MatriarchCommand root;
 
-    @Parameters(paramLabel = "WHAT", description = "What to measure: store, tick, probe, load or plan.")
+    @Parameters(paramLabel = "WHAT", description = "What to measure: store, tick, probe, failover, load or plan.")
     private String what;
 
     @Option(names = "--seconds", paramLabel = "N", description = "Length of a run. Default: 3 for the store, 300 for each phase of the load, 60 for the others.")
     private Optional<Integer> seconds = Optional.empty();
 
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "store: runs of each load on each store; 5 by default.")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = {"store: runs of each load on each store; 5 by default.",
+        "failover: how often each fault comes; 5 by default."})
     private int rounds;
 
     @Option(names = "--kills", paramLabel = "N", description = {"store: how often a Raft leader is killed; 20 by default.",
@@ -62,13 +67,14 @@ final class BenchCommand implements Callable<Integer> {
     @Option(names = "--puts", paramLabel = "N", defaultValue = "1000000", description = "store: puts of the long run; a million by default, 0 for none.")
     private long puts;
 
-    @Option(names = "--etcd", paramLabel = "FILE", defaultValue = "/usr/bin/etcd", description = "store, load: the program etcd; /usr/bin/etcd by default.")
+    @Option(names = "--etcd", paramLabel = "FILE", defaultValue = "/usr/bin/etcd", description = "store, failover, load: the program etcd; /usr/bin/etcd by default.")
     private Path etcd;
 
-    @Option(names = "--against", paramLabel = "PRODUCT", description = "load: who is measured beside these agents: patroni. Default: nobody.")
+    @Option(names = "--against", paramLabel = "PRODUCT", description = "failover, load: who is measured beside these agents: patroni. Default: nobody.")
     private Optional<Rival> against = Optional.empty();
 
-    @Option(names = "--patroni", paramLabel = "FILE", defaultValue = "/usr/bin/patroni", description = "load: the program patroni; /usr/bin/patroni by default.")
+    @Option(names = "--patroni", paramLabel = "FILE", defaultValue = "/usr/bin/patroni",
+            description = "failover, load: the program patroni; /usr/bin/patroni by default.")
     private Path patroni;
 
     @Option(names = "--phase", paramLabel = "PHASE", split = ",", description = {"load: what the machine suffers from, one after the other:",
@@ -77,7 +83,7 @@ final class BenchCommand implements Callable<Integer> {
     private List<Trouble> phases = List.of(Trouble.values());
 
     @Option(names = "--mode", paramLabel = "MODE", defaultValue = "SYNC",
-            description = "load: how the clusters replicate, async, sync or quorum (synchronous_mode off, on, quorum); sync by default.")
+            description = "failover, load: how the clusters replicate, async, sync or quorum (synchronous_mode off, on, quorum); sync by default.")
     private Replication mode;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Where to put the data. Default: a temporary directory, deleted afterwards.")
@@ -100,13 +106,41 @@ final class BenchCommand implements Callable<Integer> {
             case "store" -> store(narrator);
             case "tick" -> onCluster(narrator, TickBench.MEMBERS, cluster -> new TickBench(cluster, narrator::say).run(seconds.orElse(60)));
             case "probe" -> onCluster(narrator, ProbeBench.MEMBERS, cluster -> new ProbeBench(cluster, narrator::say).run(seconds.orElse(60)));
+            case "failover" -> failover(narrator);
             case "load" -> load(narrator);
             case "plan" -> onCluster(narrator, PlanBench.MEMBERS, cluster -> new PlanBench(cluster, new Foresight(), narrator::text).run(PLANS));
-            default -> throw new UsageError("'" + what + "' cannot be measured; what can is: store, tick, probe, load, plan.");
+            default -> throw new UsageError("'" + what + "' cannot be measured; what can is: store, tick, probe, failover, load, plan.");
         };
     }
 
     private int load(Narrator narrator) {
+        return besideRival(narrator, (ground, clusters) -> {
+            LoadBench bench = new LoadBench(clusters, new LoadBench.Plan(phases, seconds.orElse(300), kills.orElse(0), ground.place(),
+                    ground.binDir()), narrator::step);
+            report(narrator, bench::run, bench::table);
+        });
+    }
+
+    private int failover(Narrator narrator) {
+        return besideRival(narrator, (ground, clusters) -> {
+            FailoverBench bench = new FailoverBench(clusters, narrator::step);
+            report(narrator, () -> bench.run(rounds), bench::table);
+        });
+    }
+
+    /** Prints the table also of a run that fails half-way. */
+    private void report(Narrator narrator, Runnable run, Supplier<String> table) {
+        try {
+            run.run();
+        } finally {
+            if (!table.get().isEmpty()) {
+                narrator.chapter("Result, replication " + mode);
+                narrator.text(table.get());
+            }
+        }
+    }
+
+    private int besideRival(Narrator narrator, BiConsumer<DrillGround, Map<String, LocalCluster>> bench) {
         Optional<PatroniPrograms> programs;
         try {
             programs = against.map(rival -> PatroniPrograms.at(patroni, etcd));
@@ -118,16 +152,7 @@ final class BenchCommand implements Callable<Integer> {
             clusters.put("matriarch", ground.cluster(LoadBench.MEMBERS, LocalNetwork.loopback(), mode));
             programs.ifPresent(found -> clusters.put("patroni", ground.cluster(LoadBench.MEMBERS, LocalNetwork.loopback(), mode,
                     plan -> PatroniCluster.create(plan, found))));
-            LoadBench bench = new LoadBench(clusters, new LoadBench.Plan(phases, seconds.orElse(300), kills.orElse(0), ground.place(),
-                    ground.binDir()), narrator::step);
-            try {
-                bench.run();
-            } finally {
-                if (!bench.table().isEmpty()) {
-                    narrator.chapter("Result, replication " + mode);
-                    narrator.text(bench.table());
-                }
-            }
+            bench.accept(ground, clusters);
         });
     }
 

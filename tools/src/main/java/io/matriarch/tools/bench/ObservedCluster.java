@@ -4,6 +4,7 @@ import io.matriarch.tools.drill.AgentSite;
 import io.matriarch.tools.drill.GapMeter;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.RestDoor;
 import io.matriarch.tools.drill.SteadyWriter;
 import io.matriarch.tools.drill.Wait;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.function.BooleanSupplier;
@@ -95,6 +95,29 @@ final class ObservedCluster implements AutoCloseable {
         primary.killNode();
         awaitWrite(() -> writer.hasWrittenInSessionSince(killed));
         primary.start();
+    }
+
+    /** Kills the postmaster of the primary, and waits until writes go on. */
+    void losePostmaster() {
+        LocalAgent primary = cluster.awaitPrimary(PATIENCE);
+        long killed = System.nanoTime();
+        primary.killPostmaster();
+        awaitWrite(() -> writer.hasWrittenInSessionSince(killed));
+    }
+
+    /** Asks the primary for a switchover, and waits until writes go on. */
+    void switchOver(String candidate) {
+        LocalAgent primary = cluster.awaitPrimary(PATIENCE);
+        RestDoor.Reply reply = primary.rest().post("/switchover", Map.of("leader", primary.name(), "candidate", candidate))
+                .orElseThrow(() -> new BenchException(product + ": " + primary.name() + " does not answer"));
+        if (reply.status() != 200) {
+            throw new BenchException(product + ": the switchover was answered with " + reply.status() + " " + reply.text());
+        }
+        awaitWrite();
+    }
+
+    SteadyWriter writer() {
+        return writer;
     }
 
     private void awaitWrite(BooleanSupplier written) {

@@ -1,14 +1,11 @@
 package io.matriarch.tools.bench;
 
 import io.matriarch.tools.drill.FigureTable;
-import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.RestDoor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -96,15 +93,10 @@ public final class PlanBench {
     }
 
     private Row switchover(ObservedCluster observed) {
-        LocalAgent primary = cluster.awaitPrimary(PATIENCE);
         Prediction foretold = predictor.switchover(cluster);
         observed.begin();
         String candidate = foretold.leaders.iterator().next(); // as in the command that a plan ends with
-        RestDoor.Reply reply = primary.rest().post("/switchover", Map.of("leader", primary.name(), "candidate", candidate))
-                .orElseThrow(() -> new BenchException(primary.name() + " does not answer"));
-        if (reply.status() != 200) {
-            throw new BenchException("the switchover was answered with " + reply.status() + " " + reply.text());
-        }
+        observed.switchOver(candidate);
         return row("switchover", foretold, observed);
     }
 

@@ -189,7 +189,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** The replicas that commits wait for, as an agent tells it; none when it does not answer. */
-    Set<String> synchronousReplicas(LocalAgent asked) {
+    public Set<String> synchronousReplicas(LocalAgent asked) {
         Object members = asked.rest().object("/cluster").map(c -> c.get("members")).orElse(List.of());
         return members instanceof List<?> list ? list.stream().filter(m -> m instanceof Map<?, ?> map
                 && String.valueOf(map.get("role")).matches("sync_standby|quorum_standby"))

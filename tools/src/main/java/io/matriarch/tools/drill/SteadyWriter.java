@@ -9,8 +9,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * An application that writes all the time: one row per transaction, each with the next number. On an error it goes to
@@ -33,6 +36,10 @@ public final class SteadyWriter implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private final SynchronousQueue<Connection> found = new SynchronousQueue<>();
     private final BitSet acknowledged = new BitSet();
+    /** Tries at each server since the last failed write. */
+    private final Map<NodeSql, Integer> tries = new ConcurrentHashMap<>();
+    private final AtomicLong failedWrites = new AtomicLong();
+    private final AtomicLong failedRetries = new AtomicLong();
     private volatile boolean stopping;
     private volatile boolean seeking = true;
     private volatile long sessionSince;
@@ -80,6 +87,16 @@ public final class SteadyWriter implements AutoCloseable {
         synchronized (acknowledged) {
             return acknowledged.cardinality();
         }
+    }
+
+    /** How many writes ended with an error. */
+    public long failedWrites() {
+        return failedWrites.get();
+    }
+
+    /** How many retries after such errors found no primary, counted at the server that then took the writes. */
+    public long failedRetries() {
+        return failedRetries.get();
     }
 
     /** Whether a row was acknowledged in a session that began after a moment of {@link System#nanoTime}. */
@@ -167,6 +184,8 @@ public final class SteadyWriter implements AutoCloseable {
             }
         } catch (SQLException e) {
             // The server went away or turned read-only: look for another one.
+            failedWrites.incrementAndGet();
+            tries.clear();
             seeking = true;
         }
         return number;
@@ -183,6 +202,7 @@ public final class SteadyWriter implements AutoCloseable {
             while (!stopping) {
                 if (seeking || isSlow() && candidate != server) {
                     connection = offer(candidate, connection);
+                    tries.merge(candidate, 1, Integer::sum);
                 }
                 Thread.sleep(RETRY.toMillis());
             }
@@ -210,6 +230,7 @@ public final class SteadyWriter implements AutoCloseable {
                     writing.abort(Runnable::run); // the writer comes to look for another one
                 }
                 if (writable && seeking && found.offer(connection, 1, TimeUnit.SECONDS)) {
+                    failedRetries.addAndGet(tries.getOrDefault(candidate, 0));
                     server = candidate;
                     return null;
                 }

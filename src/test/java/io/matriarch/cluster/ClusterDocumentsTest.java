@@ -250,9 +250,9 @@ class ClusterDocumentsTest {
 
     @Test
     void aHoldCountsUnderTheLockOfItsWriterOnly() {
-        assertTrue(view("leader", "a", "hold", ClusterDocuments.hold(SEVEN)).isHeld());
-        assertFalse(view("leader", "a", "hold", ClusterDocuments.hold(new Revision(6))).isHeld());
-        assertFalse(view("hold", ClusterDocuments.hold(SEVEN)).isHeld());
+        assertTrue(view("leader", "a", "hold", ClusterDocuments.hold(new Hold(SEVEN, SEVEN))).isHeld());
+        assertFalse(view("leader", "a", "hold", ClusterDocuments.hold(new Hold(new Revision(6), SEVEN))).isHeld());
+        assertFalse(view("hold", ClusterDocuments.hold(new Hold(SEVEN, SEVEN))).isHeld());
         assertFalse(view("leader", "a", "hold", "x").isHeld());
         assertFalse(view("leader", "a").isHeld());
     }

@@ -237,4 +237,30 @@ public interface DcsContract extends LeaderLockContract {
             assertTrue(trio.view().member(spaced).isPresent());
         }
     }
+
+    @Test
+    default void aHoldIsOfTheHolderAndEndsWithItsOwnLease(TestInfo test) {
+        try (Trio trio = Trio.open(this, test)) {
+            LeaderLock lock = trio.acquire(0, trio.longLease());
+            LeaderLock other = new LeaderLock(Trio.A, trio.freshLease(), lock.epoch());
+            Trio.assertRejected(trio.member(1).writeHold(other, lock.epoch(), trio.freshLease(), trio.longLease(), Trio.PATIENCE));
+            Trio.assertApplied(trio.member(0).writeHold(lock, lock.epoch(), trio.freshLease(), trio.longLease(), Trio.PATIENCE));
+            Trio.assertRejected(trio.member(1).deleteHold(other, Trio.PATIENCE));
+            assertTrue(trio.view().isHeld());
+            Trio.assertApplied(trio.member(0).deleteHold(lock, Trio.PATIENCE));
+            assertFalse(trio.view().isHeld());
+            Trio.assertApplied(trio.member(0).writeHold(lock, lock.epoch(), trio.freshLease(), shortLease(), Trio.PATIENCE));
+            trio.await("the hold is gone", view -> view.hold().isEmpty());
+            assertTrue(trio.view().isLockedBy(Trio.A));
+        }
+    }
+
+    @Test
+    default void theFailoverKeyKeepsTheDrain(TestInfo test) {
+        try (Trio trio = Trio.open(this, test)) {
+            Optional<Duration> drain = Optional.of(Duration.ofMillis(7500));
+            Trio.assertApplied(trio.member(0).requestFailover(Optional.of(Trio.A), Optional.empty(), Optional.empty(), drain, Trio.PATIENCE));
+            assertEquals(drain, trio.view().failover().map(FailoverRequest::drain));
+        }
+    }
 }

@@ -149,4 +149,20 @@ class SimulatedDcs implements Dcs {
     public void close() {
         real.close();
     }
+
+    @Override
+    public WriteResult requestFailover(Optional<MemberName> leader, Optional<MemberName> candidate, Optional<String> scheduledAt,
+                                       Optional<Duration> drain, Duration timeout) {
+        return real.requestFailover(leader, candidate, scheduledAt, drain, timeout);
+    }
+
+    @Override
+    public WriteResult writeHold(LeaderLock mine, Revision since, LeaseId lease, Duration duration, Duration timeout) {
+        return real.writeHold(mine, since, lease, duration, timeout);
+    }
+
+    @Override
+    public WriteResult deleteHold(LeaderLock mine, Duration timeout) {
+        return real.deleteHold(mine, timeout);
+    }
 }

@@ -43,7 +43,7 @@ class LeaderPlanTest {
         assertEquals("""
                 Would be done: b takes over from a
                 b leads afterwards. No writes for about 0.5 s. No commit is lost.
-                  1. a writes a checkpoint and stops PostgreSQL, which disconnects its clients
+                  1. a writes a checkpoint, gives running transactions up to 2 s while routers hold new connections, and stops PostgreSQL
                   2. b gets the rest of the log (it is 120 bytes behind now) and the leader lock
                   3. b is promoted, and takes writes; a starts again as its replica
                 If b cannot get all of the log within 3 s, another replica that has it leads, or a goes on.

@@ -46,7 +46,7 @@ class PlanCommandsTest {
         assertEquals("""
                 Would be done: PostgreSQL of a, b and c restarts
                 a leads afterwards. No writes for about 0.3 s. No commit is lost.
-                  1. a restarts in place, as the primary: its clients are disconnected, and writes fail until it is back
+                  1. a gives running transactions up to 2 s while routers hold new connections, and restarts in place, as the primary: its sessions end
                   2. b and c restart one after the other, which disconnects their readers
                 Better: the replicas first, by --role replica, and a once they are back.
                 If a is not back after 300 s, another member takes over.

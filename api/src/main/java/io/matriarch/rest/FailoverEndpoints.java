@@ -63,7 +63,7 @@ final class FailoverEndpoints {
             eligibility.check(order, view);
         }
         WriteResult written = ports.dcs().requestFailover(order.leader().map(MemberName::new),
-                order.candidate().map(MemberName::new), order.at().map(TimeText::iso), ClusterReader.TIMEOUT);
+                order.candidate().map(MemberName::new), order.at().map(TimeText::iso), order.drain(), ClusterReader.TIMEOUT);
         if (written instanceof WriteResult.Rejected || written instanceof WriteResult.Unknown && order.at().isPresent()) {
             return Reply.text(503, "failed to write failover key into DCS");
         }
@@ -80,7 +80,7 @@ final class FailoverEndpoints {
         Revision since = written instanceof WriteResult.Applied a ? a.revision() : before.revision();
         boolean isWritten = written.isApplied();
         Duration loopWait = cluster.status().map(s -> s.settings().loopWait()).orElse(SHORTEST_LOOP_WAIT);
-        long seconds = 2 * Math.max(SHORTEST_LOOP_WAIT.toSeconds(), loopWait.toSeconds());
+        long seconds = 2 * Math.max(SHORTEST_LOOP_WAIT.toSeconds(), loopWait.toSeconds()) + order.drain().map(Duration::toSeconds).orElse(0L);
         Tick end = ports.ticker().now().plus(Duration.ofSeconds(seconds));
         while (ports.ticker().now().isBefore(end)) {
             Optional<ClusterView> view = ports.dcs().view(FRESH_ENOUGH, FRESH_ENOUGH)

@@ -1,6 +1,7 @@
 package io.matriarch.rest;
 
 import io.matriarch.cluster.ClusterView;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Map;
@@ -14,9 +15,10 @@ import java.util.stream.Stream;
  * @param leader     whom to move it from; present for a switchover
  * @param candidate  whom to move it to
  * @param at         when; empty for now
+ * @param drain      how long running transactions may take; empty for the usual time
  */
 record FailoverOrder(boolean switchover, Optional<String> leader, Optional<String> candidate,
-                     Optional<OffsetDateTime> at) {
+                     Optional<OffsetDateTime> at, Optional<Duration> drain) {
 
     /**
      * Checks a request body.
@@ -48,7 +50,7 @@ record FailoverOrder(boolean switchover, Optional<String> leader, Optional<Strin
         if (at.isPresent() && Stream.of(leader, candidate).flatMap(Optional::stream).anyMatch(name -> name.indexOf('/') >= 0)) {
             throw Refusal.text(412, "no member has a slash in its name"); // an appointment is not compared with the members
         }
-        return new FailoverOrder(switchover || leader.isPresent(), leader, candidate, at);
+        return new FailoverOrder(switchover || leader.isPresent(), leader, candidate, at, DrainField.of(body));
     }
 
     /** {@code switchover} or {@code failover}. */

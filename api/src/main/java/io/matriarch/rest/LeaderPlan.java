@@ -81,7 +81,7 @@ public final class LeaderPlan {
             return new Plan(Optional.empty(), to + " leads this standby cluster instead of " + from + when, Plan.Outcome.same(Optional.of(to)),
                     List.of(from + " hands the leader lock to " + to, to + " streams from the other cluster, and all others from " + to), silent(ground));
         }
-        List<String> steps = List.of(from + " writes a checkpoint and stops PostgreSQL, which disconnects its clients",
+        List<String> steps = List.of(from + " writes a checkpoint, " + DrainField.told(order.drain()) + ", and stops PostgreSQL",
                 to + " gets the rest of the log (it is " + Words.bytes(ground.behind(to)) + " behind now) and the leader lock",
                 to + " is promoted, and takes writes; " + from + " starts again as its replica");
         List<String> remarks = new ArrayList<>();

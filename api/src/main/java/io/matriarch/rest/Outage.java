@@ -3,6 +3,7 @@ package io.matriarch.rest;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.ha.Drained;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +58,15 @@ public record Outage(Optional<MemberName> from, MemberName to, Instant began, In
         Instant start = began.orElse(between.isEmpty() ? leads.at() : between.get(0).at());
         List<JournalEvent> told = events.stream().filter(event -> !event.at().isAfter(leads.at().plus(AFTERWARDS))
                 && !event.at().isBefore(ORDERS.contains(event.name()) ? later(after, start.minus(BEFORE)) : start)).toList();
-        return Optional.of(new Outage(from, leads.member(), start, leads.at(), told));
+        return Optional.of(new Outage(from, leads.member(), drained(between, from, start).orElse(start), leads.at(), told));
+    }
+
+    /** The end of the drain of a stop that was decided at some moment: until then clients were served. */
+    static Optional<Instant> drained(List<JournalEvent> events, Optional<MemberName> primary, Instant decided) {
+        return events.stream().filter(event -> primary.equals(Optional.of(event.member())) && !event.at().isBefore(decided)
+                        && (event.name().equals(Drained.EVENT) || event.name().startsWith("HAND_OVER") || event.name().startsWith("FENCE")
+                        || LEADS.contains(event.name())))
+                .findFirst().filter(event -> event.name().equals(Drained.EVENT)).map(JournalEvent::at);
     }
 
     /** An order that came before the leadership that ended has had its effect. */

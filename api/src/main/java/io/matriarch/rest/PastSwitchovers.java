@@ -3,6 +3,7 @@ package io.matriarch.rest;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.ha.Rule;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.Optional;
 /**
  * For how long no client could write during the last planned switchovers of a cluster, by the journals of its members. Between its
  * decision to stop and the end of its lock the old primary writes a checkpoint, during which writes go on, and stops: half of that time
- * counts. Pure.
+ * counts, unless the journal has the end of the drain. Pure.
  *
  * @param times the newest last
  */
@@ -36,6 +37,10 @@ record PastSwitchovers(List<Duration> times) {
     }
 
     private static Duration gap(List<JournalEvent> events, JournalEvent stop, JournalEvent next) {
+        Optional<Instant> drained = Outage.drained(events, Optional.of(stop.member()), stop.at());
+        if (drained.isPresent()) {
+            return Duration.between(drained.get(), next.at());
+        }
         Duration whole = Duration.between(stop.at(), next.at());
         return events.stream().filter(event -> event.name().startsWith(Rule.HAND_OVER.name()) && event.at().isAfter(stop.at()) && event.at().isBefore(next.at()))
                 .findFirst().map(given -> whole.minus(Duration.between(stop.at(), given.at()).dividedBy(2))).orElse(whole);

@@ -1,6 +1,7 @@
 package io.matriarch.rest;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.DrainTime;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
@@ -55,7 +56,8 @@ final class PostgresEndpoints {
         refuseWhileBusy(status);
         Duration start = order.timeout().orElse(status.settings().primaryStartTimeout());
         Duration startTimeout = start.isZero() ? status.settings().pgCtlTimeout() : start;
-        AgentControl.Reply done = control.restart(startTimeout, startTimeout.plus(status.settings().pgCtlTimeout()));
+        AgentControl.Reply done = control.restart(startTimeout, DrainField.of(body).orElse(DrainTime.USUAL),
+                startTimeout.plus(status.settings().pgCtlTimeout()));
         return done.ok() ? Reply.text(200, "restarted successfully")
                 : Reply.text(503, done.message().isBlank() ? "restart failed" : done.message());
     }

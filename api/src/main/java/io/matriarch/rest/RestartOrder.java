@@ -1,7 +1,8 @@
 package io.matriarch.rest;
 
-import io.matriarch.config.UnitText;
+import io.matriarch.cluster.DrainTime;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.config.UnitText;
 import io.matriarch.ha.RestartConditions;
 import io.matriarch.ha.ScheduledRestart;
 import java.time.Duration;
@@ -46,6 +47,7 @@ record RestartOrder(Optional<OffsetDateTime> at, RestartConditions conditions, O
                     timeout = Optional.of(timeout(e.getValue()));
                     request.put("timeout", timeout.get().toSeconds());
                 }
+                case DrainTime.FIELD -> DrainField.of(body).ifPresent(drain -> request.put(DrainTime.FIELD, DrainTime.seconds(drain)));
                 case "restart_pending" -> { } // its presence is its meaning
                 default -> throw Refusal.text(400, "Unknown filter for the scheduled restart: " + e.getKey());
             }

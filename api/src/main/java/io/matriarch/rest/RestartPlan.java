@@ -1,5 +1,6 @@
 package io.matriarch.rest;
 
+import io.matriarch.cluster.DrainTime;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.config.DynamicNumber;
@@ -78,7 +79,8 @@ public final class RestartPlan {
         int before = leader.map(restarted::indexOf).orElse(restarted.size());
         replicas(steps, restarted.subList(0, before));
         leader.ifPresent(name -> {
-            steps.add(name + " restarts in place, as the primary: its clients are disconnected, and writes fail until it is back");
+            steps.add(name + " " + DrainField.told(DrainTime.parse(order.request().get(DrainTime.FIELD)))
+                    + ", and restarts in place, as the primary: its sessions end");
             replicas(steps, restarted.subList(before + 1, restarted.size()));
         });
         List<String> remarks = new ArrayList<>();

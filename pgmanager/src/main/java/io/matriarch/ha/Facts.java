@@ -249,4 +249,9 @@ record Facts(Observation seen, HaMemory memory) {
         return new Decision(decision.rule(), decision.reason(), decision.effects(), decision.memory(),
                 decision.next(), all);
     }
+
+    /** The drain of a planned stop; none for a server that does not answer, whose sessions cannot be seen. */
+    Optional<Duration> drain(Duration wanted) {
+        return postgres().connectable() ? Optional.of(wanted) : Optional.empty();
+    }
 }

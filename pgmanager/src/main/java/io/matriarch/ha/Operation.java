@@ -106,19 +106,33 @@ public sealed interface Operation {
      *
      * @param checkpointFirst takes a CHECKPOINT before, so that the stop itself is short
      * @param timeout         after it: immediate, then kill
+     * @param drain           new connections are held first, and running transactions get so long; empty for neither
      */
-    record Stop(StopMode mode, boolean checkpointFirst, Duration timeout) implements Operation {
+    record Stop(StopMode mode, boolean checkpointFirst, Duration timeout, Optional<Duration> drain) implements Operation {
+
+        public Stop(StopMode mode, boolean checkpointFirst, Duration timeout) {
+            this(mode, checkpointFirst, timeout, Optional.empty());
+        }
+
         @Override
         public String label() {
             return "demote";
         }
     }
 
-    /** Stops and starts in the same role. A primary needs the permit before the start. */
-    record Restart(Duration timeout) implements Operation {
+    /**
+     * Stops and starts in the same role. A primary needs the permit before the start.
+     *
+     * @param drain as with a {@link Stop}
+     */
+    record Restart(Duration timeout, Optional<Duration> drain) implements Operation {
 
         /** The outcome when the server runs and is not ready in time; it goes on starting. */
         public static final String STILL_STARTING = "postgres is still starting";
+
+        public Restart(Duration timeout) {
+            this(timeout, Optional.empty());
+        }
 
         @Override
         public String label() {

@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.DrainTime;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
@@ -81,8 +82,15 @@ public record OperatorIntent(boolean shutdown, Optional<Restart> restart, Option
     public record CutRequest(Revision epoch, MemberName asker) {
     }
 
-    /** @param timeout how long the start may take */
-    public record Restart(long id, Duration timeout) {
+    /**
+     * @param timeout how long the start may take
+     * @param drain   how long running transactions may take before the stop
+     */
+    public record Restart(long id, Duration timeout, Duration drain) {
+
+        public Restart(long id, Duration timeout) {
+            this(id, timeout, DrainTime.USUAL);
+        }
     }
 
     /**

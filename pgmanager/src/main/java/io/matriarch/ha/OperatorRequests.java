@@ -76,6 +76,6 @@ public final class OperatorRequests {
     private static Optional<Decision> begin(Facts f) {
         return wish(f).map(r -> f.decide(Rule.RESTART, "restart in progress", Facts.CALM,
                 f.memory().with(m -> m.upkeep.restartTried = r.id()),
-                new Effect.Begin(new Operation.Restart(r.timeout()))));
+                new Effect.Begin(new Operation.Restart(r.timeout(), f.drain(r.drain())))));
     }
 }

@@ -55,7 +55,7 @@ final class RestartSchedule {
         Duration start = wish.timeout().orElse(f.settings().primaryStartTimeout());
         List<Effect> effects = new ArrayList<>(decision.effects());
         effects.add(new Effect.DropScheduledRestart(wish));
-        effects.add(new Effect.Begin(new Operation.Restart(start.isZero() ? f.settings().pgCtlTimeout() : start)));
+        effects.add(new Effect.Begin(new Operation.Restart(start.isZero() ? f.settings().pgCtlTimeout() : start, f.drain(wish.drain()))));
         return Facts.noting(new Decision(Rule.SCHEDULED_RESTART, "restart initiated", effects, decision.memory(), Facts.CALM,
                 decision.notes()), List.of(now));
     }

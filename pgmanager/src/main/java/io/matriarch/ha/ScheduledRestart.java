@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.DrainTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -29,5 +30,10 @@ public record ScheduledRestart(Instant at, String schedule, RestartConditions co
         Map<String, Object> document = new LinkedHashMap<>(request);
         document.put("schedule", schedule);
         return document;
+    }
+
+    /** How long running transactions may take before the stop. */
+    public Duration drain() {
+        return DrainTime.parse(request.get(DrainTime.FIELD)).orElse(DrainTime.USUAL);
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.ha;
 
 import io.matriarch.cluster.ClusterStatus;
+import io.matriarch.cluster.DrainTime;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.PostgresRole;
 import java.time.Duration;
@@ -57,8 +58,9 @@ final class Shutdown {
         if (f.postgres().alive() || f.postgres().mayWrite()) {
             boolean primary = f.postgres().role() == PostgresRole.PRIMARY;
             Duration limit = primary ? f.primaryStopTimeout() : f.settings().pgCtlTimeout();
+            Optional<Duration> drain = primary && f.holds() ? f.drain(DrainTime.USUAL) : Optional.empty();
             return f.decide(Rule.SHUTDOWN_STOPS, "stopping PostgreSQL", Facts.CALM,
-                    new Effect.Begin(new Operation.Stop(Operation.StopMode.FAST, primary, limit)));
+                    new Effect.Begin(new Operation.Stop(Operation.StopMode.FAST, primary, limit, drain)));
         }
         return leave(f, true);
     }

@@ -112,7 +112,7 @@ final class Switchover {
             m.switchover = Optional.of(move);
         });
         return Facts.noting(f.decide(Rule.SWITCHOVER_STOPS, action + ": demoting myself", Facts.CALM, memory,
-                new Effect.Begin(new Operation.Stop(Operation.StopMode.FAST, true, f.primaryStopTimeout()))), notes);
+                new Effect.Begin(new Operation.Stop(Operation.StopMode.FAST, true, f.primaryStopTimeout(), f.drain(request.drain())))), notes);
     }
 
     /** The primary has stopped under the lock: give the lock to a member that has everything, or take it up again. */

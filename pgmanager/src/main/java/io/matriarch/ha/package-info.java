@@ -29,7 +29,7 @@
  * <li>Replication slots: {@link SlotDuty}, {@link WantedSlots}, {@link SlotStep}, {@link SlotName}, {@link SlotState},
  * {@link LogicalSlot}
  * <li>Long operations (begun by an effect, observed on later ticks): {@link Operation}, {@link RunningTask}, {@link Founding}
- * <li>Operators (and the end of the agent): {@link OperatorIntent}, {@link OperatorRequests}, {@link Switchover},
+ * <li>Operators (and the end of the agent): {@link OperatorIntent}, {@link OperatorRequests}, {@link DrainProgress}, {@link Drained}, {@link Switchover},
  * {@link Paused}, {@link Appointment}, {@link RestartSchedule}, {@link ScheduledRestart}, {@link RestartConditions},
  * {@link Shutdown}, {@link LeaveRunning}, {@link Forecast}
  * <li>The user's callbacks: {@link Callbacks}, {@link CallbackAction}

@@ -21,6 +21,11 @@ public interface AgentControl {
     /** Restarts PostgreSQL and waits until it is done. */
     Reply restart(Duration startTimeout, Duration patience);
 
+    /** The same, with another than the usual time for running transactions. */
+    default Reply restart(Duration startTimeout, Duration drain, Duration patience) {
+        return restart(startTimeout, patience);
+    }
+
     /**
      * Has PostgreSQL restarted at a later time.
      *

@@ -1,7 +1,9 @@
 package io.matriarch.loop;
 
+import io.matriarch.cluster.JournalEvent;
 import io.matriarch.ha.Chronicle;
 import io.matriarch.ha.Decision;
+import io.matriarch.ha.Drained;
 import io.matriarch.ha.Effect;
 import io.matriarch.ha.Observation;
 import io.matriarch.ha.Rule;
@@ -38,6 +40,10 @@ public final class DecisionJournal {
     void add(Observation seen, Decision decision, Optional<Effect> failed, Optional<Instant> renewed) {
         add(seen.wall(), decision, failed);
         chronicle.tell(seen, decision, failed, renewed).ifPresent(events::add);
+    }
+
+    void add(Observation seen, Drained drained) {
+        events.add(new JournalEvent(seen.wall().minus(seen.now().since(drained.at())), seen.settings().me(), Drained.EVENT, drained.text(), Map.of()));
     }
 
     /** What is worth being kept for longer. */

@@ -41,6 +41,7 @@ public final class HaLoop {
     private final FailsafeRounds failsafe;
     private final LockLease lease;
     private final PeerWatch peers;
+    private final HoldKeeper holds;
     private final OperatorDesk desk = new OperatorDesk(this::wake, this::promise);
     private final DecisionJournal journal = new DecisionJournal();
     private final DecisionLog log = new DecisionLog();
@@ -66,6 +67,7 @@ public final class HaLoop {
         this.deadline = new Deadline(ports.ticker(), keeper);
         this.failsafe = new FailsafeRounds(ports, keeper);
         this.peers = new PeerWatch(ports);
+        this.holds = new HoldKeeper(ports, deadline);
         this.viewSeen = ports.ticker().now();
         keeper.onChange(this::wake);
         keeper.onProof(ports.postgres()::feed);
@@ -145,6 +147,7 @@ public final class HaLoop {
         }
         Observation seen = round.seen;
         failsafe.keep(seen);
+        holds.keep(seen);
         boolean leased = lease.adjust(seen);
         if (seen.cluster().isPresent()) {
             session.publishIfDue(seen, round.decision.problem(), deadline.of(PUBLISH, seen.mayWrite()));
@@ -152,7 +155,7 @@ public final class HaLoop {
         Tick next = publish(seen, round.decision);
         watchPeers(ports.ticker().now());
         journal.ticked(ports.ticker().now().since(began));
-        return leased ? ports.ticker().now() : next;
+        return leased ? ports.ticker().now() : holds.before(next);
     }
 
     private AgentControl.FailsafeAnswer promise(MemberName leader, Map<String, Lsn> slots, Duration ttl) {
@@ -203,6 +206,7 @@ public final class HaLoop {
             viewSeen = seen.now();
             viewSeenAt = seen.wall();
         }
+        ports.postgres().takeDrained().ifPresent(drained -> journal.add(seen, drained));
         Decision decision = decider.apply(seen);
         if (seen.task().filter(task -> !task.isRunning()).isPresent()) {
             ports.postgres().acknowledge();

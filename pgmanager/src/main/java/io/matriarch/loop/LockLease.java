@@ -49,7 +49,7 @@ final class LockLease {
         LeaseFit.Fitted fitted = keeper.fit().fitted(seen.settings());
         Duration wanted = fitted.lease();
         boolean due = change.isEmpty() && seen.lock().isValidAt(seen.now()) && mine.isPresent() && isOther(mine.get(), wanted);
-        if (due && isWatchedForNoLonger(seen, mine.get(), wanted)) {
+        if (due && !ports.postgres().wantsHold() && isWatchedForNoLonger(seen, mine.get(), wanted)) { // a new epoch would end the hold
             tried = wanted;
             begin(mine.get(), wanted, fitted.because().map(stall -> ": " + stall.text()).orElse(""));
         } else if (due) {

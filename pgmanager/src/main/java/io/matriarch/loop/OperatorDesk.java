@@ -1,5 +1,6 @@
 package io.matriarch.loop;
 
+import io.matriarch.cluster.DrainTime;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresState;
@@ -128,15 +129,20 @@ final class OperatorDesk implements AgentControl {
 
     @Override
     public Reply restart(Duration startTimeout, Duration patience) {
+        return restart(startTimeout, DrainTime.USUAL, patience);
+    }
+
+    @Override
+    public Reply restart(Duration startTimeout, Duration drain, Duration patience) {
         Pending<OperatorIntent.Restart> mine;
         synchronized (this) {
             if (restart != null) {
                 return new Reply(false, "restart already in progress");
             }
-            mine = new Pending<>(new OperatorIntent.Restart(++lastId, startTimeout));
+            mine = new Pending<>(new OperatorIntent.Restart(++lastId, startTimeout, drain));
             restart = mine;
         }
-        Reply reply = await(mine, patience, "restart failed");
+        Reply reply = await(mine, patience.plus(drain), "restart failed");
         synchronized (this) {
             restart = null;
         }

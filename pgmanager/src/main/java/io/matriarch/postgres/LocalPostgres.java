@@ -11,6 +11,7 @@ import io.matriarch.config.BootstrapConfig;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.ha.CallbackAction;
 import io.matriarch.ha.CutVote;
+import io.matriarch.ha.Drained;
 import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
@@ -56,6 +57,7 @@ public final class LocalPostgres implements Postgres {
     private final OperationRunner runner;
     private final Cut cut;
     private final Hooks hooks;
+    private final Drain drain;
     private final PostgresFactFinder facts;
     private volatile Timeline timeline = Timeline.UNKNOWN;
     private boolean applied;
@@ -92,9 +94,10 @@ public final class LocalPostgres implements Postgres {
         Founding founding = new Founding(dataDirectory, programs, files, starter, bootstrap,
                 new Founding.Tools(settings::get, address, sql, pgpass));
         hooks = new Hooks(settings::get, programs);
+        drain = new Drain(heartbeat, server, exits::tell);
         Operations operations = new Operations(new Operations.Parts(dataDirectory, files, control, server, sql, starter,
                 new ReplicaCreation(dataDirectory, programs, new BaseBackup(dataDirectory, programs), ports), new Rewind(dataDirectory, control, files, programs), founding, hooks),
-                settings::get, pgpass);
+                settings::get, pgpass, drain);
         runner = new OperationRunner(operations::run, exits::tell);
         facts = new PostgresFactFinder(settings::get, address::ordinary, programs, pgpass, this::isRunning);
         cut = new Cut(new Cut.Parts(dataDirectory, files, control, server, sql, programs), settings::get);
@@ -192,6 +195,21 @@ public final class LocalPostgres implements Postgres {
     @Override
     public Optional<LongTaskStatus> task() {
         return runner.status();
+    }
+
+    @Override
+    public boolean wantsHold() {
+        return runner.running().filter(Work::wantsHold).isPresent();
+    }
+
+    @Override
+    public void holdAnnounced() {
+        runner.running().filter(Work::wantsHold).ifPresent(Work::holdAnnounced);
+    }
+
+    @Override
+    public Optional<Drained> takeDrained() {
+        return drain.take();
     }
 
     @Override

@@ -30,13 +30,15 @@ final class Operations {
     private final Supplier<ServerSettings> settings;
     private final PgPass pgpass;
     private final Rejoin rejoin;
+    private final Drain sessions;
 
     /** The tools of the trade. */
     record Parts(DataDirectory dataDirectory, ConfigurationFiles files, ControlFile control, ServerProcess server, LocalSql sql,
                  Starter starter, ReplicaCreation creation, Rewind rewind, Founding founding, Hooks hooks) {
     }
 
-    Operations(Parts parts, Supplier<ServerSettings> settings, PgPass pgpass) {
+    Operations(Parts parts, Supplier<ServerSettings> settings, PgPass pgpass, Drain sessions) {
+        this.sessions = sessions;
         this.parts = parts;
         this.settings = settings;
         this.pgpass = pgpass;
@@ -65,7 +67,7 @@ final class Operations {
         } else if (operation instanceof Operation.Stop o) {
             return stop(work, o);
         } else if (operation instanceof Operation.Restart o) {
-            return restart(work, o.timeout());
+            return restart(work, o.timeout(), o.drain());
         } else if (operation instanceof Operation.Reinitialize o) {
             return reinitialize(work, o);
         } else if (operation instanceof Operation.CopyLogicalSlots o) {
@@ -103,8 +105,16 @@ final class Operations {
     }
 
     private void halt(Work work, StopMode mode, Duration timeout) throws OperationFailedException {
+        halt(work, mode, timeout, Optional.empty());
+    }
+
+    /** The drain comes after the checkpoint and the user's command, so that no connection is held for as long as those take. */
+    private void halt(Work work, StopMode mode, Duration timeout, Optional<Duration> drain) throws OperationFailedException {
         if (parts.server.postmaster().isPresent()) {
             parts.hooks.beforeStop(work);
+            if (drain.isPresent()) {
+                sessions.drain(work, drain.get());
+            }
         }
         parts.server.stop(mode, timeout);
     }
@@ -246,19 +256,19 @@ final class Operations {
         if (stop.checkpointFirst() && stop.mode() != StopMode.IMMEDIATE && parts.server.postmaster().isPresent()) {
             parts.starter.checkpoint(stop.timeout());
         }
-        halt(work, stop.mode(), stop.timeout());
+        halt(work, stop.mode(), stop.timeout(), stop.drain());
         work.show(PostgresState.STOPPED);
         return "stopped";
     }
 
-    private String restart(Work work, Duration timeout) throws OperationFailedException {
+    private String restart(Work work, Duration timeout, Optional<Duration> drain) throws OperationFailedException {
         work.show(PostgresState.RESTARTING);
         boolean primary = parts.server.postmaster().isPresent() ? !parts.starter.isInRecovery() : !parts.dataDirectory.isMarkedStandby();
         Optional<ConfigurationFiles.Source> source = sourceOnDisk();
         if (parts.server.postmaster().isPresent()) {
             parts.starter.checkpoint(patience());
         }
-        halt(work, StopMode.FAST, patience());
+        halt(work, StopMode.FAST, patience(), drain);
         work.show(PostgresState.RESTARTING);
         boolean ready = primary ? parts.starter.startPrimary(work, timeout)
                 : parts.starter.startReplica(work, source.orElse(ConfigurationFiles.Source.NOBODY), timeout);

@@ -7,6 +7,7 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.ha.CallbackAction;
 import io.matriarch.ha.CutVote;
+import io.matriarch.ha.Drained;
 import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
@@ -39,6 +40,23 @@ public interface Postgres extends AutoCloseable {
 
     /** The running operation, or the one that ended last and was not {@linkplain #acknowledge acknowledged}. */
     Optional<LongTaskStatus> task();
+
+    /**
+     * Whether the running operation has come to its drain, or is past it: new connections are to wait until it ends. {@link #onExit}
+     * listeners are told when that begins.
+     */
+    default boolean wantsHold() {
+        return false;
+    }
+
+    /** Lets the drain begin: routers have been told, or cannot be. Without this word it begins a moment later. */
+    default void holdAnnounced() {
+    }
+
+    /** The drain that has ended since the last call. */
+    default Optional<Drained> takeDrained() {
+        return Optional.empty();
+    }
 
     /** Forgets the outcome of an ended operation. */
     void acknowledge();

@@ -15,6 +15,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The kernel's table of processes, read from {@code /proc}. */
 final class ProcessTable {
@@ -99,6 +101,16 @@ final class ProcessTable {
 
     static boolean isServerOf(long pid, Path directory, Set<String> executables) {
         return isServerOf(PROC.resolve(Long.toString(pid)), directory, executables);
+    }
+
+    /** The ids of the children of a process with one thread; none when it is gone. */
+    static Set<Long> children(Identity parent) {
+        try {
+            String listed = Files.readString(PROC.resolve(parent.pid() + "/task/" + parent.pid() + "/children"));
+            return Stream.of(listed.split(" ")).filter(word -> !word.isBlank()).map(Long::valueOf).collect(Collectors.toSet());
+        } catch (IOException e) { // a kernel without that file: Java reads the whole table of processes
+            return ProcessHandle.of(parent.pid()).stream().flatMap(ProcessHandle::children).map(ProcessHandle::pid).collect(Collectors.toSet());
+        }
     }
 
     /** The title or command line of a process, words separated by blanks; empty when it is gone. */

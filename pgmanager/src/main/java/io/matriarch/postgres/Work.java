@@ -17,6 +17,8 @@ final class Work {
     private volatile boolean cancelled;
     private volatile PostgresState shown;
     private volatile boolean preparing;
+    private volatile boolean wantsHold;
+    private volatile boolean holdAnnounced;
 
     Work(Operation operation, Tick begun, BooleanSupplier permit) {
         this.operation = operation;
@@ -59,6 +61,22 @@ final class Work {
 
     boolean isPreparing() {
         return preparing;
+    }
+
+    void askForHold() {
+        wantsHold = true;
+    }
+
+    boolean wantsHold() {
+        return wantsHold;
+    }
+
+    void holdAnnounced() {
+        holdAnnounced = true;
+    }
+
+    boolean isHoldAnnounced() {
+        return holdAnnounced;
     }
 
     /** Ends the operation when it was cancelled. */

@@ -1,6 +1,7 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.Member.MemberRecord;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -73,9 +74,8 @@ public final class ClusterDocuments {
         return Json.write(json);
     }
 
-    /** @param epoch of the writer's leader lock */
-    public static String hold(Revision epoch) {
-        return Json.write(Map.of("epoch", epoch.value()));
+    public static String hold(Hold hold) {
+        return Json.write(new TreeMap<>(Map.of("epoch", hold.epoch().value(), "since", hold.since().value())));
     }
 
     public static String config(Map<String, Object> document) {
@@ -84,10 +84,17 @@ public final class ClusterDocuments {
 
     public static String failover(Optional<MemberName> leader, Optional<MemberName> candidate,
                                   Optional<String> scheduledAt) {
+        return failover(leader, candidate, scheduledAt, Optional.empty());
+    }
+
+    /** The failover key with a field that Patroni and earlier versions ignore. */
+    public static String failover(Optional<MemberName> leader, Optional<MemberName> candidate, Optional<String> scheduledAt,
+                                  Optional<Duration> drain) {
         Map<String, Object> json = new LinkedHashMap<>();
         leader.ifPresent(name -> json.put("leader", name.value()));
         candidate.ifPresent(name -> json.put("member", name.value()));
         scheduledAt.ifPresent(time -> json.put("scheduled_at", time));
+        drain.ifPresent(time -> json.put(DrainTime.FIELD, DrainTime.seconds(time)));
         return Json.write(json);
     }
 
@@ -157,18 +164,20 @@ public final class ClusterDocuments {
         Optional<MemberName> leader;
         Optional<MemberName> candidate;
         Optional<String> scheduledAt = Optional.empty();
+        Duration drain = DrainTime.USUAL;
         if (json.isPresent()) {
             Map<?, ?> fields = json.get() instanceof Map<?, ?> map ? map : Map.of();
             leader = name(fields.get("leader"));
             candidate = name(fields.get("member"));
             scheduledAt = Json.text(fields.get("scheduled_at")).filter(text -> !text.isEmpty());
+            drain = DrainTime.parse(fields.get(DrainTime.FIELD)).orElse(drain);
         } else {
             String[] parts = kv.value().split(":", 3);
             leader = name(parts[0]);
             candidate = parts.length > 1 ? name(parts[1]) : Optional.empty();
         }
         return leader.isEmpty() && candidate.isEmpty() ? Optional.empty()
-                : Optional.of(new FailoverRequest(leader, candidate, scheduledAt, kv.modified()));
+                : Optional.of(new FailoverRequest(leader, candidate, scheduledAt, kv.modified(), drain));
     }
 
     private static TimelineHistory readHistory(StoredKey kv) {
@@ -199,7 +208,8 @@ public final class ClusterDocuments {
     }
 
     private static Optional<Hold> readHold(StoredKey kv) {
-        return Json.object(kv.value()).flatMap(fields -> Json.number(fields.get("epoch"))).map(epoch -> new Hold(new Revision(epoch), kv.modified()));
+        return Json.object(kv.value()).flatMap(fields -> Json.number(fields.get("epoch")).flatMap(epoch ->
+                Json.number(fields.get("since")).map(since -> new Hold(new Revision(epoch), new Revision(since)))));
     }
 
     private static SyncState readSync(StoredKey kv) {

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -8,9 +9,14 @@ import java.util.Optional;
  * @param leader      the member to move it from; given for a switchover, absent for a failover
  * @param candidate   the member to move it to
  * @param scheduledAt ISO-8601 time with offset, as written
+ * @param drain       how long running transactions may take before the primary stops
  */
 public record FailoverRequest(Optional<MemberName> leader, Optional<MemberName> candidate,
-                              Optional<String> scheduledAt, Revision modified) {
+                              Optional<String> scheduledAt, Revision modified, Duration drain) {
+
+    public FailoverRequest(Optional<MemberName> leader, Optional<MemberName> candidate, Optional<String> scheduledAt, Revision modified) {
+        this(leader, candidate, scheduledAt, modified, DrainTime.USUAL);
+    }
 
     public boolean isSwitchover() {
         return leader.isPresent();

@@ -3,6 +3,7 @@ package io.matriarch.dcs;
 import io.matriarch.cluster.ClusterDocuments;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ClusterStatus;
+import io.matriarch.cluster.Hold;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Member.MemberRecord;
@@ -117,6 +118,15 @@ final class ClusterWrites {
 
     Txn deleteAsHolder(LeaderLock mine, String key, Revision expected) {
         return new Txn(heldAnd(mine, key, expected), List.of(delete(Bytes.of(key))), List.of());
+    }
+
+    Txn hold(LeaderLock mine, Revision since, LeaseId lease, Duration duration) {
+        return new Txn(held(mine), List.of(grant(lease, duration),
+                put(Bytes.of(keys.hold()), ClusterDocuments.hold(new Hold(mine.epoch(), since)), lease)), List.of());
+    }
+
+    Txn deleteHold(LeaderLock mine) {
+        return new Txn(held(mine), List.of(delete(Bytes.of(keys.hold()))), List.of());
     }
 
     Txn replace(String key, String value, Optional<Revision> expected) {

@@ -133,6 +133,26 @@ public interface Dcs extends LeaseRenewals, AutoCloseable {
     WriteResult requestFailover(Optional<MemberName> leader, Optional<MemberName> candidate,
                                 Optional<String> scheduledAt, Duration timeout);
 
+    /** The same with the time for running transactions; a store that cannot keep that leaves it at the usual one. */
+    default WriteResult requestFailover(Optional<MemberName> leader, Optional<MemberName> candidate, Optional<String> scheduledAt,
+                                        Optional<Duration> drain, Duration timeout) {
+        return requestFailover(leader, candidate, scheduledAt, timeout);
+    }
+
+    /**
+     * Writes the hold key, which ends by itself after {@code duration} unless it is written again.
+     *
+     * @param lease a fresh identity for each write
+     */
+    default WriteResult writeHold(LeaderLock mine, Revision since, LeaseId lease, Duration duration, Duration timeout) {
+        return new WriteResult.Rejected("this store keeps no hold");
+    }
+
+    /** Ends a hold before its lease does. */
+    default WriteResult deleteHold(LeaderLock mine, Duration timeout) {
+        return new WriteResult.Rejected("this store keeps no hold");
+    }
+
     /** Empties the failover key when its revision is still {@code expected}. */
     WriteResult clearFailover(Revision expected, Duration timeout);
 

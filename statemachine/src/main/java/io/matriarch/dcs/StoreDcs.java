@@ -273,8 +273,24 @@ public final class StoreDcs implements Dcs {
     @Override
     public WriteResult requestFailover(Optional<MemberName> leader, Optional<MemberName> candidate,
                                        Optional<String> scheduledAt, Duration timeout) {
-        return write(writes.replace(keys.failover(), ClusterDocuments.failover(leader, candidate, scheduledAt),
+        return requestFailover(leader, candidate, scheduledAt, Optional.empty(), timeout);
+    }
+
+    @Override
+    public WriteResult requestFailover(Optional<MemberName> leader, Optional<MemberName> candidate, Optional<String> scheduledAt,
+                                       Optional<Duration> drain, Duration timeout) {
+        return write(writes.replace(keys.failover(), ClusterDocuments.failover(leader, candidate, scheduledAt, drain),
                 Optional.empty()), timeout);
+    }
+
+    @Override
+    public WriteResult writeHold(LeaderLock mine, Revision since, LeaseId lease, Duration duration, Duration timeout) {
+        return writeAsHolder(writes.hold(mine, since, lease, duration), timeout);
+    }
+
+    @Override
+    public WriteResult deleteHold(LeaderLock mine, Duration timeout) {
+        return writeAsHolder(writes.deleteHold(mine), timeout);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
 import io.matriarch.dcs.WriteResult;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,12 @@ interface ClusterAccess extends AutoCloseable {
 
     WriteResult requestFailover(Optional<MemberName> leader, Optional<MemberName> candidate,
                                 Optional<String> scheduledAt);
+
+    /** The same with the time for running transactions, where that can be kept. */
+    default WriteResult requestFailover(Optional<MemberName> leader, Optional<MemberName> candidate, Optional<String> scheduledAt,
+                                        Optional<Duration> drain) {
+        return requestFailover(leader, candidate, scheduledAt);
+    }
 
     WriteResult clearFailover(Revision expected);
 

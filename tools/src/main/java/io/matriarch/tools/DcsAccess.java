@@ -116,6 +116,12 @@ final class DcsAccess implements ClusterAccess {
     }
 
     @Override
+    public WriteResult requestFailover(Optional<MemberName> leader, Optional<MemberName> candidate, Optional<String> scheduledAt,
+                                       Optional<Duration> drain) {
+        return dcs.requestFailover(leader, candidate, scheduledAt, drain, PATIENCE);
+    }
+
+    @Override
     public WriteResult clearFailover(Revision expected) {
         return dcs.clearFailover(expected, PATIENCE);
     }

@@ -25,6 +25,9 @@ final class FailoverCommand implements Callable<Integer> {
     private boolean force;
 
     @Mixin
+    private DrainOption drain;
+
+    @Mixin
     private GroupOption group;
 
     @ArgGroup(exclusive = false)
@@ -41,10 +44,10 @@ final class FailoverCommand implements Callable<Integer> {
     public Integer call() {
         try (CtlSession session = CtlSession.open(root, cluster)) {
             if (plan != null) {
-                LeaderChange change = new LeaderChange(session, root.context().clock(), true);
+                LeaderChange change = new LeaderChange(session, root.context().clock(), true, drain);
                 return plan.show(root, session, ground -> change.failoverPlan(ground, candidate), LeaderChange::exactly);
             }
-            new LeaderChange(session, root.context().clock(), force).failover(candidate);
+            new LeaderChange(session, root.context().clock(), force, drain).failover(candidate);
             return 0;
         }
     }

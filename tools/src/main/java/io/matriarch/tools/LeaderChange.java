@@ -27,12 +27,14 @@ final class LeaderChange {
     private final CtlSession session;
     private final Clock clock;
     private final boolean force;
+    private final DrainOption drain;
 
     /** @param force ask nothing */
-    LeaderChange(CtlSession session, Clock clock, boolean force) {
+    LeaderChange(CtlSession session, Clock clock, boolean force, DrainOption drain) {
         this.session = session;
         this.clock = clock;
         this.force = force;
+        this.drain = drain;
     }
 
     /** @throws CtlError when it cannot be, or the operator said no */
@@ -67,7 +69,7 @@ final class LeaderChange {
         if (at.isPresent() && view.isPaused()) {
             throw new CtlError("Can't schedule switchover in the paused state");
         }
-        return new Request("switchover", Optional.of(from), to, at);
+        return new Request("switchover", Optional.of(from), to, at, drain);
     }
 
     /** @throws CtlError when it cannot be, or the operator said no */
@@ -89,7 +91,7 @@ final class LeaderChange {
     }
 
     private Request failoverOf(ClusterView view, Optional<String> candidate) {
-        return new Request("failover", Optional.empty(), candidate(view, candidate, "failover"), Optional.empty());
+        return new Request("failover", Optional.empty(), candidate(view, candidate, "failover"), Optional.empty(), drain);
     }
 
     /** The options that name the planned successor, whoever may be a better one by then. */
@@ -97,13 +99,14 @@ final class LeaderChange {
         return List.of(List.of("--candidate", plan.outcome().leader().orElseThrow().value()), List.of("--force"));
     }
 
-    private record Request(String action, Optional<String> leader, Optional<String> candidate, Optional<String> at) {
+    private record Request(String action, Optional<String> leader, Optional<String> candidate, Optional<String> at, DrainOption drain) {
 
         Map<String, Object> body() {
             Map<String, Object> body = new HashMap<>();
             body.put("candidate", candidate.orElse(null));
             leader.ifPresent(l -> body.put("leader", l));
             at.ifPresent(t -> body.put("scheduled_at", t));
+            drain.addTo(body);
             return body;
         }
     }
@@ -195,7 +198,7 @@ final class LeaderChange {
 
     private void writeKey(Request request) {
         WriteResult result = session.store().requestFailover(request.leader().map(MemberName::new),
-                request.candidate().map(MemberName::new), request.at());
+                request.candidate().map(MemberName::new), request.at(), drain.time());
         if (result instanceof WriteResult.Rejected rejected) {
             throw new CtlError("the store refused the request: " + rejected.why());
         }

@@ -66,6 +66,9 @@ final class RestartCommand implements Callable<Integer> {
     private boolean force;
 
     @Mixin
+    private DrainOption drain;
+
+    @Mixin
     private GroupOption group;
 
     @ArgGroup(exclusive = false)
@@ -155,6 +158,7 @@ final class RestartCommand implements Callable<Integer> {
             body.put("schedule", t);
         });
         timeout.ifPresent(t -> body.put("timeout", t));
+        drain.addTo(body);
         return body;
     }
 

@@ -31,6 +31,9 @@ final class SwitchoverCommand implements Callable<Integer> {
     private boolean force;
 
     @Mixin
+    private DrainOption drain;
+
+    @Mixin
     private GroupOption group;
 
     @ArgGroup(exclusive = false)
@@ -47,10 +50,10 @@ final class SwitchoverCommand implements Callable<Integer> {
     public Integer call() {
         try (CtlSession session = CtlSession.open(root, cluster)) {
             if (plan != null) {
-                LeaderChange change = new LeaderChange(session, root.context().clock(), true);
+                LeaderChange change = new LeaderChange(session, root.context().clock(), true, drain);
                 return plan.show(root, session, ground -> change.switchoverPlan(ground, leader, candidate, scheduled), LeaderChange::exactly);
             }
-            new LeaderChange(session, root.context().clock(), force)
+            new LeaderChange(session, root.context().clock(), force, drain)
                     .switchover(leader, candidate, scheduled);
             return 0;
         }

@@ -17,6 +17,8 @@ import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.ClientConfig;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
+import io.matriarch.contract.MemoryReplicatedStore;
+import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.raft.ChangeReport;
 import io.matriarch.raft.GroupChange;
@@ -79,6 +81,7 @@ final class FakeWorld {
     GroupStatus group = new GroupStatus("/service", GroupStatus.Formation.FORMED, List.of(), "", List.of());
     SortedMap<String, String> objections = new TreeMap<>(Map.of("a:1", "", "b:1", ""));
     Optional<String> scope = Optional.of("batman");
+    private final ReplicatedStore replicated = new MemoryReplicatedStore();
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
@@ -228,6 +231,11 @@ final class FakeWorld {
         @Override
         public Known readKnown() {
             return new Known(read(), majority);
+        }
+
+        @Override
+        public ReplicatedStore replicated() {
+            return replicated;
         }
 
         @Override

@@ -139,7 +139,7 @@ class PlanCommandsTest {
                   3. every PostgreSQL needs a restart for: max_connections
                   4. the extension says whether a reload is enough for: pg_stat_statements.max
                 Not taken as written: loop_wait: 0 is below 1; 1 will be used; port: the agent sets it itself.
-                Nothing is restarted by itself. Afterwards: matriarch restart batman --pending --role replica, then --role primary.
+                Nothing is restarted by itself. Afterwards: matriarch roll restart batman
                 The cluster is paused from then on: see pause --plan.
                 matriarch edit-config -p max_connections=200 -p work_mem=8MB -p port=1 -p pg_stat_statements.max=1 -s loop_wait=0 -s pause=true --force
                 """, plan("edit-config", "--plan", "-p", "max_connections=200", "-p", "work_mem=8MB", "-p", "port=1", "-p", "pg_stat_statements.max=1",

@@ -106,7 +106,8 @@ public final class ConfigPlan {
             remarks.add("Not taken as written: " + String.join("; ", adjusted) + ".");
         }
         if (changed.containsKey(Taking.RESTART)) {
-            remarks.add("Nothing is restarted by itself. Afterwards: matriarch restart " + ground.cluster() + " --pending --role replica, then --role primary.");
+            remarks.add("Nothing is restarted by itself. Afterwards: matriarch " + (ground.view().members().size() > 1
+                    ? "roll restart " + ground.cluster() : "restart " + ground.cluster() + " --pending"));
         }
         if (follows) {
             remarks.add("The cluster follows another one from then on: see demote-cluster --plan.");

@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
+import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.dcs.WriteResult;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +47,9 @@ interface ClusterAccess extends AutoCloseable {
     default Optional<String> remark() {
         return Optional.empty();
     }
+
+    /** The store itself, for keys that only a command uses. It is closed with this. */
+    ReplicatedStore replicated();
 
     WriteResult writeConfig(Map<String, Object> document, Revision expected);
 

@@ -105,6 +105,11 @@ final class DcsAccess implements ClusterAccess {
     }
 
     @Override
+    public ReplicatedStore replicated() {
+        return store;
+    }
+
+    @Override
     public WriteResult writeConfig(Map<String, Object> document, Revision expected) {
         return dcs.writeConfig(document, Optional.of(expected), PATIENCE);
     }

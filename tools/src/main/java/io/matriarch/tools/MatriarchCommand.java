@@ -223,6 +223,7 @@ public final class MatriarchCommand implements Runnable {
         all.put("switchover", SwitchoverCommand::new);
         all.put("failover", FailoverCommand::new);
         all.put("restart", RestartCommand::new);
+        all.put("roll", RollCommand::new);
         all.put("reload", ReloadCommand::new);
         all.put("reinit", ReinitCommand::new);
         all.put("flush", FlushCommand::new);

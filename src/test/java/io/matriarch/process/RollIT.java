@@ -1,0 +1,132 @@
+package io.matriarch.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.Replication;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The three rolls on one synchronous cluster under a writer. */
+@Tag("beside")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RollIT {
+
+    private RunningCluster running;
+    private Path work;
+
+    @BeforeAll
+    void start(@TempDir Path dir, @TempDir Path own) {
+        work = own;
+        running = RunningCluster.start(OnEtcd.plan(dir, 3, Replication.valueOf(System.getProperty("matriarch.test.replication", "SYNC"))), agent -> {
+            Path file = agent.site().configFile();
+            Files.writeString(file, Files.readString(file).replace("raft:\n", "raft:\n  leader_lease: 8\n"));
+        });
+    }
+
+    @AfterAll
+    void stop() {
+        if (running != null) {
+            running.close();
+        }
+    }
+
+    /** A command that runs, in a process group of its own as on a terminal. */
+    private record Call(Process process, Path output) {
+
+        String end(int exitCode) throws IOException, InterruptedException {
+            boolean ended = process.waitFor(4, TimeUnit.MINUTES);
+            process.destroyForcibly();
+            String text = Files.readString(output);
+            assertTrue(ended, text);
+            assertEquals(exitCode, process.exitValue(), text);
+            return text;
+        }
+    }
+
+    private Call matriarch(String... words) throws IOException {
+        List<String> command = new ArrayList<>(List.of("setsid", "env", "--default-signal=INT", System.getProperty("matriarch.home") + "/bin/matriarch",
+                "-c", running.cluster().agent(0).site().configFile().toString()));
+        command.addAll(List.of(words));
+        Path output = Files.createTempFile(work, "output", "");
+        return new Call(new ProcessBuilder(command).directory(work.toFile()).redirectErrorStream(true).redirectOutput(output.toFile()).start(), output);
+    }
+
+    private int timeline() {
+        running.awaitWrites();
+        running.await("the primary answers", () -> running.primary().sql().isWritable());
+        return Integer.parseInt(running.primary().sql().ask("SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)").orElseThrow().get(0), 16);
+    }
+
+    private void assertSwitchovers(int count, int timelineBefore) {
+        assertEquals(timelineBefore + count, timeline());
+        running.assertNothingLost();
+    }
+
+    @Test
+    void aLimitIsRaisedWithOneSwitchoverAndLoweredWithNone() throws Exception {
+        int before = timeline();
+        for (String limit : List.of("120", "80")) {
+            running.changeConfig(Map.of("postgresql", Map.of("parameters", Map.of("max_connections", limit))));
+            matriarch("roll", "restart", "--force").end(0);
+            for (LocalAgent agent : running.cluster().agents()) {
+                running.await(agent.name() + " has " + limit, () -> agent.sql().ask("SHOW max_connections").equals(Optional.of(List.of(limit))));
+            }
+            assertSwitchovers(1, before);
+        }
+    }
+
+    @Test
+    void anUpdateGoesOnAfterCtrlCAndKeepsASecondRollOut() throws Exception {
+        int before = timeline();
+        LocalAgent primary = running.primary();
+        String[] roll = {"roll", "postgres", "--force", "--timeout", "90", "--command", "if mkdir begun 2>/dev/null; then until [ -e go ]; do sleep 0.1; done;"
+                + " kill -INT 0; fi; echo \"$MATRIARCH_ROLL_MEMBER $MATRIARCH_ROLL_HOST\" >> installed"};
+        Call first = matriarch(roll);
+        running.await("the command runs", () -> Files.exists(work.resolve("begun")));
+        assertTrue(matriarch(roll).end(1).contains("another roll is running"));
+        Files.createFile(work.resolve("go"));
+        assertTrue(first.end(1).contains("stopped by Ctrl-C"));
+        matriarch(roll).end(0);
+        List<String> installed = Files.readAllLines(work.resolve("installed"));
+        assertEquals(running.cluster().agents().stream().map(agent -> agent.name() + " " + agent.site().host()).toList(), installed.stream().sorted().toList());
+        assertTrue(installed.get(2).startsWith(primary.name()), installed::toString);
+        assertSwitchovers(1, before);
+    }
+
+    /** The command returns before the node goes down, as {@code systemctl reboot} does. */
+    @Test
+    void everyNodeIsRebootedOnceAsAReplica() throws Exception {
+        int before = timeline();
+        Call roll = matriarch("roll", "reboot", "--force", "--timeout", "90", "--command", "mkdir \"$MATRIARCH_ROLL_MEMBER\"");
+        List<LocalAgent> left = new ArrayList<>(running.cluster().agents());
+        Predicate<LocalAgent> asked = agent -> Files.exists(work.resolve(agent.name()));
+        while (!left.isEmpty()) {
+            running.await("a reboot is asked for", () -> left.stream().anyMatch(asked));
+            LocalAgent agent = left.stream().filter(asked).findFirst().orElseThrow();
+            left.remove(agent);
+            assertNotEquals(running.primary(), agent);
+            agent.terminate();
+            assertTrue(agent.awaitExit(RunningCluster.PATIENCE.toMillis()));
+            assertTrue(left.stream().noneMatch(asked), "a second reboot while a node is down");
+            agent.start();
+        }
+        roll.end(0);
+        assertSwitchovers(1, before);
+    }
+}

@@ -1,0 +1,176 @@
+package io.matriarch.tools;
+
+import io.matriarch.config.UnitText;
+import io.matriarch.rest.Plan;
+import io.matriarch.tools.roll.Roll;
+import io.matriarch.tools.roll.RollException;
+import io.matriarch.tools.roll.RollMember;
+import io.matriarch.tools.roll.RollOrder;
+import io.matriarch.tools.roll.RollStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code roll}: restarts, updates or reboots all members, one at a time. */
+@Command(name = "roll", synopsisSubcommandLabel = "COMMAND", sortOptions = false, description = {
+    "Restart, update or reboot all members, one at a time.",
+    "",
+    "Replicas come first, then one switchover, then the former primary. The cluster",
+    "has to be healthy before each step. Ctrl-C stops after the present step, and",
+    "the same command goes on from there, on any machine."},
+        footer = "%nExample: ${COMMAND-FULL-NAME} restart --plan")
+final class RollCommand implements Runnable {
+
+    private static final String SHELL = " Run by sh on this machine, once for each member, with $MATRIARCH_ROLL_MEMBER and $MATRIARCH_ROLL_HOST.";
+
+    private final MatriarchCommand root;
+
+    @Mixin
+    private HelpOption help;
+
+    RollCommand(MatriarchCommand root) {
+        this.root = root;
+    }
+
+    /** The options of every kind of roll. */
+    static final class RollOptions {
+
+        @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
+        private Optional<String> cluster = Optional.empty();
+
+        @Option(names = "--timeout", paramLabel = "TIME", defaultValue = "15min",
+                description = "Stop when a member is not back, or the command has not ended, after this time; ${DEFAULT-VALUE} by default.")
+        private String timeout;
+
+        @Mixin
+        private DrainOption drain;
+
+        @Option(names = "--force", description = "Do not ask. What is unsafe is still refused.")
+        private boolean force;
+
+        @ArgGroup(exclusive = false)
+        private PlanOption plan;
+
+        @Mixin
+        private HelpOption help;
+
+        private Duration timeout() {
+            return Duration.ofSeconds(UnitText.parse(timeout, "s").stream().filter(seconds -> seconds > 0).findFirst().orElseThrow(() ->
+                    new UsageError("Invalid value for '--timeout': '" + timeout + "' is not a time of a second or more, such as 90 or 15min.")));
+        }
+    }
+
+    @Override
+    public void run() {
+        throw new UsageError("Missing command: restart, postgres, reboot or cancel.");
+    }
+
+    @Command(name = "restart", description = "Restart PostgreSQL where a parameter waits for it.", sortOptions = false,
+            footer = "%nExample: ${COMMAND-FULL-NAME} --plan")
+    int restart(@Option(names = "--all", description = "Also members without a pending restart.") boolean all, @Mixin RollOptions options) {
+        return roll(new RollOrder(RollOrder.Kind.RESTART, all, false, 0, options.timeout()), Optional.empty(), options);
+    }
+
+    @Command(name = "postgres", description = "Install a minor version of PostgreSQL, and restart with it.", sortOptions = false,
+            footer = "%nExample: ${COMMAND-FULL-NAME} --pg-version 17.6 --command \\%n  'ssh \"root@$MATRIARCH_ROLL_HOST\" apt-get -y install postgresql-17'")
+    int postgres(@Option(names = "--command", paramLabel = "CMD", description = "Installs the programs; leave it out when they are installed." + SHELL)
+                 Optional<String> command,
+                 @Option(names = "--pg-version", paramLabel = "VERSION",
+                         description = "Skip members that run at least this version, and stop when one comes back with an older one.")
+                 Optional<String> version, @Mixin RollOptions options) {
+        return roll(new RollOrder(RollOrder.Kind.POSTGRES, false, command.isPresent(), version.map(RollCommand::versionNumber).orElse(0L),
+                options.timeout()), command, options);
+    }
+
+    @Command(name = "reboot", description = "Reboot the machines of all members.", sortOptions = false,
+            footer = "%nExample: ${COMMAND-FULL-NAME} --command \\%n  'ssh \"root@$MATRIARCH_ROLL_HOST\" systemctl reboot'")
+    int reboot(@Option(names = "--command", required = true, paramLabel = "CMD", description = "Reboots a machine." + SHELL) String command,
+               @Mixin RollOptions options) {
+        return roll(new RollOrder(RollOrder.Kind.REBOOT, false, false, 0, options.timeout()), Optional.of(command), options);
+    }
+
+    @Command(name = "cancel", description = "Forget an unfinished roll. No member is changed.", sortOptions = false,
+            footer = "%nExample: ${COMMAND-FULL-NAME}")
+    int cancel(@Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME") Optional<String> cluster, @Mixin HelpOption cancelHelp) {
+        try (CtlSession session = CtlSession.open(root, cluster); RollStore store = store(session)) {
+            lock(session, store, "cancel");
+            session.terminal().line(store.forget() ? "Success: the unfinished roll is forgotten" : "No roll is unfinished");
+            return 0;
+        } catch (RollException e) {
+            throw new CtlError(e.getMessage());
+        }
+    }
+
+    private int roll(RollOrder order, Optional<String> command, RollOptions options) {
+        if (command.filter(String::isBlank).isPresent()) {
+            throw new UsageError("Invalid value for '--command': it is empty.");
+        }
+        try (CtlSession session = CtlSession.open(root, options.cluster); RollStore store = store(session)) {
+            LiveRollPorts ports = new LiveRollPorts(root.context(), session, command, order.timeout(), options.drain);
+            Roll roll = new Roll(order, store, ports);
+            if (options.plan != null) {
+                return options.plan.show(root, session, ground -> roll.plan(ports.state(ground)), plan -> PlanOption.FORCE);
+            }
+            lock(session, store, order.kind().word());
+            Thread unlock = new Thread(store::close, "unlock"); // for Ctrl-C at the question, when no step can be under way
+            Runtime.getRuntime().addShutdownHook(unlock);
+            try {
+                roll.run(plan -> {
+                    confirm(session.terminal(), plan, options.force);
+                    ports.deferInterrupt();
+                    Runtime.getRuntime().removeShutdownHook(unlock);
+                });
+            } finally {
+                Runtime.getRuntime().removeShutdownHook(unlock);
+            }
+            return 0;
+        } catch (RollException e) {
+            throw new CtlError(e.getMessage());
+        }
+    }
+
+    private static void confirm(Terminal terminal, Plan plan, boolean force) {
+        terminal.line("Plan: " + plan.summary());
+        plan.lines("").stream().skip(1).filter(line -> !line.isEmpty()).forEach(terminal::line);
+        if (!force && !terminal.confirm("Are you sure you want to take these steps?")) {
+            throw new AbortedError();
+        }
+    }
+
+    private static RollStore store(CtlSession session) {
+        return new RollStore(session.store().replicated(), session.keys(), new SecureRandom().nextLong(1, Long.MAX_VALUE));
+    }
+
+    private void lock(CtlSession session, RollStore store, String kind) {
+        if (session.store().read().members().isEmpty()) {
+            throw new CtlError("cluster " + session.cluster() + " has no members. Check its name");
+        }
+        store.lock("roll " + kind + " by " + System.getProperty("user.name") + " on " + hostName() + ", process " + ProcessHandle.current().pid()
+                + ", since " + root.context().clock().instant().truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    private static String hostName() {
+        try {
+            return Files.readAllLines(Path.of("/proc/sys/kernel/hostname")).get(0);
+        } catch (IOException e) {
+            return "an unknown host";
+        }
+    }
+
+    private static long versionNumber(String text) {
+        if (!text.matches("[1-9]\\d{1,2}\\.\\d{1,3}")) {
+            throw new UsageError("Invalid value for '--pg-version': '" + text + "' is not a version such as 17.6.");
+        }
+        int dot = text.indexOf('.');
+        return Long.parseLong(text.substring(0, dot)) * RollMember.MAJOR + Long.parseLong(text.substring(dot + 1));
+    }
+}

@@ -1,0 +1,98 @@
+package io.matriarch.tools.roll;
+
+import io.matriarch.cluster.Member;
+import io.matriarch.rest.ClusterDocument;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A member as a roll sees it. Only Patroni's fields are read, so that agents of every version can be rolled. Pure.
+ *
+ * @param status its answer to {@code GET /patroni}; empty when there was none
+ */
+public record RollMember(Member key, Map<?, ?> status) {
+
+    /** The factor of the major version in {@code server_version_num}. */
+    public static final int MAJOR = 10_000;
+    /** Limits that a standby cannot have lower than its primary. */
+    private static final Set<String> LIMITS = Set.of("max_connections", "max_prepared_transactions", "max_locks_per_transaction",
+            "max_worker_processes", "max_wal_senders");
+
+    public String name() {
+        return key.name().value();
+    }
+
+    /** The host of its {@code postgresql.connect_address}. */
+    public Optional<String> host() {
+        return ClusterDocument.server(key).map(address -> address.substring(0, address.lastIndexOf(':')).replaceAll("^\\[|]$", ""));
+    }
+
+    Map<String, Object> tags() {
+        return key.record().tags();
+    }
+
+    /** The start time of its postmaster; empty while that does not answer. */
+    String startTime() {
+        return status.get("postmaster_start_time") instanceof String time ? time : "";
+    }
+
+    long version() {
+        return number(status.get("server_version"));
+    }
+
+    static String versionText(long version) {
+        return version / MAJOR + "." + version % MAJOR;
+    }
+
+    long timeline() {
+        return number(status.get("timeline"));
+    }
+
+    long position() {
+        return Math.max(replayed(), Math.max(location("location"), location("received_location")));
+    }
+
+    long replayed() {
+        return location("replayed_location");
+    }
+
+    boolean isPending() {
+        return Boolean.TRUE.equals(status.get("pending_restart"));
+    }
+
+    List<String> pendingParameters() {
+        return reasons().keySet().stream().map(String::valueOf).sorted().toList();
+    }
+
+    /** The limits that a restart would lower. */
+    List<String> loweredLimits() {
+        return pendingParameters().stream().filter(LIMITS::contains).filter(name -> reasons().get(name) instanceof Map<?, ?> change
+                && number(change.get("new_value")) < number(change.get("old_value"))).toList();
+    }
+
+    /** The names of the standbys that stream from it in a {@code sync_state}. */
+    List<String> standbys(String syncState) {
+        List<String> names = new ArrayList<>();
+        for (Object row : status.get("replication") instanceof List<?> rows ? rows : List.of()) {
+            if (row instanceof Map<?, ?> standby && syncState.equals(standby.get("sync_state"))) {
+                names.add(String.valueOf(standby.get("application_name")));
+            }
+        }
+        return names;
+    }
+
+    private Map<?, ?> reasons() {
+        return status.get("pending_restart_reason") instanceof Map<?, ?> reasons ? reasons : Map.of();
+    }
+
+    private long location(String field) {
+        return status.get("xlog") instanceof Map<?, ?> xlog ? number(xlog.get(field)) : 0;
+    }
+
+    private static long number(Object value) {
+        return value instanceof Number n ? n.longValue() : value instanceof String text && text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
+    }
+}

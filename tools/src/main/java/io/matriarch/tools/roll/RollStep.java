@@ -1,0 +1,18 @@
+package io.matriarch.tools.roll;
+
+/** One step of a roll. The member of a switchover is the leader that gives up its lock. */
+record RollStep(Action action, String member) {
+
+    /** The names of the actions are stored with the progress. */
+    enum Action { INSTALL, RESTART, REBOOT, SWITCHOVER, RESTART_PRIMARY }
+
+    String text() {
+        return switch (action) {
+            case INSTALL -> "run the command for " + member;
+            case RESTART -> "restart PostgreSQL of " + member;
+            case REBOOT -> "reboot " + member + " by the command";
+            case SWITCHOVER -> "switch over from " + member;
+            case RESTART_PRIMARY -> "restart PostgreSQL of " + member + " in place, as the primary";
+        };
+    }
+}

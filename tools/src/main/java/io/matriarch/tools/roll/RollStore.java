@@ -1,0 +1,141 @@
+package io.matriarch.tools.roll;
+
+import io.matriarch.cluster.ClusterKeys;
+import io.matriarch.dcs.Background;
+import io.matriarch.dcs.ReplicatedStore;
+import io.matriarch.doctor.FactsDocument;
+import io.matriarch.rest.JsonText;
+import io.matriarch.store.Bytes;
+import io.matriarch.store.Command;
+import io.matriarch.store.Compare;
+import io.matriarch.store.KeyValue;
+import io.matriarch.store.Op;
+import io.matriarch.store.RangeRequest;
+import io.matriarch.store.Result;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The two keys of a roll, which agents ignore. The progress outlives the command, so that it can go on from any machine. The lock is on a
+ * lease, and every write compares it, so that only one command takes steps. One thread, beside that of the renewals.
+ */
+public final class RollStore implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RollStore.class);
+    /** The lease outlasts the election of a Raft leader, which a reboot may cause. */
+    static final Duration LEASE = Duration.ofSeconds(20);
+    private static final Duration ATTEMPT = Duration.ofSeconds(3);
+    private static final int ATTEMPTS = 4;
+
+    private final ReplicatedStore store;
+    private final Bytes progressKey;
+    private final Bytes lockKey;
+    private final long lease;
+    private Optional<Background.Repetition> renewals = Optional.empty();
+
+    /** The {@code lease} is a positive number that no other process uses. The store stays the caller's to close. */
+    public RollStore(ReplicatedStore store, ClusterKeys keys, long lease) {
+        this.store = store;
+        this.progressKey = Bytes.of(keys.prefix() + "roll/progress");
+        this.lockKey = Bytes.of(keys.prefix() + "roll/lock");
+        this.lease = lease;
+    }
+
+    /** The refusal that names who holds the lock; empty when nobody else does. */
+    Optional<String> rival() {
+        return read(lockKey).filter(key -> key.lease() != lease).map(key -> "another roll is running (" + key.value().utf8()
+                + "). If that command was killed, its lock ends within " + LEASE.toSeconds() + " s");
+    }
+
+    /** Takes the lock until this is closed; {@code holder} is what others are told. */
+    public void lock(String holder) {
+        boolean taken = write(Compare.absent(lockKey), new Op.GrantOp(new Command.LeaseGrant(lease, LEASE.toMillis())), put(lockKey, holder, lease));
+        if (!taken && read(lockKey).filter(key -> key.lease() == lease).isEmpty()) {
+            throw new RollException(rival().orElse("another roll has just ended. Give the command again"));
+        }
+        renewals = Optional.of(Background.repeat(LOG, "renew the lock of the roll", ATTEMPT,
+                () -> store.propose(new Command.LeaseRenew(lease, 0, 0), ATTEMPT).join()));
+    }
+
+    Optional<RollProgress> progress() {
+        return read(progressKey).map(key -> parse(key.value().utf8()));
+    }
+
+    private RollProgress parse(String text) {
+        try {
+            if (JsonText.read(text) instanceof Map<?, ?> document) {
+                return FactsDocument.read(RollProgress.class, document);
+            }
+        } catch (IOException e) {
+            LOG.debug("The progress is not JSON", e);
+        }
+        throw new RollException("the key " + progressKey.utf8() + " holds no progress of a roll. Remove it: matriarch roll cancel");
+    }
+
+    /** Stores the progress. A roll that has changed nothing leaves no key, so that it stands in the way of no other. */
+    void save(RollProgress progress) {
+        writeLocked(progress.isUntouched() ? deletion() : put(progressKey, JsonText.write(FactsDocument.write(progress)), 0));
+    }
+
+    /** Deletes the progress, and tells whether there was any. */
+    public boolean forget() {
+        boolean present = read(progressKey).isPresent();
+        writeLocked(deletion());
+        return present;
+    }
+
+    private Op deletion() {
+        return new Op.DeleteOp(new Command.DeleteRange(progressKey, Bytes.EMPTY, false));
+    }
+
+    private static Op put(Bytes key, String value, long onLease) {
+        return new Op.PutOp(new Command.Put(key, Bytes.of(value), onLease, false, false, false));
+    }
+
+    private void writeLocked(Op change) {
+        if (!write(Compare.onLease(lockKey, lease), change)) {
+            throw new RollException("this roll has lost its lock, which was not renewed for " + LEASE.toSeconds() + " s");
+        }
+    }
+
+    private boolean write(Compare condition, Op... changes) {
+        Command txn = new Command.Txn(List.of(condition), List.of(changes), List.of());
+        return ((Result.TxnResult) result(() -> store.propose(txn, ATTEMPT))).succeeded();
+    }
+
+    private Optional<KeyValue> read(Bytes key) {
+        Result found = result(() -> store.range(RangeRequest.of(key, Bytes.EMPTY), ReplicatedStore.Consistency.LINEARIZABLE, ATTEMPT));
+        return ((Result.RangeResult) found).kvs().stream().findFirst();
+    }
+
+    private static Result result(Supplier<CompletableFuture<ReplicatedStore.Outcome>> call) {
+        for (int attempt = 1; ; attempt++) {
+            ReplicatedStore.Outcome outcome = call.get().join();
+            if (outcome instanceof ReplicatedStore.Outcome.Done done) {
+                if (done.applied().result() instanceof Result.ErrorResult refusal) {
+                    throw new RollException("the store refuses the keys of the roll: " + refusal.error().text());
+                }
+                return done.applied().result();
+            }
+            if (attempt == ATTEMPTS) {
+                throw new RollException("the keys of the roll cannot be read or written: " + ((ReplicatedStore.Outcome.Unknown) outcome).why());
+            }
+        }
+    }
+
+    /** Gives up the lock. Where the store does not hear that, the lease ends by itself. */
+    @Override
+    public void close() {
+        renewals.ifPresent(running -> {
+            running.close();
+            store.propose(new Command.LeaseRevoke(lease), ATTEMPT).join();
+        });
+    }
+}

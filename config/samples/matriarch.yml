@@ -76,6 +76,13 @@ restapi:
 console:
   actions: false
 
+# The router leads clients to the primary, or to a replica, and has new connections wait during a switchover: docs/clients.md.
+# router:
+#   listen: 0.0.0.0:5000
+#   replicas: 0.0.0.0:5001
+#   allow: [10.0.0.0/24]
+#   hold: 10s
+
 # How members and the command line reach the REST APIs of members over HTTPS.
 # ctl:
 #   certfile: /etc/matriarch/tls/node.crt

@@ -33,6 +33,7 @@ class TidyTest {
             Map.entry("loop", Set.of("ha", "postgres", "dcs", "cluster", "config")),
             Map.entry("rest", Set.of("tls", "doctor", "loop", "ha", "dcs", "cluster", "config")),
             Map.entry("rest.console", Set.of("rest", "doctor", "loop", "ha", "dcs", "cluster", "config")),
+            Map.entry("router", Set.of("loop", "ha", "dcs", "cluster", "config")),
             Map.entry("etcdapi", Set.of("tls", "dcs", "store", "cluster", "config")),
             Map.entry("tools", Set.of("tls", "tools.drill", "tools.bench", "tools.migrate", "tools.roll", "tools.setup", "doctor", "rest.console", "rest", "raft", "etcd", "dcs",
                     "store", "cluster", "config")),
@@ -42,7 +43,7 @@ class TidyTest {
             Map.entry("tools.migrate", Set.of("tls", "dcs", "store", "cluster", "config")),
             Map.entry("tools.drill", Set.of("postgres", "raft", "dcs", "cluster", "config")),
             Map.entry("agent.doctor", Set.of("doctor", "loop", "postgres", "ha", "raft", "dcs", "cluster", "config")),
-            Map.entry("agent", Set.of("tls", "agent.doctor", "doctor", "tools", "rest.console", "rest", "etcdapi", "loop", "postgres", "ha", "raft", "etcd",
+            Map.entry("agent", Set.of("tls", "agent.doctor", "doctor", "tools", "rest.console", "rest", "router", "etcdapi", "loop", "postgres", "ha", "raft", "etcd",
                     "dcs", "store", "cluster", "config")));
 
     private static final Set<String> PURE = Set.of("cluster", "store", "ha", "doctor");
@@ -60,7 +61,7 @@ class TidyTest {
     private static final Map<String, Set<String>> CONFINED = Map.of(
             "org\\.apache\\.ratis\\.(?!thirdparty\\.io\\.(netty|grpc))", Set.of("raft"),
             "org\\.apache\\.ratis\\.thirdparty\\.io\\.grpc", Set.of("raft", "tools.bench"),
-            "org\\.apache\\.ratis\\.thirdparty\\.io\\.netty", Set.of("raft", "etcdapi", "agent"),
+            "org\\.apache\\.ratis\\.thirdparty\\.io\\.netty", Set.of("raft", "router", "etcdapi", "agent"),
             "io\\.javalin", Set.of("rest"),
             "org\\.yaml\\.snakeyaml", Set.of("config", "tools", "tools.drill"),
             "picocli", Set.of("tools", "tools.drill", "agent"));

@@ -60,7 +60,7 @@ class SampleFilesIT {
     void theUnitsLeaveLittleOpen() throws Exception {
         String analyze = Shell.firstOf("/usr/bin/systemd-analyze", "/bin/systemd-analyze");
         assumeTrue(analyze != null, "systemd-analyze is not installed here");
-        for (Map.Entry<String, String> limit : Map.of("matriarch.service", "40", "matriarch-witness.service", "25").entrySet()) {
+        for (Map.Entry<String, String> limit : Map.of("matriarch.service", "40", "matriarch-witness.service", "25", "matriarch-router.service", "25").entrySet()) {
             Shell.Outcome outcome = Shell.run(root, Map.of(), List.of(analyze, "security", "--offline=true", "--no-pager",
                     "--threshold=" + limit.getValue(), UNITS.resolve(limit.getKey()).toString()));
             assertEquals(0, outcome.code(), outcome.output());
@@ -78,7 +78,7 @@ class SampleFilesIT {
         String analyze = Shell.firstOf("/usr/bin/systemd-analyze", "/bin/systemd-analyze");
         assumeTrue(analyze != null, "systemd-analyze is not installed here");
         Path units = Files.createDirectories(root.resolve("etc/systemd/system"));
-        for (String unit : List.of("matriarch.service", "matriarch-waiting.service", "matriarch-witness.service")) {
+        for (String unit : List.of("matriarch.service", "matriarch-waiting.service", "matriarch-witness.service", "matriarch-router.service")) {
             Files.writeString(units.resolve(unit), Files.readString(UNITS.resolve(unit)).replace("[Service]\n", "[Service]\n" + added));
         }
         for (String target : TARGETS) {
@@ -88,7 +88,7 @@ class SampleFilesIT {
         program("bin/kill");
         Files.createDirectories(root.resolve("opt/matriarch"));
         return Shell.run(root, Map.of("SYSTEMD_LOG_LEVEL", "notice"), List.of(analyze, "verify", "--man=no", "--root=" + root,
-            "matriarch.service", "matriarch-waiting.service", "matriarch-witness.service"));
+            "matriarch.service", "matriarch-waiting.service", "matriarch-witness.service", "matriarch-router.service"));
     }
 
     private void program(String path) throws IOException {

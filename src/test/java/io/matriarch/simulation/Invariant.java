@@ -9,6 +9,10 @@ interface Invariant {
     /** The count, among those of the world, that says how often it looked: it looks at every occurrence of that. */
     String looksAt();
 
+    /** The simulation begins. */
+    default void start(World world) {
+    }
+
     /** Looks at the world after an event; reports a breach to it. */
     default void afterEvent(World world) {
     }

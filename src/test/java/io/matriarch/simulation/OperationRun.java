@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 final class OperationRun {
 
     private static final long POLL = 100_000_000;
+    private static final long TO_ANNOUNCE = 2 * Options.SECOND;
 
     private final Machine machine;
     private final Operation operation;
@@ -17,6 +18,8 @@ final class OperationRun {
     private final BooleanSupplier permit;
     private final Runnable onEnd;
     private Optional<LongTaskStatus.Outcome> outcome = Optional.empty();
+    private boolean wantsHold;
+    private boolean holdAnnounced;
 
     OperationRun(Machine machine, Operation operation, Tick begun, BooleanSupplier permit, Runnable onEnd) {
         this.machine = machine;
@@ -67,6 +70,21 @@ final class OperationRun {
                 waitFor(reached, patience - POLL, then, otherwise);
             }
         });
+    }
+
+    /** Asks for a hold, and goes on so long after it was announced. */
+    void drain(long time, Runnable then) {
+        wantsHold = true;
+        onEnd.run();
+        waitFor(() -> holdAnnounced, TO_ANNOUNCE, () -> step(time, then), () -> step(time, then));
+    }
+
+    boolean wantsHold() {
+        return wantsHold && isRunning();
+    }
+
+    void holdAnnounced() {
+        holdAnnounced = wantsHold;
     }
 
     void succeed(String message) {

@@ -70,7 +70,7 @@ final class Operations {
         } else if (operation instanceof Operation.Stop stop) {
             stop(server, run, stop);
         } else if (operation instanceof Operation.Restart restart) {
-            restart(server, run, restart.timeout());
+            restart(server, run, restart.timeout(), restart.drain());
         } else if (operation instanceof Operation.Reinitialize again) {
             run.work(some(200), () -> {
                 server.kill(true);
@@ -327,13 +327,18 @@ final class Operations {
     private void stop(PgServer server, OperationRun run, Operation.Stop stop) {
         boolean fast = stop.mode() != Operation.StopMode.IMMEDIATE;
         long checkpoint = fast && stop.checkpointFirst() && server.isConnectable() ? some(200) : MILLI;
-        run.step(checkpoint, () -> {
+        run.step(checkpoint, () -> drain(run, stop.drain(), () -> {
             if (!fast || server.process() == PgServer.Process.DOWN || server.process() == PgServer.Process.STARTING) {
                 run.work(some(30), () -> endStop(server, run));
                 return;
             }
             stopFast(server, run, stop.timeout().toNanos(), () -> endStop(server, run));
-        });
+        }));
+    }
+
+    /** Now and then a transaction outlasts the drain. */
+    private void drain(OperationRun run, Optional<Duration> limit, Runnable then) {
+        limit.ifPresentOrElse(time -> run.drain(chance.happens(0.3) ? time.toNanos() : some(100), then), then);
     }
 
     private void stopFast(PgServer server, OperationRun run, long patience, Runnable then) {
@@ -351,15 +356,15 @@ final class Operations {
         run.succeed("stopped");
     }
 
-    private void restart(PgServer server, OperationRun run, Duration timeout) {
+    private void restart(PgServer server, OperationRun run, Duration timeout, Optional<Duration> drain) {
         boolean primary = server.process() == PgServer.Process.PRIMARY;
-        run.work(some(20), () -> {
+        run.work(some(20), () -> drain(run, drain, () -> {
             if (server.process() == PgServer.Process.DOWN) {
                 restarted(server, run, primary, timeout);
                 return;
             }
             stopFast(server, run, timeout.toNanos(), () -> restarted(server, run, primary, timeout));
-        });
+        }));
     }
 
     private void restarted(PgServer server, OperationRun run, boolean primary, Duration timeout) {

@@ -33,7 +33,7 @@ class PlantedBugsTest {
     }
 
     static Stream<Defect> defects() {
-        return Stream.of(PlantedBug.values(), MembersBug.values(), LeaseBug.values()).flatMap(Arrays::stream);
+        return Stream.of(PlantedBug.values(), MembersBug.values(), LeaseBug.values(), HoldBug.values()).flatMap(Arrays::stream);
     }
 
     @AfterAll

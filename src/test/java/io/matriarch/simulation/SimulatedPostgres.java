@@ -100,6 +100,16 @@ final class SimulatedPostgres implements Postgres {
     }
 
     @Override
+    public boolean wantsHold() {
+        return run != null && run.wantsHold();
+    }
+
+    @Override
+    public void holdAnnounced() {
+        run.holdAnnounced();
+    }
+
+    @Override
     public void acknowledge() {
         if (run != null && !run.isRunning()) {
             acknowledged = true;

@@ -5,6 +5,7 @@ import io.matriarch.cluster.Member;
 import io.matriarch.config.ClientCheck;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Network;
 import io.matriarch.config.RestApiConfig;
 import java.net.InetAddress;
 import java.net.URI;

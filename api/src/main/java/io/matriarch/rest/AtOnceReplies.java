@@ -56,7 +56,7 @@ final class AtOnceReplies extends Handler.Wrapper {
                 Request.getRemoteAddr(request), Optional.empty(), RequestBody.NONE);
     }
 
-    private void send(Reply reply, Response response, Callback callback) {
+    void send(Reply reply, Response response, Callback callback) {
         response.setStatus(reply.status());
         writer.get().headers(reply, (name, value) -> response.getHeaders().put(new HttpField(name, value)));
         response.write(true, ByteBuffer.wrap(reply.bytes()), callback);

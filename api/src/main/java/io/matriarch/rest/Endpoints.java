@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Which request is answered by what. The first segment of the path and the method decide; a GET, HEAD or OPTIONS that
@@ -104,7 +106,7 @@ final class Endpoints {
 
     /** Method and first segment of every endpoint but health checks. */
     Set<String> names() {
-        return slow.keySet();
+        return Stream.concat(slow.keySet().stream(), Stream.of("GET " + RoutePolls.NAME)).collect(Collectors.toSet());
     }
 
     /** The status, looked at again when it is older than the client wants. */

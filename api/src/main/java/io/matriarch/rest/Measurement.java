@@ -38,6 +38,10 @@ public record Measurement(Metric metric, Map<String, String> labels, double valu
         RAFT_CONTACT_AGE("matriarch_raft_contact_age_seconds", "gauge", "How long ago the peer and the Raft leader heard of each other."),
         CERTIFICATE_END("matriarch_certificate_end_seconds", "gauge",
                 "Epoch seconds at which the certificate of a port or client ends."),
+        ROUTER_SERVERS("matriarch_router_servers", "gauge", "Servers to which a port of the router leads new connections, 0 while they wait."),
+        ROUTER_CONNECTIONS("matriarch_router_connections", "gauge", "Clients that are connected to a port of the router."),
+        ROUTER_WAITING("matriarch_router_waiting", "gauge", "Clients of a port of the router that wait for a server."),
+        ROUTER_REFUSED("matriarch_router_refused_total", "counter", "Clients that got no server, by the setting of the router that was in the way."),
         FINDING("matriarch_finding", "gauge", "Value is 1 for each kind of finding that the doctor's last look had, as matriarch doctor explains it.");
 
         private final String text;

@@ -1,5 +1,6 @@
 package io.matriarch.rest;
 
+import io.matriarch.config.HbaRules;
 import io.matriarch.config.RestApiConfig;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.loop.AgentControl;
@@ -28,10 +29,12 @@ import java.util.function.Supplier;
  * @param facts   what this member finds out about itself for the doctor; any thread, takes seconds
  * @param journal of this member; what operators do goes there, too
  * @param console what is shown below {@code /console}; empty for a server without one
+ * @param hba     who gets into PostgreSQL how; empty while that is not known. One thread, may take seconds
  */
 public record RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dcs dcs, AgentControl control,
                         PeerProbe peers, String scope, String name, String version, Function<RestApiConfig, List<Measurement>> measurements,
-                        Optional<String> program, Supplier<Map<String, Object>> facts, EventJournal journal, Optional<Console> console) {
+                        Optional<String> program, Supplier<Map<String, Object>> facts, EventJournal journal, Optional<Console> console,
+                        Supplier<Optional<HbaRules>> hba) {
 
     /** Without figures of its own. */
     public RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dcs dcs, AgentControl control, PeerProbe peers,
@@ -42,11 +45,12 @@ public record RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dc
     /** Without a doctor and a console, and with an empty journal. */
     public RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dcs dcs, AgentControl control, PeerProbe peers,
                      String scope, String name, String version, Function<RestApiConfig, List<Measurement>> measurements) {
-        this(board, ticker, wall, dcs, control, peers, scope, name, version, measurements, Optional.empty(), Map::of, new EventJournal(), Optional.empty());
+        this(board, ticker, wall, dcs, control, peers, scope, name, version, measurements, Optional.empty(), Map::of, new EventJournal(), Optional.empty(),
+                Optional::empty);
     }
 
     /** The same with a console. */
     public RestPorts with(Console shown) {
-        return new RestPorts(board, ticker, wall, dcs, control, peers, scope, name, version, measurements, program, facts, journal, Optional.of(shown));
+        return new RestPorts(board, ticker, wall, dcs, control, peers, scope, name, version, measurements, program, facts, journal, Optional.of(shown), hba);
     }
 }

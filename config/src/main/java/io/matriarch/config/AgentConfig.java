@@ -13,11 +13,18 @@ import java.util.Optional;
 public record AgentConfig(String scope, String name, String namespace, RestApiConfig restapi, CtlConfig ctl,
                           BootstrapConfig bootstrap, PostgresqlConfig postgresql, Optional<RaftConfig> raft,
                           Optional<EtcdConfig> etcd, TagsConfig tags, WatchdogConfig watchdog, GuardMode guard,
-                          LogConfig log, EtcdAdapterConfig etcdAdapter) {
+                          LogConfig log, EtcdAdapterConfig etcdAdapter, Optional<RouterConfig> router) {
+
+    /** Without a router. */
+    public AgentConfig(String scope, String name, String namespace, RestApiConfig restapi, CtlConfig ctl, BootstrapConfig bootstrap,
+                       PostgresqlConfig postgresql, Optional<RaftConfig> raft, Optional<EtcdConfig> etcd, TagsConfig tags, WatchdogConfig watchdog,
+                       GuardMode guard, LogConfig log, EtcdAdapterConfig etcdAdapter) {
+        this(scope, name, namespace, restapi, ctl, bootstrap, postgresql, raft, etcd, tags, watchdog, guard, log, etcdAdapter, Optional.empty());
+    }
 
     /** These settings for the member that another configuration names. */
     public AgentConfig forMemberOf(AgentConfig other) {
         return new AgentConfig(other.scope, other.name, other.namespace, restapi, ctl, bootstrap, postgresql, raft, etcd, tags, watchdog,
-            guard, log, etcdAdapter);
+            guard, log, etcdAdapter, router);
     }
 }

@@ -27,6 +27,10 @@ final class Collisions {
             config.postgresql().listenPort()));
         config.raft().ifPresent(raft -> raft.bindAddr().or(raft::selfAddr).ifPresent(address -> listeners.add(
             new Listener(raft.bindAddr().isPresent() ? "raft.bind_addr" : "raft.self_addr", List.of(address.host()), address.port()))));
+        config.router().ifPresent(router -> {
+            listeners.add(new Listener("router.listen", List.of(router.listen().host()), router.listen().port()));
+            router.replicas().ifPresent(address -> listeners.add(new Listener("router.replicas", List.of(address.host()), address.port())));
+        });
         for (int i = 0; i < listeners.size(); i++) {
             for (int j = 0; j < i; j++) {
                 Listener a = listeners.get(j);

@@ -89,6 +89,29 @@ public final class ConfigLoader {
         return new LoadedClient(config, loader.reading.findings().warnings(), loader.reading.settings());
     }
 
+    /**
+     * Reads what a router needs in a process without an agent: {@code router}, {@code scope}, {@code ctl} and {@code log}.
+     *
+     * @param required whether it is an error that there is none
+     * @throws ConfigException as {@link #load}
+     */
+    public static LoadedRouter loadRouter(Optional<Path> fileOrDirectory, Map<String, String> environment, boolean required) throws ConfigException {
+        ConfigLoader loader = open(fileOrDirectory, environment);
+        loader.refuseEmpty();
+        Optional<RouterConfig> router = RouterReader.read(loader.top, loader.top.text("scope"), Optional.empty());
+        if (router.isEmpty() && required && loader.reading.findings().problems().isEmpty()) {
+            loader.top.missing("router", "the section router with listen and members");
+        }
+        CtlConfig ctl = router.isEmpty() ? new CtlConfig(Optional.empty(), false)
+                : RestApiReader.ctl(loader.top.child("ctl", "CTL_"), loader.top.child("restapi", "RESTAPI_"));
+        LogConfig log = LogReader.read(loader.top.child("log", "LOG_"));
+        loader.throwIfBad();
+        Optional.ofNullable(loader.root.entries().get("router"))
+                .ifPresent(section -> loader.reading.warnOfUnknown(new Setting.Block(Map.of("router", section), section.origin())));
+        boolean verifies = ctl.strictMembers() || (ctl.tls().authority().isPresent() && !ctl.insecure());
+        return new LoadedRouter(router, new CtlConfig(ctl.authentication(), ctl.insecure(), ctl.tls(), verifies), log, loader.reading.findings().warnings());
+    }
+
     /** Only who reads all of a configuration, as an agent does, knows which keys mean nothing. */
     private void throwIfBad() throws ConfigException {
         List<String> problems = reading.findings().problems();
@@ -150,7 +173,8 @@ public final class ConfigLoader {
         top.withoutEffect("it belongs into the dynamic configuration (bootstrap.dcs, then edit-config)", "ttl", "loop_wait",
             "retry_timeout", "maximum_lag_on_failover", "synchronous_mode", "synchronous_mode_strict", "standby_cluster", "slots");
         AgentConfig config = new AgentConfig(scope, name, namespace, restapi, ctl, bootstrap, postgresql, raft,
-            raft.isPresent() ? Optional.empty() : etcd, tags, watchdog, guard, log, StoreReader.adapter(top));
+            raft.isPresent() ? Optional.empty() : etcd, tags, watchdog, guard, log, StoreReader.adapter(top),
+                RouterReader.read(top, Optional.of(scope), Optional.of((restapi.tls().isPresent() ? "https://" : "http://") + restapi.connectAddress())));
         Collisions.report(config, reading.findings(), reading.source());
         TrustedLogins.report(config, reading);
         return config;

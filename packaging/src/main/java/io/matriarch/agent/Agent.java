@@ -22,8 +22,8 @@ import io.matriarch.loop.HaLoop;
 import io.matriarch.loop.HaPorts;
 import io.matriarch.loop.HttpPeerProbe;
 import io.matriarch.loop.LeaderLockKeeper;
-import io.matriarch.loop.SharedJournal;
 import io.matriarch.loop.MemberCalls;
+import io.matriarch.loop.SharedJournal;
 import io.matriarch.loop.StatusBoard;
 import io.matriarch.loop.Ticker;
 import io.matriarch.postgres.LocalPostgres;
@@ -32,6 +32,7 @@ import io.matriarch.postgres.UnledStart;
 import io.matriarch.rest.RestPorts;
 import io.matriarch.rest.RestServer;
 import io.matriarch.rest.console.LiveConsole;
+import io.matriarch.router.Router;
 import io.matriarch.tools.Signals;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,6 +48,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +73,7 @@ final class Agent {
     private final SystemdNotices systemd;
     private final MemberDoctor doctor;
     private final LiveConsole console;
+    private final Routing routing;
     private final Path dataDirectory;
     private volatile boolean admitted;
 
@@ -86,6 +89,9 @@ final class Agent {
             RestServer.requireFree(config.restapi()); // before the address is asked: its port may be taken by anything
         }
         twin.requireNoneAtOwnAddress();
+        if (former.isEmpty() && config.router().isPresent()) {
+            Router.requireFree(config.router().get());
+        }
         FileModes.requireSecret(config.raft(), config.etcdAdapter());
         FileModes.look(file, config.restapi());
         firstRenewal.admit();
@@ -96,6 +102,7 @@ final class Agent {
                 .ifPresent(stalls -> keeper.fit().remember(stalls.read(), stalls::write));
         former.ifPresent(standIn -> standIn.prolong(ticker, () -> keeper.hold().validUntil()));
         memberTls = MemberTls.of(config.ctl());
+        routing = new Routing(memberTls);
         store = StoreAccess.open(config, twin);
         store.openToEtcdClients(config);
         dcs = new StoreDcs(store.replicated(), ClusterKeys.of(config.namespace(), config.scope()));
@@ -120,10 +127,15 @@ final class Agent {
         doctor = new MemberDoctor(config, new MemberDoctor.Means(Version.PRODUCT, file, board, ticker, postgres::server, store::group,
                 new HttpPeerProbe(ticker, memberTls), now -> new ConfigurationRemarks(FileModes.readable(file, now.restapi()), AgentSettings.complaints(file, environment),
                 figures.ends(now.restapi()))));
-        settings.remarkOn(doctor::remarks);
+        settings.remarkOn(() -> {
+            Map<String, Object> remarks = new HashMap<>(doctor.remarks());
+            remarks.putAll(routing.published(config.postgresql().connectAddress().host()));
+            return remarks;
+        });
         RestPorts ports = new RestPorts(board, ticker, InstantSource.system(), dcs,
                 loop.control(), peers, config.scope(), config.name(), Version.SURFACE,
-                figures, Optional.of(Version.PRODUCT), doctor::document, events, Optional.empty());
+                figures.andThen(own -> Stream.concat(own.stream(), routing.measurements().stream()).toList()), Optional.of(Version.PRODUCT),
+                doctor::document, events, Optional.empty(), () -> postgres.server().flatMap(LocalPostgres::hbaRules));
         console = new LiveConsole(ports, new LiveConsole.Sources(doctor::findings, () -> GroupPeers.of(store.group()), new MemberCalls(ticker, memberTls)));
         rest = former.isPresent() ? former.get().replace(config.restapi(), ports.with(console), now -> keeper.hold().isValidAt(now)) : RestServer.start(config.restapi(), ports.with(console));
     }
@@ -134,6 +146,7 @@ final class Agent {
         peers.logInWith(login(config));
         rest.reconfigure(config.restapi());
         doctor.reconfigure(config);
+        routing.reconfigure(config.router());
     }
 
     private List<Finding> findings() {
@@ -192,6 +205,7 @@ final class Agent {
         agent.firstRenewal.handOver(agent.dcs);
         agent.driver.start();
         agent.firstRenewal.close();
+        agent.routing.start(config.router());
         agent.doctor.start();
         if (agent.postgres.server().filter(server -> !server.isGuarded()).isPresent()) {
             LOG.warn("PostgreSQL runs without a guard{}: it outlives an agent that is killed or frozen, and goes on accepting"
@@ -256,6 +270,7 @@ final class Agent {
         int code = 0;
         systemd.stopping();
         QuietEnd.begin();
+        routing.retire();
         Optional<StandIn> standIn = leaves ? StandIn.launch(dataDirectory) : Optional.empty();
         try {
             if (!admitted) {
@@ -317,6 +332,7 @@ final class Agent {
     private void close() {
         firstRenewal.close();
         driver.close();
+        routing.close();
         rest.close();
         console.close();
         doctor.close();

@@ -39,7 +39,10 @@ public final class Main {
         if (verb.equals("witness") || !named) {
             line.addSubcommand("witness", new WitnessCommand());
         }
-        boolean forAnOperator = Stream.of(arguments).noneMatch(Set.of("agent", "witness")::contains);
+        if (verb.equals("router") || !named) {
+            line.addSubcommand("router", new RouterCommand());
+        }
+        boolean forAnOperator = !verb.equals("router") && Stream.of(arguments).noneMatch(Set.of("agent", "witness")::contains);
         if (forAnOperator && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             PatroniLog.ofCommands(context, System.getenv());
         }

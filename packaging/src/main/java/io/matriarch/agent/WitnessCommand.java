@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
+import io.matriarch.config.LoadedRouter;
 import io.matriarch.config.LoadedWitness;
 import io.matriarch.config.LogConfig;
 import io.matriarch.raft.PeerOptions;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -33,8 +35,10 @@ final class WitnessCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         LoadedWitness loaded;
+        LoadedRouter router;
         try {
             loaded = ConfigLoader.loadWitness(Optional.ofNullable(config), System.getenv());
+            router = ConfigLoader.loadRouter(Optional.ofNullable(config), System.getenv(), false);
         } catch (ConfigException e) {
             System.err.println(e.getMessage());
             return 1;
@@ -42,7 +46,7 @@ final class WitnessCommand implements Callable<Integer> {
         Logger log = LoggerFactory.getLogger(WitnessCommand.class);
         try {
             AgentLog.begin(loaded.config().log());
-            loaded.warnings().forEach(log::warn);
+            Stream.concat(loaded.warnings().stream(), router.warnings().stream()).distinct().forEach(log::warn);
             // the other sections count from the next start on
             LivingConfig<LogConfig> living = new LivingConfig<>(loaded.config().log(), () -> {
                 LoadedWitness again = ConfigLoader.loadWitness(Optional.ofNullable(config), System.getenv());
@@ -50,6 +54,7 @@ final class WitnessCommand implements Callable<Integer> {
             }, Function.identity());
             Signals.onHangup(living::reload);
             FileModes.requireSecret(Optional.of(loaded.config().raft()), loaded.config().etcdAdapter());
+            Optional<Routing> routing = router.router().isPresent() ? Optional.of(RouterCommand.start(router)) : Optional.empty();
             RatisPeer peer = RatisPeer.start(loaded.config().raft(), PeerOptions.standard());
             AbsenceLog.begin(peer);
             Optional<EtcdDoor> adapter = EtcdDoor.open(loaded.config().etcdAdapter(), loaded.config().raft(), peer,
@@ -57,6 +62,7 @@ final class WitnessCommand implements Callable<Integer> {
             AtomicInteger code = new AtomicInteger();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 QuietEnd.begin();
+                routing.ifPresent(Routing::retire);
                 adapter.ifPresent(EtcdDoor::close);
                 peer.close();
                 Runtime.getRuntime().halt(AgentLog.end(code.get()));

@@ -62,6 +62,15 @@ public final class MemberCalls implements AutoCloseable {
     }
 
     /**
+     * Reads a document over a connection that is kept, and waits for it.
+     *
+     * @throws IOException when no answer comes
+     */
+    public String get(URI api, String path, Duration patience) throws IOException {
+        return kept.exchange(api, "GET", path, "", "", patience).body();
+    }
+
+    /**
      * Sends a request once, over a connection of its own, and waits for the answer.
      *
      * @param headers each by its name

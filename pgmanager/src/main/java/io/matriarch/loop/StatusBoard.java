@@ -10,6 +10,7 @@ public final class StatusBoard {
 
     private final Supplier<LockHold> lock;
     private volatile NodeStatus status;
+    private volatile Runnable listener = () -> { };
 
     /** @param lock the current hold, newer than the status between two ticks */
     public StatusBoard(Supplier<LockHold> lock) {
@@ -19,6 +20,12 @@ public final class StatusBoard {
     public synchronized void publish(NodeStatus newStatus) {
         status = newStatus;
         notifyAll();
+        listener.run();
+    }
+
+    /** Has the one listener, which must return at once, called after each status. */
+    public void onPublish(Runnable called) {
+        listener = called;
     }
 
     /** The status once it was taken at {@code since} or later, or the one there is when {@code end} comes first. */

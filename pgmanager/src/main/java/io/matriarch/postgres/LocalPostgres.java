@@ -8,6 +8,7 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.BootstrapConfig;
+import io.matriarch.config.HbaRules;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.ha.CallbackAction;
 import io.matriarch.ha.CutVote;
@@ -58,6 +59,7 @@ public final class LocalPostgres implements Postgres {
     private final Cut cut;
     private final Hooks hooks;
     private final Drain drain;
+    private final HbaReader hba;
     private final PostgresFactFinder facts;
     private volatile Timeline timeline = Timeline.UNKNOWN;
     private boolean applied;
@@ -83,6 +85,7 @@ public final class LocalPostgres implements Postgres {
         LocalAddress address = new LocalAddress(dataDirectory, settings::get);
         heartbeat = new Heartbeat(address::ordinary, dataDirectory::refusesConnections, dataDirectory.path());
         sql = new LocalSql(address::ordinary, heartbeat);
+        hba = new HbaReader(heartbeat);
         PgPass pgpass = new PgPass(local.pgpass().orElse(
                 dataDirectory.realPath().resolveSibling(dataDirectory.realPath().getFileName() + ".pgpass")));
         followed = new FollowedSource(files, server, sql, pgpass);
@@ -369,6 +372,11 @@ public final class LocalPostgres implements Postgres {
     @Override
     public boolean disarm() {
         return guard.disarm();
+    }
+
+    /** Who gets in how; empty while the server does not tell. For one thread, and may take seconds. */
+    public Optional<HbaRules> hbaRules() {
+        return hba.read();
     }
 
     /** Finds out for the doctor. */

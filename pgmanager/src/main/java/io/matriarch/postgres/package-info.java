@@ -24,7 +24,7 @@
  * {@link SignalShell}
  * <li>Programs (of the server and of the user): {@link Programs}, {@link PostgresBinaries}, {@link FittingPrograms},
  * {@link CommandPrefix}, {@link ShellWords}, {@link Hooks}, {@link CallbackLane}
- * <li>Sessions (and how their passwords and keys stay secret): {@link Connections}, {@link LocalSql}, {@link LocalAddress},
+ * <li>Sessions (and how their passwords and keys stay secret): {@link Connections}, {@link LocalSql}, {@link HbaReader}, {@link LocalAddress},
  * {@link PortCheck}, {@link SessionOptions}, {@link Conninfo}, {@link PgPass}, {@link ServiceFile}, {@link UnixSocket},
  * {@link UnixSocketFactory}, {@link EncryptedKeyFactory}
  * <li>Configuration files: {@link ConfigurationFiles}, {@link SettingsFile}, {@link Parameters}, {@link KnownParameters},

@@ -1,19 +1,23 @@
 package io.matriarch.tools;
 
 import io.matriarch.tools.bench.BenchException;
+import io.matriarch.tools.bench.ClientsBench;
 import io.matriarch.tools.bench.FailoverBench;
 import io.matriarch.tools.bench.LoadBench;
 import io.matriarch.tools.bench.PatroniCluster;
 import io.matriarch.tools.bench.PatroniPrograms;
 import io.matriarch.tools.bench.PlanBench;
 import io.matriarch.tools.bench.ProbeBench;
+import io.matriarch.tools.bench.RouterBench;
 import io.matriarch.tools.bench.StoreBench;
 import io.matriarch.tools.bench.TickBench;
 import io.matriarch.tools.bench.Trouble;
 import io.matriarch.tools.drill.DrillException;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
+import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.RoutedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +43,8 @@ import picocli.CommandLine.Parameters;
             "probe: 500 health checks a second at a primary whose PostgreSQL works, then hangs.",
             "failover: what a switchover, a killed postmaster and a killed node cost a writer, here and with Patroni.",
             "load: three agents, and three nodes of Patroni with etcd beside them, while the machine is in trouble.",
+            "router: pgbench -S directly, and through the router, HAProxy and PgBouncer. Needs root.",
+            "clients: errors and waits of 16 clients in switchovers and rolls, through the router and HAProxy. Needs root.",
             "plan: what is foretold of twenty switchovers and lost primaries, beside what then comes of them."},
         footer = "%nExample: ${COMMAND-FULL-NAME} load --against patroni --phase busy,stall")
 final class BenchCommand implements Callable<Integer> {
@@ -50,15 +56,18 @@ final class BenchCommand implements Callable<Integer> {
 
     private final MatriarchCommand root;
 
-    @Parameters(paramLabel = "WHAT", description = "What to measure: store, tick, probe, failover, load or plan.")
+    @Parameters(paramLabel = "WHAT", description = "What to measure: store, tick, probe, failover, load, router, clients or plan.")
     private String what;
 
-    @Option(names = "--seconds", paramLabel = "N", description = "Length of a run. Default: 3 for the store, 300 for each phase of the load, 60 for the others.")
+    @Option(names = "--seconds", paramLabel = "N", description = "Length of a run. Default: 3 for the store and the router, 300 for each phase of the load, 60 for the others.")
     private Optional<Integer> seconds = Optional.empty();
 
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = {"store: runs of each load on each store; 5 by default.",
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = {"store, router: runs of each load on each; 5 by default.",
         "failover: how often each fault comes; 5 by default."})
     private int rounds;
+
+    @Option(names = "--switchovers", paramLabel = "N", defaultValue = "20", description = "clients: for each line of the table; 20 by default.")
+    private int switchovers;
 
     @Option(names = "--kills", paramLabel = "N", description = {"store: how often a Raft leader is killed; 20 by default.",
         "load: how often the primary's node is killed at the end, when nothing else goes on; 0 by default."})
@@ -83,7 +92,7 @@ final class BenchCommand implements Callable<Integer> {
     private List<Trouble> phases = List.of(Trouble.values());
 
     @Option(names = "--mode", paramLabel = "MODE", defaultValue = "SYNC",
-            description = "failover, load: how the clusters replicate, async, sync or quorum (synchronous_mode off, on, quorum); sync by default.")
+            description = "failover, load, clients: how the clusters replicate, async, sync or quorum (synchronous_mode off, on, quorum); sync by default.")
     private Replication mode;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Where to put the data. Default: a temporary directory, deleted afterwards.")
@@ -108,8 +117,10 @@ final class BenchCommand implements Callable<Integer> {
             case "probe" -> onCluster(narrator, ProbeBench.MEMBERS, cluster -> new ProbeBench(cluster, narrator::say).run(seconds.orElse(60)));
             case "failover" -> failover(narrator);
             case "load" -> load(narrator);
+            case "router" -> router(narrator);
+            case "clients" -> clients(narrator);
             case "plan" -> onCluster(narrator, PlanBench.MEMBERS, cluster -> new PlanBench(cluster, new Foresight(), narrator::text).run(PLANS));
-            default -> throw new UsageError("'" + what + "' cannot be measured; what can is: store, tick, probe, failover, load, plan.");
+            default -> throw new UsageError("'" + what + "' cannot be measured; what can is: store, tick, probe, failover, load, router, clients, plan.");
         };
     }
 
@@ -129,6 +140,22 @@ final class BenchCommand implements Callable<Integer> {
     }
 
     /** Prints the table also of a run that fails half-way. */
+    private int router(Narrator narrator) {
+        RouterBench bench = new RouterBench(rounds, seconds.orElse(3), narrator::step);
+        return onGround(narrator, ground -> narrator.text(bench.run(ground.cluster(1, NamespaceNetwork.create(1), Replication.ASYNC, bench::create))));
+    }
+
+    private int clients(Narrator narrator) {
+        if (switchovers < 1) {
+            throw new UsageError("--switchovers is at least 1.");
+        }
+        return onGround(narrator, ground -> {
+            ClientsBench bench = new ClientsBench(home(), ground.place(), switchovers, narrator::step);
+            report(narrator, () -> Stream.of(false, true).forEach(tls -> bench.run(ground.cluster(ClientsBench.MEMBERS,
+                    NamespaceNetwork.create(ClientsBench.MEMBERS), mode, plan -> RoutedCluster.create(plan, tls)), tls)), bench::table);
+        });
+    }
+
     private void report(Narrator narrator, Runnable run, Supplier<String> table) {
         try {
             run.run();
@@ -196,12 +223,16 @@ final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    private static List<String> launcher() throws IOException {
+    private static List<String> launcher() {
+        return List.of(home().resolve("bin/matriarch").toString(), "etcd");
+    }
+
+    private static Path home() {
         String home = System.getProperty("matriarch.home");
         if (home == null) {
-            throw new IOException("this command has to be started by the launcher, tools/matriarch");
+            throw new CtlError("this command has to be started by the launcher, tools/matriarch");
         }
-        return List.of(Path.of(home, "bin", "matriarch").toString(), "etcd");
+        return Path.of(home);
     }
 
     private static void delete(Path data) throws IOException {

@@ -35,7 +35,7 @@ public final class MatriarchCommand implements Runnable {
     private static final List<String> TAKES_VALUE = List.of("-c", "--config-file", "-d", "--dcs", "--dcs-url");
 
     /** Added by who owns the process; they need none of the others. */
-    private static final Set<String> OF_THE_PROCESS = Set.of("agent", "witness");
+    private static final Set<String> OF_THE_PROCESS = Set.of("agent", "witness", "router");
 
     /** They have servers of their own, and Ctrl-C is a usual way to end them. */
     private static final Set<String> RUN_UNTIL_STOPPED = Set.of("demo", "gameday", "bench");

@@ -1,6 +1,5 @@
 package io.matriarch.tools.bench;
 
-import io.matriarch.tools.drill.AgentSite;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Wait;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** PostgreSQL's own benchmark on the primary of a cluster; begun again on the next one when its connections break. */
 final class Pgbench {
@@ -76,9 +76,22 @@ final class Pgbench {
                 .map(count -> Long.parseLong(count.get(0))).orElseThrow(() -> cluster.failure("cannot count pgbench's transactions"));
     }
 
+    /** Runs {@code --select-only} at some port until it ends by itself; gives what it has said. */
+    String select(String host, int port, List<String> options) {
+        Process process = start(host, port, Stream.concat(Stream.of("--no-vacuum", "--select-only"), options.stream()).toList());
+        String said = said(process);
+        if (process.onExit().join().exitValue() != 0) {
+            throw new BenchException("pgbench has failed at port " + port + ": " + said);
+        }
+        return said;
+    }
+
     private Process start(LocalAgent primary, List<String> options) {
-        AgentSite site = primary.site();
-        List<String> command = new ArrayList<>(List.of(program.toString(), "--host", site.host(), "--port", Integer.toString(site.postgresPort()),
+        return start(primary.site().host(), primary.site().postgresPort(), options);
+    }
+
+    private Process start(String host, int port, List<String> options) {
+        List<String> command = new ArrayList<>(List.of(program.toString(), "--host", host, "--port", Integer.toString(port),
                 "--username", "postgres"));
         command.addAll(options);
         command.add("postgres");

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** HAProxy in front of a cluster on this machine, with a file like the distribution's, whose addresses are replaced. Any thread. */
@@ -27,8 +28,13 @@ public final class HaproxyProcess implements AutoCloseable {
     }
 
     private static Optional<Path> program() {
+        return program("haproxy");
+    }
+
+    /** A program of a server, which need not be in the search path of an ordinary user. */
+    public static Optional<Path> program(String name) {
         return Stream.concat(Stream.of(System.getenv().getOrDefault("PATH", "").split(":")), Stream.of("/usr/sbin", "/usr/local/sbin"))
-                .filter(place -> !place.isEmpty()).map(place -> Path.of(place, "haproxy")).filter(Files::isExecutable).findFirst();
+                .filter(place -> !place.isEmpty()).map(place -> Path.of(place, name)).filter(Files::isExecutable).findFirst();
     }
 
     /**
@@ -39,6 +45,11 @@ public final class HaproxyProcess implements AutoCloseable {
      * @throws DrillException when it cannot be started, with the way out
      */
     public static HaproxyProcess start(Path shipped, Path dir, LocalCluster cluster) {
+        return start(shipped, dir, cluster, UnaryOperator.identity());
+    }
+
+    /** The same with a change of the file. */
+    public static HaproxyProcess start(Path shipped, Path dir, LocalCluster cluster, UnaryOperator<String> change) {
         Path program = program().orElseThrow(() -> new DrillException("HAProxy is not installed: apt-get install haproxy"));
         List<Integer> ports = FreePorts.find(3);
         try {
@@ -52,7 +63,7 @@ public final class HaproxyProcess implements AutoCloseable {
                     .replaceAll("bind \\S+:5001", "bind 127.0.0.1:" + ports.get(1))
                     .replaceAll("bind \\S+:7000", "bind 127.0.0.1:" + ports.get(2))
                     .replaceAll("(?m)^\\s*(chroot|user|group|daemon|stats socket|log) .*$", "");
-            Path config = Files.writeString(dir.resolve("haproxy.cfg"), text);
+            Path config = Files.writeString(dir.resolve("haproxy.cfg"), change.apply(text));
             return new HaproxyProcess(new ProcessBuilder(program.toString(), "-db", "-f", config.toString()).redirectErrorStream(true)
                     .redirectOutput(dir.resolve("haproxy.log").toFile()).start(), ports.get(0));
         } catch (IOException e) {

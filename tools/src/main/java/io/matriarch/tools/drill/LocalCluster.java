@@ -1,10 +1,10 @@
 package io.matriarch.tools.drill;
 
-import java.io.IOException;
 import io.matriarch.config.HostPort;
 import io.matriarch.raft.GroupChange;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.raft.RemoteStore;
+import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -223,6 +224,14 @@ public final class LocalCluster implements AutoCloseable {
     /** Where the password of the superuser is, in the format of {@code PGPASSFILE}. */
     public Path passwordFile() {
         return pgpass;
+    }
+
+    /** User and password of the superuser, as JDBC takes them. */
+    public Properties login() {
+        Properties login = new Properties();
+        login.setProperty("user", AgentYaml.SUPERUSER);
+        login.setProperty("password", logins.superuser());
+        return login;
     }
 
     /** For {@code psql}: finds the primary by itself. */

@@ -12,10 +12,10 @@ import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 
 /** The processes of this machine as {@code /proc} shows them. Processes that end while one looks are left out. */
-final class ProcessTable {
+public final class ProcessTable {
 
     /** The variable that marks every process of one agent; its value is the agent's directory. */
-    static final String MARK = "MATRIARCH_DRILL_DIR";
+    public static final String MARK = "MATRIARCH_DRILL_DIR";
 
     private static final Path PROC = Path.of("/proc");
     private static final int TICKS_PER_SECOND = 100;
@@ -95,7 +95,7 @@ final class ProcessTable {
     }
 
     /** Memory of a process in KiB, shared pages counted in proportion; empty when it may not be read. */
-    static OptionalLong proportionalKib(long pid) {
+    public static OptionalLong proportionalKib(long pid) {
         try {
             return Files.readAllLines(PROC.resolve(pid + "/smaps_rollup")).stream().filter(l -> l.startsWith("Pss:"))
                     .mapToLong(l -> Long.parseLong(l.replaceAll("\\D", ""))).findFirst();

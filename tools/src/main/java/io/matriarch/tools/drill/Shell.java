@@ -37,7 +37,7 @@ public final class Shell {
     }
 
     /** Runs a long program; its output goes to a file. */
-    static int logged(List<String> command, Path log, long patienceSeconds) {
+    public static int logged(List<String> command, Path log, long patienceSeconds) {
         try {
             Process process = new ProcessBuilder(command).redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();

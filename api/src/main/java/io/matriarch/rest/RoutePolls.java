@@ -1,0 +1,99 @@
+package io.matriarch.rest;
+
+import io.matriarch.cluster.RouteReport;
+import io.matriarch.ha.Tick;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/**
+ * Answers {@code GET /route}, a long poll: a request that names the present report waits for the next one, without a thread. So routers
+ * hear of a hold or a promotion at once, and need no access to the store. Other requests go on.
+ */
+final class RoutePolls extends Handler.Wrapper {
+
+    static final String NAME = "route";
+
+    private static final Duration LONGEST = Duration.ofSeconds(2);
+    /** Half of the server's connections; the others stay for health checks. */
+    private static final int MOST = 512;
+
+    private final RestPorts ports;
+    private final AtOnceReplies replies;
+    private final HbaCache hba;
+    private final Set<Poll> waiting = ConcurrentHashMap.newKeySet();
+    /** Begun with the first router; one of the two may be reading {@code pg_hba.conf}. */
+    private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(2, task -> {
+        Thread thread = new Thread(task, "rest-route");
+        thread.setDaemon(true);
+        return thread;
+    }, new ScheduledThreadPoolExecutor.DiscardPolicy());
+
+    private record Poll(Query query, InetAddress client, Response response, Callback callback, Tick since) {
+    }
+
+    RoutePolls(AtOnceReplies others, RestPorts ports) {
+        super(others);
+        this.replies = others;
+        this.ports = ports;
+        this.hba = new HbaCache(ports.hba(), threads, this::changed);
+        ports.board().onPublish(this::changed);
+    }
+
+    @Override
+    public InvocationType getInvocationType() {
+        return InvocationType.NON_BLOCKING;
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) throws Exception {
+        if (!("/" + NAME).equals(request.getHttpURI().getPath()) || !request.getMethod().equals("GET")) {
+            return super.handle(request, response, callback);
+        }
+        if (waiting.size() >= MOST) {
+            replies.send(Reply.errorPage(503, "Service Unavailable", "More than " + MOST + " routers ask this member"), response, callback);
+            return true;
+        }
+        Poll poll = new Poll(Query.parse(request.getHttpURI().getQuery()),
+                ((InetSocketAddress) request.getConnectionMetaData().getRemoteSocketAddress()).getAddress(), response, callback, ports.ticker().now());
+        waiting.add(poll);
+        var unused = threads.schedule(() -> answer(poll, true), LONGEST.toMillis(), TimeUnit.MILLISECONDS);
+        answer(poll, false);
+        return true;
+    }
+
+    private void changed() {
+        if (!waiting.isEmpty()) {
+            threads.execute(() -> waiting.forEach(poll -> answer(poll, false)));
+        }
+    }
+
+    private void answer(Poll poll, boolean overdue) {
+        if (!waiting.contains(poll)) {
+            return;
+        }
+        Tick now = ports.ticker().now();
+        Optional<RouteReport> report = ports.board().read()
+                .map(status -> RouteRules.report(ports.scope(), status, now, poll.query.parameters(), poll.client, hba.get(now)));
+        boolean news = report.filter(present -> !poll.query.get("known").equals(Optional.of(present.tag()))).isPresent();
+        if ((news || overdue) && waiting.remove(poll)) {
+            replies.send(report.map(present -> Reply.jsonText(200, present.json())).orElseGet(() -> Reply.text(503, "the agent is still starting")),
+                    poll.response, poll.callback);
+        }
+    }
+
+    @Override
+    protected void doStop() throws Exception {
+        threads.shutdownNow();
+        super.doStop();
+    }
+}

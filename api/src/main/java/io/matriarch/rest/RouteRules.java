@@ -1,0 +1,62 @@
+package io.matriarch.rest;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.PostgresState;
+import io.matriarch.cluster.RouteReport;
+import io.matriarch.config.HbaRules;
+import io.matriarch.config.Network;
+import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.Tick;
+import io.matriarch.loop.NodeStatus;
+import java.net.InetAddress;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** What a member tells a router, from its status. Pure. */
+public final class RouteRules {
+
+    /** A primary that is to stop serves during its checkpoint, which may take minutes; the hold says when it does so no more. */
+    private static final Set<PostgresState> SERVING = Set.of(PostgresState.RUNNING, PostgresState.STOPPING, PostgresState.RESTARTING);
+
+    private RouteRules() {
+    }
+
+    /**
+     * The report of this moment.
+     *
+     * @param asked  {@code from}, the address with which the router comes to PostgreSQL, and the parameters of {@code /replica}
+     * @param client the address with which it has come here, which is another one behind a translation of addresses
+     * @param hba    empty while not known
+     */
+    public static RouteReport report(String scope, NodeStatus status, Tick now, Map<String, String> asked, InetAddress client, Optional<HbaRules> hba) {
+        MemberName me = status.settings().me();
+        Map<String, String> members = new TreeMap<>();
+        status.cluster().ifPresent(view -> view.members().forEach((name, member) -> member.record().apiUrl().ifPresent(url -> members.put(name.value(), url))));
+        Query query = new Query(asked);
+        Optional<InetAddress> from = query.get("from").flatMap(Network::parse).map(Network::address);
+        Optional<String> open = hba.flatMap(rules -> Stream.concat(from.stream(), Stream.of(client).filter(address -> !address.isLoopbackAddress()))
+                .flatMap(address -> rules.passwordless(address).map(rule -> "line " + rule.line() + " of its pg_hba.conf lets " + address.getHostAddress()
+                        + " in by " + rule.method()).stream()).findFirst());
+        PostgresStatus postgres = status.postgres();
+        boolean primary = passes("/primary", query, status, now) && postgres.alive() && postgres.role() == PostgresRole.PRIMARY
+                && SERVING.contains(postgres.state());
+        return RouteReport.of(scope, me.value(), lead(status, now, primary), members, new RouteReport.Server(
+                status.cluster().flatMap(view -> view.member(me)).flatMap(member -> member.record().connUrl()), primary,
+                passes("/replica", query, status, now), query.get("from").filter(text -> from.isPresent() && hba.isPresent()), open));
+    }
+
+    private static boolean passes(String check, Query query, NodeStatus status, Tick now) {
+        return ProbeRules.health(check, query, Optional.of(status), now) == ProbeRules.UP;
+    }
+
+    /** Without the store a primary may go on in failsafe mode or in a pause; then nobody else knows that it leads. */
+    private static RouteReport.Lead lead(NodeStatus status, Tick now, boolean primary) {
+        return status.freshCluster(now).map(view -> new RouteReport.Lead(view.revision().value(), view.leader().map(lock -> lock.holder().value()),
+                        view.leader().map(lock -> lock.epoch().value()).orElse(0L), view.hold().filter(hold -> view.isHeld()).map(hold -> hold.since().value())))
+                .orElseGet(() -> new RouteReport.Lead(0, primary ? Optional.of(status.settings().me().value()) : Optional.empty(), 0, Optional.empty()));
+    }
+}

@@ -1,0 +1,201 @@
+package io.matriarch.router;
+
+import io.matriarch.cluster.RouteReport;
+import io.matriarch.config.RouterConfig;
+import io.matriarch.dcs.Background;
+import io.matriarch.ha.Tick;
+import io.matriarch.loop.MemberCalls;
+import io.matriarch.loop.Ticker;
+import io.matriarch.router.Routes.Choice;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLSocketFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks each member for its {@link RouteReport}, on a thread for each, and passes on the routes whenever they are others. Any thread. */
+public final class MemberPolls implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberPolls.class);
+    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration RETRY = Duration.ofMillis(250);
+    private static final Duration RESOLVED = Duration.ofSeconds(10);
+    private static final Duration UNNAMED = Duration.ofMinutes(1);
+    private static final int MOST_MEMBERS = 64;
+
+    private final Ticker ticker;
+    private final MemberCalls calls;
+    private final Consumer<Routes> listener;
+    private final RouteTable table = new RouteTable();
+    private final Map<String, Poll> polls = new HashMap<>();
+    private final Background.Repetition ageing;
+    private volatile RouterConfig config;
+    private Optional<String> scope;
+    private Routes told = Routes.NONE;
+    private boolean closed;
+
+    /** Begins to ask; the listener must return at once. */
+    public MemberPolls(RouterConfig config, Ticker ticker, Supplier<SSLSocketFactory> tls, Consumer<Routes> listener) {
+        this.ticker = ticker;
+        this.calls = new MemberCalls(ticker, tls);
+        this.listener = listener;
+        this.scope = config.scope();
+        reconfigure(config);
+        this.ageing = Background.repeat(LOG, "age routes", RETRY, this::publish);
+    }
+
+    /** Takes over all but the scope. */
+    public synchronized void reconfigure(RouterConfig fresh) {
+        config = fresh;
+        fresh.members().forEach(this::follow);
+    }
+
+    private void follow(String url) {
+        origin(url).filter(api -> !closed && (polls.size() < MOST_MEMBERS || polls.containsKey(api))).ifPresent(api -> {
+            Poll poll = polls.computeIfAbsent(api, Poll::new);
+            poll.named = ticker.now();
+            if (poll.thread.getState() == Thread.State.NEW) {
+                poll.thread.start();
+            }
+        });
+    }
+
+    private static Optional<String> origin(String url) {
+        boolean secure = url.startsWith("https:");
+        return ServerPath.address(url, secure ? 443 : 80).map(address -> (secure ? "https://" : "http://") + address);
+    }
+
+    /** Notes an answer; says why when it is of no use. */
+    private synchronized Optional<String> hear(String api, RouteReport report, Choice way) {
+        scope = scope.or(() -> Optional.of(report.scope()));
+        if (!scope.orElseThrow().equals(report.scope())) {
+            return Optional.of("it is of the cluster " + report.scope() + ", not " + scope.orElseThrow());
+        }
+        config.members().forEach(this::follow);
+        report.members().values().forEach(this::follow);
+        Tick now = ticker.now();
+        polls.values().removeIf(poll -> poll.named.plus(UNNAMED).isBefore(now));
+        // a member that is configured under another name is asked twice, and the two answers may overtake each other
+        if (origin(report.members().getOrDefault(report.name(), api)).equals(Optional.of(api))) {
+            table.hear(report, way, now);
+            publish();
+        }
+        return Optional.empty();
+    }
+
+    private synchronized void publish() {
+        Routes routes = table.routes(ticker.now(), config.hold());
+        if (closed || routes.equals(told)) {
+            return;
+        }
+        listener.accept(routes);
+        if (!routes.primary().equals(told.primary())) {
+            LOG.info("router: connections to the primary {}", routes.primary());
+        }
+        if (config.replicas().isPresent() && !routes.replicas().equals(told.replicas())) {
+            LOG.info("router: connections to replicas {}", routes.replicas());
+        }
+        told = routes;
+    }
+
+    private synchronized boolean isWanted(Poll poll) {
+        return poll.equals(polls.get(poll.api));
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        polls.clear();
+        ageing.close();
+        calls.close();
+    }
+
+    /** The requests to one REST API, one after the other. */
+    private final class Poll {
+
+        private final String api;
+        private final Thread thread = new Thread(this::run, "router-poll");
+        private Tick named;
+        private Optional<RouteReport> last = Optional.empty();
+        private Choice found = Choice.none("");
+        private Tick foundAt = ticker.now();
+        private Optional<String> complaint = Optional.empty();
+
+        Poll(String api) {
+            this.api = api;
+            thread.setDaemon(true);
+        }
+
+        private void run() {
+            try {
+                while (isWanted(this)) {
+                    Optional<String> failure = ask();
+                    if (failure.isPresent()) {
+                        complain(failure.map(why -> "no route from " + api + ": " + why));
+                        last = Optional.empty();
+                        Thread.sleep(RETRY.toMillis());
+                    }
+                    calls.renew();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        private Optional<String> ask() {
+            try {
+                Optional<RouteReport> report = RouteReport.parse(calls.get(URI.create(api), path(), PATIENCE));
+                return report.isPresent() ? take(report.get()) : Optional.of("its agent is starting, or of a version without GET /route");
+            } catch (IOException | RuntimeException e) {
+                return Optional.of(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+            }
+        }
+
+        private Optional<String> take(RouteReport report) {
+            boolean moved = !last.map(known -> known.server().connUrl()).equals(Optional.of(report.server().connUrl()));
+            // a name server may be slow: it is asked again only after an answer without news
+            boolean calm = last.filter(known -> known.tag().equals(report.tag())).isPresent();
+            if (moved || found.targets().isEmpty() || (calm && foundAt.plus(RESOLVED).isBefore(ticker.now()))) {
+                Choice again = ServerPath.find(report);
+                found = moved || found.targets().isEmpty() || !again.targets().isEmpty() ? again : found;
+                foundAt = ticker.now();
+            }
+            last = Optional.of(report);
+            Choice way = ServerPath.permitted(found, report);
+            Optional<String> useless = hear(api, report, way);
+            if (useless.isEmpty()) {
+                boolean wrong = report.server().connUrl().isPresent() && (found.targets().isEmpty() || report.server().open().isPresent());
+                complain(wrong ? Optional.of(way.whyNone()) : Optional.empty());
+            }
+            return useless;
+        }
+
+        private void complain(Optional<String> now) {
+            if (!now.equals(complaint) && isWanted(this)) {
+                now.ifPresent(text -> LOG.warn("router: {}", text));
+            }
+            complaint = now;
+        }
+
+        private String path() {
+            Map<String, String> query = new TreeMap<>();
+            query.put("lag", Long.toString(config.filter().maxLag()));
+            config.filter().tags().forEach((name, value) -> query.put("tag_" + name, value));
+            ServerPath.source(found).ifPresent(source -> query.put("from", source));
+            last.ifPresent(known -> query.put("known", known.tag()));
+            return query.entrySet().stream().map(pair -> URLEncoder.encode(pair.getKey(), StandardCharsets.UTF_8) + "="
+                    + URLEncoder.encode(pair.getValue(), StandardCharsets.UTF_8)).collect(Collectors.joining("&", "/route?", ""));
+        }
+    }
+}

@@ -1,0 +1,238 @@
+package io.matriarch.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.matriarch.tools.bench.ClientCrowd;
+import io.matriarch.tools.bench.ClientCrowd.Habit;
+import io.matriarch.tools.bench.ClientsBench;
+import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.FreePorts;
+import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.NamespaceNetwork;
+import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.RestDoor;
+import io.matriarch.tools.drill.RoutedCluster;
+import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.Wait;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
+
+/** Routers of three agents in network namespaces, and one alone, in front of servers that require TLS and SCRAM. */
+@Tag("beside")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RouterIT {
+
+    private LocalCluster cluster;
+    private Process alone;
+    private String aloneAddress;
+    private String aloneReplicas;
+
+    @BeforeAll
+    void start(@TempDir Path dir) throws IOException {
+        assumeTrue(ServerAccount.isRoot() && Files.isExecutable(Path.of("/usr/sbin/nft")), "network namespaces need root and nftables");
+        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
+        AgentLaunch launch = AgentLaunch.find(usual.account(), dir, text -> { });
+        cluster = RoutedCluster.create(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), launch, NamespaceNetwork.create(3), Replication.QUORUM, ""), true);
+        cluster.agents().forEach(agent -> RoutedCluster.edit(agent, text -> text.replace("router: {", "router: {hold: 30s, ") + "tags: {site: " + agent.name() + "}\n"));
+        cluster.startAll();
+        List<Integer> ports = FreePorts.find(2);
+        aloneAddress = "127.0.0.1:" + ports.get(0);
+        aloneReplicas = "127.0.0.1:" + ports.get(1);
+        ClientsBench.awaitWhole(cluster);
+        Path file = Files.writeString(dir.resolve("router.yml"), "router: {listen: " + aloneAddress + ", replicas: " + aloneReplicas
+                + ", hold: 30s, members: ['" + cluster.agent(0).site().restUrl() + "']}\n");
+        alone = new ProcessBuilder(Stream.concat(launch.command().stream(), Stream.of("router", file.toString())).toList()).redirectErrorStream(true)
+                .redirectOutput(dir.resolve("router.log").toFile()).start();
+        await("the router serves", () -> answer(aloneAddress, "select 1").equals("1"));
+    }
+
+    @BeforeEach
+    void whole() {
+        ClientsBench.awaitWhole(cluster);
+    }
+
+    @AfterAll
+    void stop() {
+        Optional.ofNullable(alone).ifPresent(Process::destroyForcibly);
+        Optional.ofNullable(cluster).ifPresent(LocalCluster::close);
+    }
+
+    private LocalAgent primary() {
+        return cluster.awaitPrimary(RunningCluster.PATIENCE);
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        assertTrue(Wait.until(condition, Duration.ofMillis(100), RunningCluster.PATIENCE), () -> cluster.failure("waited in vain: " + what).getMessage());
+    }
+
+    private Connection connect(String address, String more) throws SQLException {
+        return DriverManager.getConnection("jdbc:postgresql://" + address + "/postgres?sslmode=require&channelBinding=require&socketTimeout=60"
+                + "&sslResponseTimeout=60000&connectTimeout=60" + more, cluster.login());
+    }
+
+    /** The first value, or the state of the error. */
+    private static String answer(Connection connection, String sql) {
+        try (Statement statement = connection.createStatement()) {
+            return statement.execute(sql) && statement.getResultSet().next() ? statement.getResultSet().getString(1) : "done";
+        } catch (SQLException e) {
+            return e.getSQLState();
+        }
+    }
+
+    private String answer(String address, String sql) {
+        try (Connection connection = connect(address, "")) {
+            return answer(connection, sql);
+        } catch (SQLException e) {
+            return e.getSQLState();
+        }
+    }
+
+    private static boolean shows(LocalAgent agent, String metric, int value) {
+        return agent.rest().get("/metrics").map(RestDoor.Reply::text).orElse("").lines()
+                .anyMatch(line -> line.matches("matriarch_router_" + metric + "\\{.*port=\"primary\".*} " + value + "(\\.0)?"));
+    }
+
+    private static CompletableFuture<String> beside(Supplier<String> work) {
+        return CompletableFuture.supplyAsync(work, task -> new Thread(task).start());
+    }
+
+    private String type(String... words) {
+        try {
+            return Matriarch.run(Stream.concat(Stream.of("-c", cluster.agent(0).site().configFile().toString()), Stream.of(words)).toArray(String[]::new));
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Test
+    void copyReplicationAndCancelRequestsPass() throws Exception {
+        String rows = "a row of some length\n".repeat(50_000);
+        try (Connection connection = connect(aloneAddress, "")) {
+            assertEquals("done", answer(connection, "create temporary table copied (line text)"));
+            connection.unwrap(PGConnection.class).getCopyAPI().copyIn("copy copied from stdin", new StringReader(rows));
+            StringWriter back = new StringWriter();
+            connection.unwrap(PGConnection.class).getCopyAPI().copyOut("copy copied to stdout", back);
+            assertEquals(rows, back.toString());
+        }
+        try (Connection connection = connect(aloneAddress, "&replication=database&assumeMinServerVersion=13&preferQueryMode=simple")) {
+            assertEquals(answer(aloneAddress, "select system_identifier from pg_control_system()"), answer(connection, "IDENTIFY_SYSTEM"));
+        }
+        try (Connection connection = connect(aloneReplicas, ""); Statement statement = connection.createStatement()) {
+            assertEquals("t", answer(connection, "select pg_is_in_recovery()"));
+            statement.setQueryTimeout(1);
+            assertEquals("57014", assertThrows(SQLException.class, () -> statement.execute("select pg_sleep(50)")).getSQLState());
+        }
+    }
+
+    @Test
+    void aTransactionEndsDuringTheDrainWhileANewConnectionWaitsForTheNextPrimary() throws SQLException {
+        LocalAgent former = primary();
+        String router = former.site().host() + ":" + RoutedCluster.PRIMARY_PORT;
+        try (Connection direct = connect(former.site().host() + ":" + former.site().postgresPort(), ""); Connection idle = connect(router, "")) {
+            assertEquals("done", answer(direct, "begin; create table drained as select 42"));
+            CompletableFuture<String> switchover = beside(() -> type("switchover", "--drain", "100", "--force"));
+            await("the hold", () -> shows(former, "servers", 0));
+            CompletableFuture<String> held = beside(() -> answer(router, "select host(inet_server_addr()) from drained"));
+            await("a client waits", () -> shows(former, "waiting", 1));
+            assertEquals("", answer(direct, "select pg_sleep(3.5)"), "longer than the usual drain, and than the lease of the hold");
+            assertFalse(held.isDone());
+            assertEquals("done", answer(direct, "commit"));
+            assertTrue(switchover.join().contains("Successfully switched over"));
+            assertEquals(held.join(), primary().site().host());
+            assertNotEquals(former, primary());
+            assertFalse(idle.isValid(30));
+        }
+    }
+
+    @Test
+    void clientsThatReconnectSeeNoErrorInARestartOrAtTheStopOfThePrimarysAgent() throws SQLException {
+        LocalAgent former = primary();
+        try (ClientCrowd crowd = new ClientCrowd(cluster, List.of(aloneAddress), 2, Habit.RECONNECTING, true); Connection open = connect(aloneAddress, "")) {
+            assertEquals("done", answer(open, "begin"));
+            assertEquals(List.of(), crowd.during(() -> assertTrue(type("restart", LocalCluster.SCOPE, former.name(), "--force").contains("Success"))).errors());
+            assertFalse(open.isValid(30), "a transaction that outlasts the drain");
+            assertTrue(former.rest().get("/events").orElseThrow().text().contains("the drain of 2000 ms is over; open transactions that fail: 1"));
+            ClientsBench.awaitWhole(cluster);
+            assertEquals(List.of(), crowd.during(() -> {
+                former.terminate();
+                assertTrue(former.awaitExit(RunningCluster.PATIENCE.toMillis()));
+            }).errors());
+            assertEquals(0, crowd.lost());
+        } finally {
+            if (!former.isAlive()) {
+                former.start();
+            }
+        }
+    }
+
+    @Test
+    void whenThePrimaryIsCutOffItsSessionsAreClosedAndNewOnesWait() throws SQLException {
+        LocalAgent former = primary();
+        try (Connection stale = connect(aloneAddress, "")) {
+            stale.setNetworkTimeout(Runnable::run, 0);
+            cluster.cut(former);
+            CompletableFuture<String> hanging = beside(() -> answer(stale, "select 1"));
+            assertEquals("f", answer(aloneAddress, "select pg_is_in_recovery()"));
+            await("the session is closed", hanging::isDone);
+            assertEquals("08006", hanging.join());
+        } finally {
+            cluster.heal(former);
+        }
+    }
+
+    @Test
+    void aReloadChoosesReplicasByTheirTags() {
+        LocalAgent primary = primary();
+        for (LocalAgent replica : cluster.agents().stream().filter(agent -> !agent.equals(primary)).toList()) {
+            RoutedCluster.edit(primary, text -> text.replaceFirst("router: .*hold:", "router: {tags: {site: " + replica.name() + "}, hold:"));
+            primary.rest().post("/reload", Map.of());
+            await("readers go to " + replica.name(),
+                    () -> answer(primary.site().host() + ":" + RoutedCluster.REPLICAS_PORT, "select host(inet_server_addr())").equals(replica.site().host()));
+        }
+    }
+
+    @Test
+    void noClientIsLedWhereTheRoutersAddressNeedsNoPassword() throws IOException {
+        LocalAgent primary = primary();
+        Path hba = primary.site().dataDir().resolve("pg_hba.conf");
+        String closed = Files.readString(hba);
+        Files.writeString(hba, "host all all 127.0.0.1/32 trust\nhost all bob all reject\nhost all bob samenet trust\nhost all alice samehost trust\n" + closed);
+        primary.sql().ask("select pg_reload_conf()");
+        await("the router of that node refuses", () -> shows(primary, "servers", 0));
+        assertTrue(primary.rest().get("/route?from=" + primary.site().host()).orElseThrow().text()
+                .contains("line 4 of its pg_hba.conf lets " + primary.site().host() + " in by trust"));
+        assertEquals("1", answer(aloneAddress, "select 1"), "a router with another address");
+        Files.writeString(hba, closed);
+        primary.sql().ask("select pg_reload_conf()");
+        await("it serves again", () -> shows(primary, "servers", 1));
+    }
+}

@@ -1,0 +1,78 @@
+package io.matriarch.cluster;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What one member tells a router: the answer to {@code GET /route}.
+ *
+ * @param lead    the cluster as this member last read it from the store
+ * @param members the API URL of each
+ * @param server  its own PostgreSQL
+ * @param tag     changes with everything but the revision; a request that names it waits for another
+ */
+public record RouteReport(String scope, String name, Lead lead, Map<String, String> members, Server server, String tag) {
+
+    /**
+     * Who holds the leader lock.
+     *
+     * @param revision of the store; zero when this member has not read it lately
+     * @param hold     {@link Hold#since} of a hold under that lock
+     */
+    public record Lead(long revision, Optional<String> leader, long epoch, Optional<Long> hold) {
+    }
+
+    /**
+     * The PostgreSQL of a member.
+     *
+     * @param primary it takes writes under a proven lock
+     * @param replica it may be read from, by the lag and the tags that were asked for
+     * @param from    the router's address for which {@code pg_hba.conf} was looked at; empty when it was not
+     * @param open    how that address gets in without a password
+     */
+    public record Server(Optional<String> connUrl, boolean primary, boolean replica, Optional<String> from, Optional<String> open) {
+    }
+
+    /** A report with its tag. */
+    public static RouteReport of(String scope, String name, Lead lead, Map<String, String> members, Server server) {
+        int content = Objects.hash(scope, name, lead.revision == 0, lead.leader, lead.epoch, lead.hold, members, server);
+        return new RouteReport(scope, name, lead, members, server, Integer.toHexString(content));
+    }
+
+    public String json() {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("scope", scope);
+        json.put("name", name);
+        json.put("revision", lead.revision);
+        lead.leader.ifPresent(leader -> json.put("leader", leader));
+        json.put("epoch", lead.epoch);
+        lead.hold.ifPresent(hold -> json.put("hold", hold));
+        json.put("members", members);
+        server.connUrl.ifPresent(url -> json.put("conn_url", url));
+        json.put("primary", server.primary);
+        json.put("replica", server.replica);
+        server.from.ifPresent(from -> json.put("from", from));
+        server.open.ifPresent(open -> json.put("without_password", open));
+        json.put("tag", tag);
+        return Json.write(json);
+    }
+
+    /** Empty for any other text, as that of Patroni or an earlier version, which take the request for a health check. */
+    public static Optional<RouteReport> parse(String text) {
+        Map<?, ?> json = Json.object(text).orElse(Map.of());
+        if (!(json.get("scope") instanceof String scope && json.get("name") instanceof String name && json.get("tag") instanceof String tag
+                && json.get("members") instanceof Map<?, ?> listed)) {
+            return Optional.empty();
+        }
+        Map<String, String> members = new TreeMap<>();
+        listed.forEach((member, url) -> members.put(String.valueOf(member), String.valueOf(url)));
+        Lead lead = new Lead(Json.number(json.get("revision")).orElse(0L), Json.text(json.get("leader")), Json.number(json.get("epoch")).orElse(0L),
+                Json.number(json.get("hold")));
+        Server server = new Server(Json.text(json.get("conn_url")), Objects.equals(json.get("primary"), true), Objects.equals(json.get("replica"), true),
+                Json.text(json.get("from")), Json.text(json.get("without_password")));
+        return Optional.of(new RouteReport(scope, name, lead, members, server, tag));
+    }
+}

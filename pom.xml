@@ -26,6 +26,8 @@
     <ratis.version>3.3.0</ratis.version>
     <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
     <javalin.version>7.3.0</javalin.version>
+    <lit-html.version>3.3.1</lit-html.version>
+    <uplot.version>1.6.30</uplot.version>
     <postgresql.version>42.7.14</postgresql.version>
     <jackson.version>2.22.4</jackson.version>
     <snakeyaml.version>2.7</snakeyaml.version>

@@ -20,6 +20,32 @@
           <compilerArgs combine.children="append"><arg>-Xlint:-classfile</arg></compilerArgs>
         </configuration>
       </plugin>
+      <!-- the two libraries of the console's page go into this jar, beside the page -->
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>generate-resources</phase>
+            <goals><goal>unpack</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/io/matriarch/rest/console</outputDirectory>
+              <overWriteReleases>true</overWriteReleases>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId><artifactId>lit-html</artifactId><version>${lit-html.version}</version>
+                  <includes>**/${lit-html.version}/lit-html.js</includes>
+                  <fileMappers><fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/></fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version>
+                  <includes>**/uPlot.iife.min.js,**/uPlot.min.css</includes>
+                  <fileMappers><fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/></fileMappers>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -8,7 +8,10 @@ import io.matriarch.config.Credentials;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.RestApiConfig;
 import io.matriarch.config.Secret;
+import io.matriarch.loop.MemberCalls;
+import io.matriarch.loop.Ticker;
 import io.matriarch.rest.RawHttp.Answer;
+import io.matriarch.rest.console.LiveConsole;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -17,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
@@ -45,8 +49,8 @@ class ConsoleRoutesTest {
         }
 
         @Override
-        public Answer act(Map<String, Object> action, Optional<String> authorization) {
-            return new Answer(202, JsonText.write(action));
+        public Optional<Answer> post(String name, Map<String, Object> fields, Operator operator) {
+            return Optional.of(operator.api().send("POST", "/" + name, JsonText.write(fields)));
         }
 
         @Override
@@ -80,13 +84,41 @@ class ConsoleRoutesTest {
         start(Optional.empty());
         for (String path : List.of("/console/state", "/console/nothing", "/console/..%2fx", "/console/action")) {
             Answer answer = new RawHttp(server.port()).get(path);
-            assertTrue(answer.header("Content-Security-Policy").startsWith("default-src 'none'; script-src 'self'; "), path + answer);
+            assertEquals("default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; frame-ancestors 'none'; "
+                    + "form-action 'none'; base-uri 'none'", answer.header("Content-Security-Policy"), path);
             assertEquals("nosniff", answer.header("X-Content-Type-Options"));
             assertEquals("application/json", answer.header("Content-Type"));
         }
         assertEquals("{\"cluster\": \"main\"}", new RawHttp(server.port()).get("/console/state").body());
         assertEquals("of the operator", new RawHttp(server.port()).get("/cluster").header("Content-Security-Policy"));
         assertEquals(503, new RawHttp(server.port()).get("/consoles").status(), "no more than any unknown health check");
+    }
+
+    @Test
+    void thePageIsServedAndRevalidated() throws IOException {
+        start(Optional.empty());
+        Answer page = new RawHttp(server.port()).get("/console");
+        assertTrue(page.body().contains("console/console.js"), page.body());
+        assertEquals(304, send("GET /console", "Host: x\r\nConnection: close\r\nIf-None-Match: " + page.header("ETag") + "\r\n").status());
+        assertEquals(200, send("GET /console", "Host: x\r\nIf-None-Match: W/\"older\"\r\n").status());
+        assertEquals("../console", new RawHttp(server.port()).get("/console/").header("Location"));
+        assertEquals(404, new RawHttp(server.port()).get("/console/package-info.class").status());
+    }
+
+    @Test
+    void actionsNeedTheSettingAndALogin() throws IOException {
+        start(Optional.empty());
+        HostPort address = new HostPort("127.0.0.1", 0);
+        Optional<Credentials> login = Optional.of(new Credentials("admin", Optional.of(new Secret("secret")), Map.of()));
+        try (LiveConsole console = new LiveConsole(fake.ports(), new LiveConsole.Sources(List::of, List::of, Optional::empty, new MemberCalls(Ticker.system(), () -> null)))) {
+            for (boolean enabled : List.of(false, true)) {
+                console.serve(new RestApiConfig(address, address, enabled ? Optional.empty() : login, List.of(), false, Map.of(), "original", Optional.empty(),
+                        OptionalInt.empty(), enabled));
+                Console.Answer answer = console.post("action", Map.of("action", "pause"), new Console.Operator("", (method, path, json) -> null)).orElseThrow();
+                assertEquals(403, answer.status());
+                assertTrue(answer.body().contains(enabled ? "restapi.authentication" : "actions: true"), answer.body());
+            }
+        }
     }
 
     @Test

@@ -11,7 +11,7 @@ import picocli.CommandLine;
 class CommandsPageTest {
 
     /** Verbs that Patroni does not have; other pages tell of them. */
-    private static final Set<String> OWN = Set.of("explain", "events", "doctor", "raft", "setup", "tls", "demo", "gameday", "bench", "migrate", "roll");
+    private static final Set<String> OWN = Set.of("explain", "events", "doctor", "raft", "setup", "tls", "demo", "gameday", "bench", "migrate", "roll", "top");
 
     @Test
     void everyVerbWithItsOptions() {

@@ -20,12 +20,13 @@ public interface Console {
     Optional<Answer> get(String name, Map<String, String> query);
 
     /**
-     * Begins something that changes the cluster. Who asks has been let in.
+     * Plans or begins an action. The request has passed the login.
      *
-     * @param action         as the page sent it
-     * @param authorization the login that came with it, as that header has it
+     * @param name   the last part of the path, as {@code plan}
+     * @param fields the body
+     * @return empty when nothing can be sent there
      */
-    Answer act(Map<String, Object> action, Optional<String> authorization);
+    Optional<Answer> post(String name, Map<String, Object> fields, Operator operator);
 
     /**
      * Has a subscriber told what changes, until the result is closed.
@@ -34,8 +35,27 @@ public interface Console {
      */
     Optional<Subscription> follow(Subscriber subscriber);
 
-    /** @param json one value */
-    record Answer(int status, String json) {
+    /** @param body one JSON value when the console answers */
+    record Answer(int status, String body) {
+    }
+
+    /**
+     * The operator who sent a request.
+     *
+     * @param authorization that header, to pass on to another member
+     */
+    record Operator(String authorization, LocalApi api) {
+
+        @Override
+        public String toString() {
+            return "Operator"; // the header holds the password
+        }
+    }
+
+    /** This agent's own endpoints, called with the operator's login and address, which the allowlist and the journal need. */
+    @FunctionalInterface
+    interface LocalApi {
+        Answer send(String method, String path, String json);
     }
 
     /** Who keeps a stream of events open. */

@@ -1,5 +1,7 @@
 package io.matriarch.rest;
 
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 
@@ -7,28 +9,41 @@ import java.util.Optional;
 final class ConsoleEndpoints {
 
     private final Optional<Console> console;
+    private final Endpoints.Endpoint api;
 
-    ConsoleEndpoints(Optional<Console> console) {
+    /** @param api answers any request that changes something, with all its checks */
+    ConsoleEndpoints(Optional<Console> console, Endpoints.Endpoint api) {
+        this.api = api;
         this.console = console;
     }
 
-    /** A document, or the page itself where none is in the jar. */
     Reply get(Request request) {
         String name = name(request);
         return reply(console.flatMap(shown -> shown.get(name, request.query().parameters()))
                 .orElseGet(() -> new Console.Answer(404, JsonText.write(Map.of("error", "there is nothing at " + request.path())))));
     }
 
-    Reply act(Request request) throws Refusal {
-        if (console.isEmpty() || !name(request).equals("action")) {
-            return reply(new Console.Answer(404, JsonText.write(Map.of("error", "there is nothing to send to " + request.path()))));
+    Reply post(Request request) throws Refusal {
+        Map<String, Object> fields = request.body().required();
+        Console.Operator operator = new Console.Operator(request.authorization().orElse(""), (method, path, json) -> send(request, method, path, json));
+        return reply(console.flatMap(shown -> shown.post(name(request), fields, operator))
+                .orElseGet(() -> new Console.Answer(404, JsonText.write(Map.of("error", "there is nothing to send to " + request.path())))));
+    }
+
+    private Console.Answer send(Request from, String method, String path, String json) {
+        byte[] body = json.getBytes(StandardCharsets.UTF_8);
+        Reply reply;
+        try {
+            reply = api.answer(new Request(method, path, Query.NONE, from.clientAddress(), from.authorization(),
+                    new RequestBody(body.length, false, () -> new ByteArrayInputStream(body)), from.certified(), from.browser()));
+        } catch (Refusal refusal) {
+            reply = refusal.reply();
         }
-        Map<String, Object> action = request.body().required();
-        return reply(console.get().act(action, request.authorization()));
+        return new Console.Answer(reply.status(), reply.body());
     }
 
     private static Reply reply(Console.Answer answer) {
-        return ConsoleRoutes.guarded(Reply.jsonText(answer.status(), answer.json()));
+        return ConsoleRoutes.guarded(Reply.jsonText(answer.status(), answer.body()));
     }
 
     /** What follows the first segment. */

@@ -4,23 +4,24 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 
-/** The files of the page, from the directory {@code console} of the jar, each read once. Threads: any. */
+/** The files of the page, from the directory {@code console} beside this class, each read once. Threads: any. */
 final class ConsoleFiles {
 
     static final String INDEX = "index.html";
-    private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]*(\\.[a-z0-9-]+)*\\.([a-z0-9]+)");
+    private static final Pattern NAME = Pattern.compile("[a-z0-9][a-zA-Z0-9-]*(\\.[a-z0-9-]+)*\\.([a-z0-9]+)");
     private static final Map<String, String> TYPES = Map.of("html", "text/html;charset=utf-8", "js", "text/javascript;charset=utf-8",
-            "css", "text/css;charset=utf-8", "svg", "image/svg+xml", "png", "image/png", "ico", "image/x-icon", "txt", "text/plain;charset=utf-8",
-            "webmanifest", "application/manifest+json");
+            "css", "text/css;charset=utf-8", "svg", "image/svg+xml", "txt", "text/plain;charset=utf-8");
 
     private final Map<String, Page> read = new ConcurrentHashMap<>();
 
@@ -42,8 +43,8 @@ final class ConsoleFiles {
             this.content = content;
         }
 
-        java.nio.ByteBuffer buffer() {
-            return java.nio.ByteBuffer.wrap(content).asReadOnlyBuffer();
+        ByteBuffer buffer() {
+            return ByteBuffer.wrap(content).asReadOnlyBuffer();
         }
 
         int length() {
@@ -53,7 +54,7 @@ final class ConsoleFiles {
 
     /** Empty when there is no such file, or the name is none of a file of the page. */
     Optional<Page> find(String name) {
-        java.util.regex.Matcher parts = NAME.matcher(name);
+        Matcher parts = NAME.matcher(name);
         if (!parts.matches() || !TYPES.containsKey(parts.group(2))) {
             return Optional.empty();
         }
@@ -61,7 +62,7 @@ final class ConsoleFiles {
         if (known != null) {
             return Optional.of(known);
         }
-        try (InputStream in = ConsoleFiles.class.getResourceAsStream("/console/" + name)) {
+        try (InputStream in = ConsoleFiles.class.getResourceAsStream("console/" + name)) {
             if (in == null) {
                 return Optional.empty();
             }

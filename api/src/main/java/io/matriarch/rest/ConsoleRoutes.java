@@ -23,9 +23,9 @@ final class ConsoleRoutes extends Handler.Wrapper {
     private static final String STREAM = "stream";
     private static final Map<String, String> HEADERS = Map.of(
             "Content-Security-Policy", "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; "
-                    + "frame-ancestors 'none'; form-kind 'none'; base-uri 'none'",
+                    + "frame-ancestors 'none'; form-action 'none'; base-uri 'none'",
             "X-Content-Type-Options", "nosniff",
-            "Referrer-Policy", "no-referrer",
+            "Referrer-Policy", "same-origin",
             "Cross-Origin-Resource-Policy", "same-origin",
             "Cache-Control", "no-store");
 
@@ -62,6 +62,11 @@ final class ConsoleRoutes extends Handler.Wrapper {
         if (console.isEmpty() || !head && !request.getMethod().equals("GET")) {
             return super.handle(request, response, callback);
         }
+        if (path.equals(PATH + "/")) { // the page names its files relative to /console, so that a proxy may add a prefix
+            headers(new Reply(302, "text/plain", "", false, Map.of("Location", ".." + PATH)), response);
+            response.write(true, ByteBuffer.allocate(0), callback);
+            return true;
+        }
         String name = path.substring(Math.min(path.length(), PATH.length() + 1));
         if (name.equals(STREAM) && !head) {
             follow(response, callback);
@@ -76,8 +81,8 @@ final class ConsoleRoutes extends Handler.Wrapper {
     }
 
     private void send(ConsoleFiles.Page page, Request request, Response response, Callback callback) {
-        boolean zipped = accepts(request, HttpHeader.ACCEPT_ENCODING, "gzip");
-        boolean known = accepts(request, HttpHeader.IF_NONE_MATCH, page.tag());
+        boolean zipped = request.getHeaders().getQualityCSV(HttpHeader.ACCEPT_ENCODING).contains("gzip");
+        boolean known = request.getHeaders().getValuesList(HttpHeader.IF_NONE_MATCH).stream().anyMatch(tags -> tags.contains(page.tag()));
         Map<String, String> headers = new LinkedHashMap<>(Map.of("ETag", page.tag(), "Vary", "Accept-Encoding", "Cache-Control", "no-cache"));
         if (zipped && !known) {
             headers.put("Content-Encoding", "gzip");
@@ -88,10 +93,6 @@ final class ConsoleRoutes extends Handler.Wrapper {
             response.getHeaders().put(HttpHeader.CONTENT_LENGTH, content.length());
         }
         response.write(true, known || request.getMethod().equals("HEAD") ? ByteBuffer.allocate(0) : content.buffer(), callback);
-    }
-
-    private static boolean accepts(Request request, HttpHeader header, String value) {
-        return request.getHeaders().getCSV(header, true).stream().anyMatch(value::equals);
     }
 
     private void headers(Reply reply, Response response) {

@@ -54,12 +54,12 @@ final class Endpoints {
         this.slow = table(config, ports, cluster, probes, new VoteEndpoint(access, ports.dcs(), ports.control()));
     }
 
-    private static Map<String, Endpoint> table(RestApiConfig serving, RestPorts ports, ClusterReader cluster, ProbeLog probes, VoteEndpoint vote) {
+    private Map<String, Endpoint> table(RestApiConfig serving, RestPorts ports, ClusterReader cluster, ProbeLog probes, VoteEndpoint vote) {
         InformationEndpoints information = new InformationEndpoints(cluster, ports.scope());
         ConfigEndpoints config = new ConfigEndpoints(cluster, ports.dcs(), ports.control());
         FailoverEndpoints failover = new FailoverEndpoints(ports, cluster);
         MetricsText metrics = new MetricsText(ports.version(), ports.scope(), ports.name());
-        ConsoleEndpoints console = new ConsoleEndpoints(ports.console());
+        ConsoleEndpoints console = new ConsoleEndpoints(ports.console(), r -> slow(r).orElseThrow().answer(r));
         PostgresEndpoints postgres = new PostgresEndpoints(cluster, ports.control(), ports.wall());
         return Map.ofEntries(
                 Map.entry("GET metrics", r -> Reply.metrics(metrics.of(ports.board().read(), ports.measurements().apply(serving), ports.ticker().now()))),
@@ -69,7 +69,7 @@ final class Endpoints {
                 Map.entry("GET doctor", r -> Reply.json(200, probes.beside(ports.facts().get(), ports.ticker().now()))),
                 Map.entry("GET events", new EventsEndpoint(new ClusterEvents(ports.journal(), ports.dcs(), ports.name()))::events),
                 Map.entry("GET console", console::get),
-                Map.entry("POST console", console::act),
+                Map.entry("POST console", console::post),
                 Map.entry("GET failsafe", r -> information.failsafe()),
                 Map.entry("PATCH config", config::patch),
                 Map.entry("PUT config", config::put),
@@ -98,6 +98,10 @@ final class Endpoints {
             sites.check(r.browser());
             if (name.equals(VOTE)) {
                 return endpoint.answer(r);
+            }
+            if (r.segment().equals("console") && access.refusal(r).filter(refusal -> refusal.reply().status() == 401).isPresent()) {
+                // the challenge Basic would open the browser's own prompt, after which the browser keeps the password
+                return Reply.text(401, "The user name or the password is wrong.").withHeader("WWW-Authenticate", "Console");
             }
             access.check(r);
             return operators.answer(r, access.login(r), endpoint);

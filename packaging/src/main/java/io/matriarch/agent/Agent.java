@@ -136,7 +136,8 @@ final class Agent {
                 loop.control(), peers, config.scope(), config.name(), Version.SURFACE,
                 figures.andThen(own -> Stream.concat(own.stream(), routing.measurements().stream()).toList()), Optional.of(Version.PRODUCT),
                 doctor::document, events, Optional.empty(), () -> postgres.server().flatMap(LocalPostgres::hbaRules));
-        console = new LiveConsole(ports, new LiveConsole.Sources(doctor::findings, () -> GroupPeers.of(store.group()), new MemberCalls(ticker, memberTls)));
+        console = new LiveConsole(ports, new LiveConsole.Sources(doctor::findings, () -> GroupPeers.of(store.group()),
+                () -> postgres.server().flatMap(LocalPostgres::progress), new MemberCalls(ticker, memberTls)));
         rest = former.isPresent() ? former.get().replace(config.restapi(), ports.with(console), now -> keeper.hold().isValidAt(now)) : RestServer.start(config.restapi(), ports.with(console));
     }
 

@@ -12,7 +12,7 @@
  * <li>Settings (the agent's own and the dynamic ones, merged): {@link HaSettings}, {@link HaOptions}, {@link SettingsMerge},
  * {@link SyncSettings}, {@link SlotSettings}, {@link StandbyCluster}
  * <li>What is seen (of PostgreSQL, its guard, the lock and the other members): {@link PostgresStatus}, {@link PostgresFacts},
- * {@link ControlData}, {@link LongTaskStatus}, {@link GuardState}, {@link LockHold}, {@link PeerReport}
+ * {@link ControlData}, {@link LongTaskStatus}, {@link TaskProgress}, {@link GuardState}, {@link LockHold}, {@link PeerReport}
  * <li>Safety (the rules that come before all others): {@link LockSafety}, {@link GuardDuty}, {@link WrongCluster},
  * {@link StoreAway}, {@link FailsafeSlots}, {@link Stalls}
  * <li>Nobody holds the lock (who takes it, and when): {@link LeaderRace}, {@link Liveness}, {@link RaceBackoff},

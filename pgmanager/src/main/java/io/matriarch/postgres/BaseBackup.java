@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.TaskProgress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,9 +65,11 @@ final class BaseBackup {
                     "--no-password", "--dbname=" + source.backupConninfo()));
             List<String> options = options(settings.tools().basebackupOptions(), programs.binaries().majorVersion());
             arguments.addAll(options);
+            arguments.addAll(ProgressOutput.option(options));
             dataDirectory.outer().expect(mapped(source.tablespaces(), options));
             work.goOn();
-            Programs.Result result = programs.run("pg_basebackup", arguments, source.environment(), Programs.UNLIMITED);
+            Programs.Result result = programs.copy(work, TaskProgress.Kind.CLONE, programs.command("pg_basebackup", arguments), source.environment(),
+                    Programs.UNLIMITED);
             if (!result.ok()) {
                 throw new OperationFailedException("pg_basebackup from " + source + " failed: " + result.complaint());
             }

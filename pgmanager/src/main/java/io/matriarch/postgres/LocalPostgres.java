@@ -18,6 +18,7 @@ import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.SlotStep;
 import io.matriarch.ha.StandbyNames;
+import io.matriarch.ha.TaskProgress;
 import io.matriarch.ha.Tick;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -198,6 +199,11 @@ public final class LocalPostgres implements Postgres {
     @Override
     public Optional<LongTaskStatus> task() {
         return runner.status();
+    }
+
+    /** The progress of the base backup or rewind that runs now. Threads: any. */
+    public Optional<TaskProgress> progress() {
+        return runner.running().flatMap(Work::progress);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.ha.TaskProgress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** Runs server programs to their end, with a clean environment. */
@@ -87,17 +89,32 @@ final class Programs {
         return run(command(program, arguments), environment, timeout);
     }
 
+    /** Runs pg_basebackup or pg_rewind, and reports its progress to the work meanwhile. */
+    Result copy(Work work, TaskProgress.Kind kind, List<String> words, Map<String, String> environment, Duration timeout) throws OperationFailedException {
+        work.report(Optional.of(new TaskProgress(kind, 0, 0)));
+        try {
+            Result result = run(words, environment, timeout, more -> work.report(ProgressOutput.last(kind, more).or(work::progress)));
+            return new Result(result.exitCode(), result.output(), ProgressOutput.without(result.errors()));
+        } finally {
+            work.report(Optional.empty());
+        }
+    }
+
     /**
      * Runs and waits. An interrupt of the thread kills the program.
      *
      * @throws OperationFailedException when it cannot be started, takes too long, or the thread is interrupted
      */
     Result run(List<String> words, Map<String, String> environment, Duration timeout) throws OperationFailedException {
+        return run(words, environment, timeout, more -> { });
+    }
+
+    private Result run(List<String> words, Map<String, String> environment, Duration timeout, Consumer<String> errors) throws OperationFailedException {
         String name = Path.of(words.get(prefix.words().size() < words.size() ? prefix.words().size() : 0))
                 .getFileName().toString();
         ProcessBuilder builder = builder(words).directory(Path.of("/").toFile());
         builder.environment().putAll(environment);
-        return run(builder, name, timeout);
+        return run(builder, name, timeout, errors);
     }
 
     /**
@@ -110,7 +127,7 @@ final class Programs {
         words.addAll(arguments);
         ProcessBuilder builder = builder(words);
         builder.environment().putAll(environment);
-        return run(builder, words.get(0), timeout);
+        return run(builder, words.get(0), timeout, more -> { });
     }
 
     /** For a program in the agent's own directory. Every command of the user runs there: relative paths in it count from there. */
@@ -120,15 +137,15 @@ final class Programs {
         return builder;
     }
 
-    private static Result run(ProcessBuilder builder, String name, Duration timeout) throws OperationFailedException {
+    private static Result run(ProcessBuilder builder, String name, Duration timeout, Consumer<String> errors) throws OperationFailedException {
         Process process;
         try {
             process = builder.start();
         } catch (IOException e) {
             throw new OperationFailedException("cannot start " + name + ": " + e.getMessage(), e);
         }
-        Drain out = Drain.of(process.getInputStream(), name);
-        Drain err = Drain.of(process.getErrorStream(), name);
+        Drain out = Drain.of(process.getInputStream(), name, more -> { });
+        Drain err = Drain.of(process.getErrorStream(), name, errors);
         try {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new OperationFailedException(name + " did not end within " + timeout.toSeconds() + " s");
@@ -200,15 +217,17 @@ final class Programs {
     private static final class Drain implements Runnable {
 
         private final InputStream in;
+        private final Consumer<String> listener;
         private final StringBuilder text = new StringBuilder();
         private Thread thread;
 
-        private Drain(InputStream in) {
+        private Drain(InputStream in, Consumer<String> listener) {
+            this.listener = listener;
             this.in = in;
         }
 
-        static Drain of(InputStream in, String name) {
-            Drain drain = new Drain(in);
+        static Drain of(InputStream in, String name, Consumer<String> listener) {
+            Drain drain = new Drain(in, listener);
             drain.thread = new Thread(drain, "output of " + name);
             drain.thread.setDaemon(true);
             drain.thread.start();
@@ -221,7 +240,9 @@ final class Programs {
             try {
                 int n = in.read(buffer);
                 while (n >= 0) {
-                    append(new String(buffer, 0, n, StandardCharsets.UTF_8));
+                    String more = new String(buffer, 0, n, StandardCharsets.UTF_8);
+                    append(more);
+                    listener.accept(more);
                     n = in.read(buffer);
                 }
             } catch (IOException e) {

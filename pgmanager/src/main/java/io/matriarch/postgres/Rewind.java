@@ -4,6 +4,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.ha.ControlData;
+import io.matriarch.ha.TaskProgress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -159,6 +160,7 @@ final class Rewind {
                 arguments.add("--config-file=" + files.main());
             }
             arguments.addAll(options(settings.tools().rewindOptions()));
+            arguments.add("--progress");
             Map<String, String> environment = new HashMap<>(upstream.environment());
             environment.put("LANG", "C");
             environment.putAll(dataDirectory.stalePid()); // pg_rewind may start a server program, too
@@ -188,7 +190,7 @@ final class Rewind {
         Set<String> fetched = new HashSet<>();
         while (true) {
             work.goOn();
-            Programs.Result result = programs.run("pg_rewind", arguments, environment, LONGEST);
+            Programs.Result result = programs.copy(work, TaskProgress.Kind.REWIND, programs.command("pg_rewind", arguments), environment, LONGEST);
             Matcher missing = MISSING_WAL.matcher(result.errors());
             if (result.ok() || restore.isEmpty() || !missing.find() || !fetched.add(missing.group(1))
                     || !new ReadyWal(dataDirectory.path(), files, programs).restore(restore.get(), missing.group(1))) {

@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.ha.Operation;
+import io.matriarch.ha.TaskProgress;
 import io.matriarch.ha.Tick;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,6 +20,7 @@ final class Work {
     private volatile boolean preparing;
     private volatile boolean wantsHold;
     private volatile boolean holdAnnounced;
+    private volatile Optional<TaskProgress> progress = Optional.empty();
 
     Work(Operation operation, Tick begun, BooleanSupplier permit) {
         this.operation = operation;
@@ -45,6 +47,14 @@ final class Work {
 
     void show(PostgresState state) {
         shown = state;
+    }
+
+    void report(Optional<TaskProgress> now) {
+        progress = now;
+    }
+
+    Optional<TaskProgress> progress() {
+        return progress;
     }
 
     Optional<PostgresState> shown() {

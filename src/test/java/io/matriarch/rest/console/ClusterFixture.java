@@ -123,7 +123,7 @@ final class ClusterFixture {
     private List<Map<String, Object>> group(String self, String raftLeader) {
         List<Map<String, Object>> peers = new ArrayList<>();
         NODES.forEach(name -> peers.add(new GroupPeer(name + ":2222", name.equals(raftLeader), name.equals(self), name.equals(self) ? Optional.of(true)
-                : self.equals(raftLeader) || name.equals(raftLeader) ? Optional.of(node(name).answers) : Optional.empty()).document()));
+                : self.equals(raftLeader) || name.equals(raftLeader) ? Optional.of(nodes.containsKey(name) && node(name).answers) : Optional.empty()).document()));
         return peers;
     }
 
@@ -138,10 +138,14 @@ final class ClusterFixture {
         });
         return new ClusterView(new Revision(7), Optional.of("7277694203142172922"), leader.map(name -> new LeaderLock(new MemberName(name), new LeaseId(1),
                 new Revision(2))), members, new DynamicConfig(Map.copyOf(config), new Revision(5)), failover, TimelineHistory.ABSENT,
-                new ClusterStatus(new Lsn(END), Map.of(), List.of()), Optional.empty(), Map.of());
+                new ClusterStatus(new Lsn(END), Map.of(), NODES), Optional.empty(), Map.of());
     }
 
     Map<String, Object> document() {
+        return StateDocument.of(snapshot());
+    }
+
+    Snapshot snapshot() {
         Map<MemberName, MemberAnswer> answers = new TreeMap<>();
         Map<MemberName, Snapshot.Lag> lags = new TreeMap<>();
         Set<String> answering = new TreeSet<>(nodes.keySet());
@@ -160,7 +164,7 @@ final class ClusterFixture {
                 node.lag.filter(lag -> !leader.equals(Optional.of(name))).ifPresent(lag -> lags.put(new MemberName(name), lag));
             }
         });
-        return StateDocument.of(Snapshots.of(new Snapshots.Found("main", view(), majority, asOf), answers, lags, events, NOW,
-                new Snapshot.Server(new MemberName(servedBy), "0.1.0", refusal)));
+        return Snapshots.of(new Snapshots.Found("main", view(), majority, asOf), answers, lags, events, NOW,
+                new Snapshot.Server(new MemberName(servedBy), "0.1.0", refusal));
     }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * The documents of the situations in which somebody opens the console, each as a file, which the tests of the page read, too. Written anew with
+ * The documents of the situations in which somebody opens the console, each as a file. Written anew with
  * {@code -Dconsole.documents=write}.
  */
 class StateDocumentTest {
@@ -104,7 +104,7 @@ class StateDocumentTest {
         cluster.node("node3").status.remove("replication_state");
         cluster.event("2026-12-22T03:04:11.000", "node3", "STORE_UNREACHABLE", "the store does not answer", Map.of());
         Map<String, Object> document = assertDocument("alone");
-        assertEquals("node3 does not reach node1 and node2. Unless they reach each other, cluster main has no primary.", part(document, "verdict").get("sentence"));
+        assertEquals("node3 does not reach node1 and node2. Unless the others have a majority, cluster main has no primary.", part(document, "verdict").get("sentence"));
         assertEquals("node3 cannot reach a majority of the agents; what follows is of 2026-12-22T03:04:08Z.", part(document, "view").get("sentence"));
     }
 
@@ -132,6 +132,37 @@ class StateDocumentTest {
         Map<String, Object> document = assertDocument("lag");
         assertEquals(true, member(document, "node3").get("lag_forbids"));
         assertEquals(false, member(document, "node2").get("lag_forbids"));
+    }
+
+    @Test
+    void aReplicaThatWasObservedEarlierThanThePrimaryDoesNotLag() {
+        cluster.replica("node3", ClusterFixture.END - 38_000_000);
+        cluster.node("node1").part.put("replicas", Map.of("node3", List.of(ClusterFixture.END, ClusterFixture.END - 100)));
+        Snapshot snapshot = cluster.snapshot();
+
+        assertEquals("fine", part(StateDocument.of(snapshot), "verdict").get("level"));
+        assertEquals(100, Snapshots.lags(snapshot.seen().view(), snapshot.answers(), new WalHistory()).get(new MemberName("node3")).bytes());
+    }
+
+    @Test
+    void aMemberWhoseKeyHasExpiredIsStillMissed() {
+        cluster.event("2026-12-22T01:00:00.000", "node3", "FOLLOW", "follows node1", Map.of());
+        cluster.nodes.remove("node3");
+        Map<String, Object> document = cluster.document();
+
+        assertEquals("degraded", part(document, "verdict").get("level"));
+        assertTrue(part(document, "verdict").get("to_do").toString().contains("bring node3 back"), document::toString);
+        assertEquals(false, member(document, "node3").get("answers"));
+        assertEquals(0, part(document, "group").get("may_fail"));
+    }
+
+    @Test
+    void anAgentWithoutTheStoreBelievesAMemberThatLeads() {
+        cluster.majority = false;
+        cluster.replica("node1", ClusterFixture.END);
+        cluster.primary("node2");
+
+        assertEquals("node1 is cut off from the store. node2 says that it is the primary.", part(cluster.document(), "verdict").get("sentence"));
     }
 
     @Test

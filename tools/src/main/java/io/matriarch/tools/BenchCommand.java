@@ -2,6 +2,7 @@ package io.matriarch.tools;
 
 import io.matriarch.tools.bench.BenchException;
 import io.matriarch.tools.bench.ClientsBench;
+import io.matriarch.tools.bench.ConsoleBench;
 import io.matriarch.tools.bench.FailoverBench;
 import io.matriarch.tools.bench.LoadBench;
 import io.matriarch.tools.bench.PatroniCluster;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Parameters;
             "tick: the loops of nine agents with 30 permanent slots, under a writer.",
             "probe: 500 health checks a second at a primary whose PostgreSQL works, then hangs.",
             "failover: what a switchover, a killed postmaster and a killed node cost a writer, here and with Patroni.",
+            "console: processor time and health checks of agents with 0, 1 and 20 open pages.",
             "load: three agents, and three nodes of Patroni with etcd beside them, while the machine is in trouble.",
             "router: pgbench -S directly, and through the router, HAProxy and PgBouncer. Needs root.",
             "clients: errors and waits of 16 clients in switchovers and rolls, through the router and HAProxy. Needs root.",
@@ -56,7 +58,7 @@ final class BenchCommand implements Callable<Integer> {
 
     private final MatriarchCommand root;
 
-    @Parameters(paramLabel = "WHAT", description = "What to measure: store, tick, probe, failover, load, router, clients or plan.")
+    @Parameters(paramLabel = "WHAT", description = "What to measure: store, tick, probe, console, failover, load, router, clients or plan.")
     private String what;
 
     @Option(names = "--seconds", paramLabel = "N", description = "Length of a run. Default: 3 for the store and the router, 300 for each phase of the load, 60 for the others.")
@@ -116,11 +118,12 @@ final class BenchCommand implements Callable<Integer> {
             case "tick" -> onCluster(narrator, TickBench.MEMBERS, cluster -> new TickBench(cluster, narrator::say).run(seconds.orElse(60)));
             case "probe" -> onCluster(narrator, ProbeBench.MEMBERS, cluster -> new ProbeBench(cluster, narrator::say).run(seconds.orElse(60)));
             case "failover" -> failover(narrator);
+            case "console" -> onCluster(narrator, ConsoleBench.MEMBERS, cluster -> new ConsoleBench(cluster, narrator::say).run(seconds.orElse(60)));
             case "load" -> load(narrator);
             case "router" -> router(narrator);
             case "clients" -> clients(narrator);
             case "plan" -> onCluster(narrator, PlanBench.MEMBERS, cluster -> new PlanBench(cluster, new Foresight(), narrator::text).run(PLANS));
-            default -> throw new UsageError("'" + what + "' cannot be measured; what can is: store, tick, probe, failover, load, router, clients, plan.");
+            default -> throw new UsageError("'" + what + "' cannot be measured; what can is: store, tick, probe, console, failover, load, router, clients, plan.");
         };
     }
 

@@ -216,6 +216,7 @@ public final class MatriarchCommand implements Runnable {
     private static Map<String, Function<MatriarchCommand, Object>> commands() {
         Map<String, Function<MatriarchCommand, Object>> all = new LinkedHashMap<>();
         all.put("list", ListCommand::new);
+        all.put("top", TopCommand::new);
         all.put("explain", ExplainCommand::new);
         all.put("doctor", DoctorCommand::new);
         all.put("events", EventsCommand::new);

@@ -3,6 +3,7 @@ package io.matriarch.tools;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -57,8 +58,21 @@ final class OwnTerminal {
         }
     }
 
+    /** Waits until one of these keys is pressed, or the terminal is gone; returns whether it was a key. */
+    static boolean awaitKey(String keys) {
+        try (InputStream in = Files.newInputStream(DEVICE.toPath())) {
+            int key = in.read();
+            while (key >= 0 && keys.indexOf(key) < 0) {
+                key = in.read();
+            }
+            return key >= 0;
+        } catch (IOException e) {
+            return false; // the terminal has hung up
+        }
+    }
+
     /** What the program prints about the terminal; empty when there is none. */
-    private static Optional<String> stty(String setting) {
+    static Optional<String> stty(String setting) {
         try {
             Process process = new ProcessBuilder("stty", setting).redirectInput(DEVICE).redirectError(ProcessBuilder.Redirect.DISCARD).start();
             String told = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();

@@ -4,17 +4,16 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.PostgresRole;
 import io.matriarch.doctor.Words;
 import io.matriarch.rest.ConfigPatch;
 import io.matriarch.rest.ConfigPlan;
-import io.matriarch.rest.JsonText;
 import io.matriarch.rest.LeaderPlan;
 import io.matriarch.rest.PausePlan;
 import io.matriarch.rest.Plan;
 import io.matriarch.rest.PlanGround;
 import io.matriarch.rest.ReinitPlan;
 import io.matriarch.rest.RestartPlan;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -48,14 +47,14 @@ record Action(Kind kind, Optional<MemberName> member, Map<String, Object> patch)
         }
     }
 
-    /** A request to the REST API of a member. */
+    /** A request to the REST API of a member; {@code to} is empty where any member can answer it. */
     record Call(Optional<MemberName> to, String method, String path, Map<String, Object> body) {
     }
 
     /**
      * Reads an action.
      *
-     * @param fields from the body of a request, or from a query, where {@code patch} is a text
+     * @param fields from the body of a request
      * @throws IllegalArgumentException when it is none; the message says why
      */
     static Action parse(Map<String, ?> fields) {
@@ -73,14 +72,10 @@ record Action(Kind kind, Optional<MemberName> member, Map<String, Object> patch)
     }
 
     private static Map<String, Object> patch(Object given) {
-        try {
-            if ((given instanceof String text ? JsonText.read(text) : given) instanceof Map<?, ?> map && !map.isEmpty()) {
-                Map<String, Object> patch = new LinkedHashMap<>();
-                map.forEach((key, value) -> patch.put(String.valueOf(key), value));
-                return patch;
-            }
-        } catch (IOException e) {
-            throw new IllegalArgumentException("patch: it is no JSON", e); // the parser would quote it, and it may hold a password
+        if (given instanceof Map<?, ?> map && !map.isEmpty()) {
+            Map<String, Object> patch = new LinkedHashMap<>();
+            map.forEach((key, value) -> patch.put(String.valueOf(key), value));
+            return patch;
         }
         throw new IllegalArgumentException("patch: a JSON object with the settings to change is expected");
     }
@@ -95,15 +90,17 @@ record Action(Kind kind, Optional<MemberName> member, Map<String, Object> patch)
         };
     }
 
+    /** The request. A restart that was confirmed for a replica is refused by a member that has become the primary since. */
     Call call(ClusterView view) {
         Optional<MemberName> leader = view.leader().map(LeaderLock::holder);
         return switch (kind) {
-            case SWITCHOVER -> new Call(leader, "POST", "/switchover", switchover(leader));
-            case RESTART -> new Call(member, "POST", "/restart", Map.of());
+            case SWITCHOVER -> new Call(Optional.empty(), "POST", "/switchover", switchover(leader));
+            case RESTART -> new Call(member, "POST", "/restart", member.flatMap(view::member)
+                    .filter(known -> !view.isLockedBy(known.name()) && known.record().role() == PostgresRole.REPLICA).isPresent() ? Map.of("role", "replica") : Map.of());
             case REINITIALIZE -> new Call(member, "POST", "/reinitialize", Map.of());
-            case PAUSE -> new Call(leader, "PATCH", "/config", Map.of("pause", true));
-            case RESUME -> new Call(leader, "PATCH", "/config", Collections.singletonMap("pause", null));
-            case CONFIG -> new Call(leader, "PATCH", "/config", patch);
+            case PAUSE -> new Call(Optional.empty(), "PATCH", "/config", Map.of("pause", true));
+            case RESUME -> new Call(Optional.empty(), "PATCH", "/config", Collections.singletonMap("pause", null));
+            case CONFIG -> new Call(Optional.empty(), "PATCH", "/config", patch);
         };
     }
 

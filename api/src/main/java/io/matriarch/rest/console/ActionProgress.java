@@ -1,6 +1,8 @@
 package io.matriarch.rest.console;
 
+import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.rest.ConfigPatch;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.Optional;
 final class ActionProgress {
 
     private static final int KEPT = 50;
+    private static final String STARTED = "postmaster_start_time";
 
     private final Map<String, Progress> all = new LinkedHashMap<>();
 
@@ -64,28 +67,36 @@ final class ActionProgress {
         return Optional.ofNullable(all.get(id));
     }
 
-    /** Whether an action has come to its end, as far as the cluster shows it. */
+    /** The last sentence of an action, once the cluster shows that it is complete. */
     static Optional<String> end(Action action, Snapshot before, Snapshot now) {
         return switch (action.kind()) {
             case SWITCHOVER -> now.seen().leader().filter(name -> now.seen().works() && !before.seen().leader().equals(Optional.of(name)))
-                    .map(name -> name + " is the primary.");
-            case REINITIALIZE, RESTART -> action.member().filter(name -> isBack(now, name)).map(name -> name + " runs again.");
-            case PAUSE, RESUME, CONFIG -> Optional.of("All members take it within " + now.seen().view().config().document().getOrDefault("loop_wait", 10) + " s.");
+                    .filter(name -> before.seen().leader().filter(former -> !isBack(before, now, former)).isEmpty())
+                    .map(name -> name + " leads" + before.seen().leader().map(former -> ", and " + former + " follows it.").orElse("."));
+            case REINITIALIZE, RESTART -> action.member().filter(name -> isBack(before, now, name)).map(name -> name + " runs again.");
+            case PAUSE, RESUME, CONFIG -> isApplied(action, now) ? Optional.of("All members that answer have read the change.") : Optional.empty();
         };
     }
 
-    private static boolean isBack(Snapshot now, MemberName name) {
-        Optional<MemberAnswer> answer = Optional.ofNullable(now.answers().get(name));
-        boolean leads = now.seen().view().isLockedBy(name);
-        return answer.filter(said -> said.text("state").filter("running"::equals).isPresent() && said.position().isPresent()
-                && (leads || said.text("replication_state").isPresent())).isPresent();
+    private static boolean isApplied(Action action, Snapshot now) {
+        DynamicConfig config = now.seen().view().config();
+        return !ConfigPatch.apply(config.document(), action.call(now.seen().view()).body()).changed()
+                && now.answers().values().stream().noneMatch(answer -> answer.hasConfigBefore(config.modified()));
     }
 
-    /** What a member does meanwhile. */
-    static String present(Action action, Snapshot now) {
-        Optional<MemberAnswer> answer = action.member().map(now.answers()::get);
-        String state = answer.flatMap(said -> said.text("state")).orElse("does not answer");
-        return action.member().map(MemberName::value).orElse("the cluster") + ": " + state + answer.flatMap(MemberAnswer::work)
-                .filter(work -> work.get("done") instanceof Number).map(work -> ", " + Math.round(((Number) work.get("done")).doubleValue() * 100) + " % done").orElse("");
+    /** The start time tells a new server from the one that has yet to stop. */
+    private static boolean isBack(Snapshot before, Snapshot now, MemberName name) {
+        MemberAnswer answer = now.answers().get(name);
+        return answer != null && answer.text("state").equals(Optional.of("running"))
+                && !answer.text(STARTED).equals(Optional.ofNullable(before.answers().get(name)).flatMap(old -> old.text(STARTED)))
+                && (now.seen().view().isLockedBy(name) || answer.text("replication_state").isPresent());
+    }
+
+    /** What the action waits for. */
+    static String present(Action action, Snapshot before, Snapshot now) {
+        Optional<MemberName> member = action.kind() == Action.Kind.SWITCHOVER ? before.seen().leader() : action.member();
+        Optional<MemberAnswer> answer = member.map(now.answers()::get);
+        return member.map(name -> "Waiting for " + name + ": " + answer.flatMap(said -> said.text("state")).orElse("does not answer")
+                + answer.flatMap(said -> said.text("problem")).map(problem -> "; " + problem).orElse("")).orElse("Waiting for the members to read the change");
     }
 }

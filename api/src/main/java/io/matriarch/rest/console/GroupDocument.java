@@ -9,27 +9,41 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The consensus group: how many of its voters answer, and how many more may fail. The Raft leader knows that, the others only in part. Pure. */
 final class GroupDocument {
 
     private final ClusterView view;
     private final Map<MemberName, MemberAnswer> answers;
+    private final List<MemberName> departed;
+    private final List<GroupPeer> known;
 
-    private GroupDocument(ClusterView view, Map<MemberName, MemberAnswer> answers) {
+    /** @param departed members whose key has expired */
+    GroupDocument(ClusterView view, Map<MemberName, MemberAnswer> answers, MemberName servedBy, List<MemberName> departed) {
         this.view = view;
         this.answers = answers;
+        this.departed = departed;
+        this.known = answers.values().stream().map(MemberAnswer::group).filter(group -> group.stream().anyMatch(peer -> peer.self() && peer.leader())).findFirst()
+                .orElseGet(() -> Optional.ofNullable(answers.get(servedBy)).map(MemberAnswer::group).orElse(List.of()));
+    }
+
+    /** The voters that do not answer although all members do: witnesses, and members whose key has expired. */
+    List<String> absent() {
+        return answers.keySet().containsAll(view.members().keySet())
+                ? known.stream().filter(peer -> peer.answers().equals(Optional.of(false))).map(this::name).toList() : List.of();
+    }
+
+    /** The name of a voter's member, or else its address. One silent voter and one silent member are the same node. */
+    private String name(GroupPeer peer) {
+        List<MemberName> silent = Stream.concat(view.members().keySet().stream(), departed.stream()).filter(name -> !answers.containsKey(name)).toList();
+        boolean only = silent.size() == 1 && known.size() == answers.size() + 1 && !peer.answers().orElse(false)
+                && known.stream().filter(other -> memberAt(other.address()).isEmpty()).count() == 1;
+        return memberAt(peer.address()).or(() -> only ? Optional.of(silent.get(0)) : memberOn(peer.address())).map(MemberName::value).orElse(peer.address());
     }
 
     /** The part {@code group} of the state; null where the store is no group of the agents. */
-    static Map<String, Object> of(ClusterView view, Map<MemberName, MemberAnswer> answers, MemberName servedBy) {
-        return new GroupDocument(view, answers).document(servedBy);
-    }
-
-    private Map<String, Object> document(MemberName servedBy) {
-        Optional<List<GroupPeer>> leaders = answers.values().stream().map(MemberAnswer::group)
-                .filter(group -> group.stream().anyMatch(peer -> peer.self() && peer.leader())).findFirst();
-        List<GroupPeer> known = leaders.orElseGet(() -> Optional.ofNullable(answers.get(servedBy)).map(MemberAnswer::group).orElse(List.of()));
+    Map<String, Object> document() {
         if (known.isEmpty()) {
             return null;
         }
@@ -39,11 +53,11 @@ final class GroupDocument {
         boolean sure = true;
         for (GroupPeer peer : known) {
             Optional<MemberName> member = memberAt(peer.address());
-            Optional<Boolean> answers = member.isPresent() ? Optional.of(true) : led ? peer.answers() : Optional.of(peer.self());
+            Optional<Boolean> answers = led ? peer.answers().or(() -> member.map(name -> true)) : Optional.of(peer.self() || member.isPresent());
             alive += answers.orElse(false) ? 1 : 0;
             sure &= answers.isPresent();
             Map<String, Object> document = new LinkedHashMap<>();
-            document.put("name", member.or(() -> memberOn(peer.address())).map(MemberName::value).orElse(peer.address()));
+            document.put("name", name(peer));
             document.put("leader", peer.leader());
             document.put("answers", answers.orElse(null));
             peers.add(document);

@@ -1,9 +1,9 @@
 package io.matriarch.rest.console;
 
 import io.matriarch.cluster.ClusterView;
-import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.loop.MemberCalls;
+import io.matriarch.rest.Console;
 import io.matriarch.rest.Console.Answer;
 import io.matriarch.rest.JsonText;
 import io.matriarch.rest.Plan;
@@ -12,10 +12,8 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -32,67 +30,29 @@ final class LiveActions {
     private static final Duration ANSWER = Duration.ofMinutes(15);
     private static final Duration FACTS = Duration.ofMillis(4200);
     private static final Duration AFTERWARDS = Duration.ofMinutes(2);
-    /** A member that is to be copied anew stops first, which its next answer shows. */
-    private static final Duration TO_LEAVE = Duration.ofSeconds(15);
     private static final Duration COPY = Duration.ofDays(3);
 
     private final MemberName me;
     private final Supplier<Snapshot> snapshot;
     private final MemberCalls calls;
+    private final LiveMembers members;
     private final SecureRandom chance = new SecureRandom();
-    private final ActionProgress errands = new ActionProgress();
+    private final ActionProgress started = new ActionProgress();
 
     /** @param snapshot of this moment, or a second ago */
-    LiveActions(MemberName me, Supplier<Snapshot> snapshot, MemberCalls calls) {
+    LiveActions(MemberName me, Supplier<Snapshot> snapshot, MemberCalls calls, LiveMembers members) {
+        this.members = members;
         this.me = me;
         this.snapshot = snapshot;
         this.calls = calls;
     }
 
-    /** The body of {@code GET /console/plan}. */
-    Answer plan(Map<String, String> query) {
-        try {
-            Action action = Action.parse(query);
-            Snapshot now = snapshot.get();
-            Plan plan = plan(action, now);
-            return answer(200, StateDocument.map("lines", plan.lines(action.command(now.seen().cluster())), "refused", plan.isRefused(),
-                    "confirm", action.confirmation(now.seen().view()).map(MemberName::value).orElse(null)));
-        } catch (IllegalArgumentException e) {
-            return refused(400, e.getMessage());
-        }
-    }
-
-    private Plan plan(Action action, Snapshot now) {
-        Map<MemberName, String> answers = new TreeMap<>();
-        now.answers().forEach((name, answer) -> answers.put(name, answer.text()));
-        PlanGround ground = PlanGround.of(now.seen().cluster(), now.seen().view(), answers, now.seen().now());
-        return action.plan(ground, now.seen().events(), action.kind() == Action.Kind.REINITIALIZE ? facts(now) : Map.of());
-    }
-
-    /** Of the one that a copy is taken of, perhaps: they say how large it is. */
-    private Map<MemberName, String> facts(Snapshot now) {
-        Map<MemberName, String> facts = new TreeMap<>();
-        Optional<String> url = now.seen().leader().flatMap(now.seen().view()::member).flatMap(member -> member.record().apiUrl());
-        try {
-            if (url.isPresent()) {
-                facts.put(now.seen().leader().get(), calls.read(url.get(), "/doctor", FACTS).get(FACTS.toMillis(), TimeUnit.MILLISECONDS));
-            }
-        } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
-            LOG.debug("the size of the data is not known", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return facts;
-    }
-
-    /** The body of {@code GET /console/action}. */
-    Answer progress(Optional<String> id) {
-        return id.flatMap(errands::find).map(progress -> answer(200, progress.document()))
-                .orElseGet(() -> refused(404, me + " knows no such action: it was given to another agent, or this one was restarted since"));
-    }
-
-    /** Begins, unless the name that was typed is not the one that it is about by now. */
-    Answer begin(Map<String, Object> fields, String authorization) {
+    /**
+     * Answers {@code POST /console/plan} and {@code POST /console/action}.
+     *
+     * @param operator who carries it out; empty for the plan alone
+     */
+    Answer post(Map<String, Object> fields, Optional<Console.Operator> operator) {
         Action action;
         try {
             action = Action.parse(fields);
@@ -100,25 +60,41 @@ final class LiveActions {
             return refused(400, e.getMessage());
         }
         Snapshot now = snapshot.get();
+        if (!now.seen().cluster().equals(fields.get("cluster"))) {
+            return refused(409, "cluster: this address serves cluster " + now.seen().cluster() + "; load the page again");
+        }
         if (!now.seen().current()) {
             return refused(503, me + " cannot reach a majority of the agents: nothing can be changed from here");
         }
-        Optional<MemberName> typed = Optional.ofNullable(fields.get("confirm")).map(String::valueOf).filter(name -> !name.isEmpty() && name.indexOf('/') < 0)
-                .map(MemberName::new);
-        Optional<MemberName> asked = action.confirmation(now.seen().view());
-        if (asked.isPresent() && !asked.equals(typed)) {
-            return refused(409, "confirm: type " + asked.get() + ", the member that this is about");
+        Optional<String> confirmation = action.confirmation(now.seen().view()).map(MemberName::value);
+        Plan plan = action.plan(PlanGround.of(now.seen().cluster(), now.seen().view(), Snapshots.texts(now.answers()), now.seen().now()), now.seen().events(),
+                action.kind() == Action.Kind.REINITIALIZE ? members.read(now.seen().view().members().values(), "/doctor", FACTS) : Map.of());
+        if (operator.isEmpty()) {
+            String command = action.command(now.seen().cluster());
+            Map<String, Object> document = plan.document(command);
+            document.put("outcome", plan.isRefused() ? null : plan.lines(command).get(1));
+            document.put("confirm", confirmation.orElse(null));
+            return answer(200, document);
         }
-        Plan plan = plan(action, now);
-        if (plan.isRefused()) {
-            return refused(409, plan.refusal().orElseThrow());
+        if (confirmation.filter(name -> !name.equals(fields.get("confirm"))).isPresent()) {
+            return refused(409, "confirm: this now affects " + confirmation.get() + "; read the plan again, and type that name");
         }
+        return plan.refusal().map(why -> refused(409, why)).orElseGet(() -> begin(action, now, operator.get()));
+    }
+
+    /** The body of {@code GET /console/action}. */
+    Answer progress(Optional<String> id) {
+        return id.flatMap(started::find).map(progress -> answer(200, progress.document()))
+                .orElseGet(() -> refused(404, me + " knows no such action: it was given to another agent, or this one was restarted since"));
+    }
+
+    private Answer begin(Action action, Snapshot now, Console.Operator operator) {
         String id = HexFormat.of().formatHex(bytes());
-        Optional<ActionProgress.Progress> progress = errands.begin(id);
+        Optional<ActionProgress.Progress> progress = started.begin(id);
         if (progress.isEmpty()) {
             return refused(503, "too many actions are under way");
         }
-        Thread thread = new Thread(() -> run(action, now, authorization, progress.get()), "console-action");
+        Thread thread = new Thread(() -> run(action, now, operator, progress.get()), "console-action");
         thread.setDaemon(true);
         thread.start();
         return answer(202, Map.of("id", id));
@@ -130,16 +106,16 @@ final class LiveActions {
         return bytes;
     }
 
-    private void run(Action action, Snapshot before, String authorization, ActionProgress.Progress progress) {
+    private void run(Action action, Snapshot before, Console.Operator operator, ActionProgress.Progress progress) {
         try {
             ClusterView view = before.seen().view();
             Action.Call call = action.call(view);
             MemberName to = call.to().orElse(me);
-            String url = view.member(to).map(Member::record).flatMap(Member.MemberRecord::apiUrl).orElseThrow(() -> new IOException(to + " publishes no address"));
-            progress.say(action.kind().word() + " was sent to " + to + ".");
-            MemberCalls.Answer answer = calls.send(url, call.method(), call.path(), Map.of("Authorization", authorization), JsonText.write(call.body()), ANSWER);
+            progress.goesOn("Waiting for " + call.to().or(before.seen()::leader).orElse(me));
+            Answer answer = to.equals(me) ? operator.api().send(call.method(), call.path(), JsonText.write(call.body())) : forward(call, view, operator);
             if (answer.status() < 200 || answer.status() >= 300) {
-                progress.end(false, to + " refused it: " + answer.status() + ", " + answer.body().lines().findFirst().orElse(""));
+                progress.end(false, to + " refused it: " + answer.status() + ", " + answer.body().lines().findFirst().orElse("")
+                        + (answer.status() == 401 || answer.status() == 403 ? ". Use the console of " + to + ", or let " + me + " in there (restapi.allowlist)." : ""));
                 return;
             }
             if (action.kind().isOfServers()) {
@@ -154,23 +130,27 @@ final class LiveActions {
         }
     }
 
+    private Answer forward(Action.Call call, ClusterView view, Console.Operator operator) throws IOException {
+        String url = call.to().flatMap(view::member).flatMap(member -> member.record().apiUrl()).orElseThrow(() -> new IOException("the member publishes no address"));
+        MemberCalls.Answer answer = calls.send(url, call.method(), call.path(), Map.of("Authorization", operator.authorization()), JsonText.write(call.body()), ANSWER);
+        return new Answer(answer.status(), answer.body());
+    }
+
     private void follow(Action action, Snapshot before, ActionProgress.Progress progress) {
         long patience = (action.kind() == Action.Kind.REINITIALIZE ? COPY : AFTERWARDS).toNanos();
         long begun = System.nanoTime();
-        boolean left = action.kind() != Action.Kind.REINITIALIZE; // a copy has only begun when that is answered
         try {
             while (System.nanoTime() - begun < patience) {
                 Snapshot now = snapshot.get();
                 Optional<String> end = ActionProgress.end(action, before, now);
-                left |= end.isEmpty() || System.nanoTime() - begun > TO_LEAVE.toNanos();
-                if (left && end.isPresent()) {
+                if (end.isPresent()) {
                     progress.end(true, end.get());
                     return;
                 }
-                progress.goesOn(ActionProgress.present(action, now));
+                progress.goesOn(ActionProgress.present(action, before, now));
                 TimeUnit.SECONDS.sleep(1);
             }
-            progress.end(false, "It has not come to its end in time: look at the events.");
+            progress.end(false, "It was accepted, and is still not complete: matriarch explain says why.");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             progress.end(false, "The agent ends.");

@@ -10,6 +10,7 @@ import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.RestApiConfig;
 import io.matriarch.dcs.Background;
 import io.matriarch.doctor.Finding;
+import io.matriarch.ha.TaskProgress;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.MemberCalls;
 import io.matriarch.loop.NodeStatus;
@@ -19,11 +20,13 @@ import io.matriarch.rest.Evidence;
 import io.matriarch.rest.ExplanationOfPast;
 import io.matriarch.rest.JsonText;
 import io.matriarch.rest.RestPorts;
+import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,21 +37,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The console of a running agent. It looks at the cluster once a second while a page is open, whoever many there are, and every ten seconds for
- * the curves; without the store or PostgreSQL it says what it knows, and of when. Threads: any.
+ * The console of a running agent. All open pages share one snapshot of the cluster; while none is open, the agent only samples its own status for
+ * the curves. Without the store or PostgreSQL it says what it knows, and of when. Threads: any.
  */
 public final class LiveConsole implements Console, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveConsole.class);
     private static final Duration PACE = Duration.ofMillis(950);
-    /** Of a document that is given again. */
-    private static final Duration SAME = Duration.ofMillis(900);
     private static final Duration STORE = Duration.ofMillis(300);
     /** The own peer hears from the Raft leader several times a second. */
     private static final Duration CURRENT = Duration.ofSeconds(2);
+    /** How long after a change more are expected. */
+    private static final Duration SETTLING = Duration.ofSeconds(10);
     private static final Duration EVER = Duration.ofDays(36_500);
-    /** How old the looks at PostgreSQL may get while somebody watches. */
-    private static final Duration LOOK = Duration.ofSeconds(2);
     private static final ClusterView NOTHING = new ClusterView(Revision.ABSENT, Optional.empty(), Optional.empty(), new TreeMap<>(), DynamicConfig.ABSENT,
             Optional.empty(), TimelineHistory.ABSENT, new ClusterStatus(Lsn.ZERO, Map.of(), List.of()), Optional.empty(), Map.of());
 
@@ -63,10 +64,12 @@ public final class LiveConsole implements Console, AutoCloseable {
     private final Curves curves = new Curves();
     private final Background.Repetition samples;
     private Optional<Background.Repetition> rounds = Optional.empty();
-    /** Of the looks, which come one after the other. */
+    /** Guarded by this, as are the three fields after it. */
     private final WalHistory wal = new WalHistory();
-    private Optional<Look> last = Optional.empty();
+    private Optional<Cached> last = Optional.empty();
+    private Optional<Tick> changed = Optional.empty();
     private Instant read = Instant.EPOCH;
+    private volatile Optional<Merged> merged = Optional.empty();
     private volatile Optional<String> refusal = Optional.of("the agent is starting");
 
     /**
@@ -74,12 +77,29 @@ public final class LiveConsole implements Console, AutoCloseable {
      *
      * @param findings what the doctor of this member found last
      * @param group    the voters as the own peer sees them; empty without one
+     * @param progress of the local base backup or rewind
      * @param calls    the way to the other members, for the console alone; closed with this
      */
-    public record Sources(Supplier<List<Finding>> findings, Supplier<List<GroupPeer>> group, MemberCalls calls) {
+    public record Sources(Supplier<List<Finding>> findings, Supplier<List<GroupPeer>> group, Supplier<Optional<TaskProgress>> progress, MemberCalls calls) {
     }
 
-    private record Look(Tick at, Snapshot snapshot, Map<String, Object> state) {
+    /**
+     * How fresh the state is kept.
+     *
+     * @param snapshot    how long a snapshot is used again
+     * @param observation how old a member's observation of PostgreSQL may be before its loop is woken
+     */
+    private record Freshness(Duration snapshot, Duration observation) {
+        /** While roles or states change, and for actions. */
+        static final Freshness CHANGING = new Freshness(Duration.ofMillis(900), Duration.ofSeconds(1));
+        static final Freshness STEADY = new Freshness(Duration.ofMillis(2500), Duration.ofSeconds(10));
+    }
+
+    /** @param outline as {@link #outline} was then */
+    private record Cached(Tick at, List<Object> outline, Snapshot snapshot, Map<String, Object> state) {
+    }
+
+    private record Merged(Tick at, String json) {
     }
 
     /** Begins with the curves. */
@@ -88,10 +108,10 @@ public final class LiveConsole implements Console, AutoCloseable {
         this.sources = sources;
         this.me = new MemberName(ports.name());
         this.members = new LiveMembers(me, sources.calls(), ports.ticker(), ports.wall());
-        this.actions = new LiveActions(me, () -> now().snapshot(), sources.calls());
+        this.actions = new LiveActions(me, () -> now(Freshness.CHANGING).snapshot(), sources.calls(), members);
         this.events = new ClusterEvents(ports.journal(), ports.dcs(), ports.name());
         this.self = new LiveMember(ports, sources, members);
-        this.samples = Background.repeat(LOG, "sample the curves", Curves.STEP, () -> curves.add(self.position()));
+        this.samples = Background.repeat(LOG, "sample the curves", Curves.STEP, this::sample);
     }
 
     @Override
@@ -108,20 +128,42 @@ public final class LiveConsole implements Console, AutoCloseable {
             case "member" -> Optional.of(new Answer(200, self.document(Optional.ofNullable(query.get(LiveMember.MAX_AGE)).filter(text -> text.matches("\\d{1,9}"))
                     .map(text -> Duration.ofMillis(Long.parseLong(text))))));
             case "samples" -> Optional.of(new Answer(200, JsonText.write(curves.document())));
-            case "plan" -> Optional.of(actions.plan(query));
             case "action" -> Optional.of(actions.progress(Optional.ofNullable(query.get("id"))));
             case "outage" -> Optional.of(outage(query));
-            case "curves" -> Optional.of(new Answer(200, JsonText.write(Curves.merge(Map.of(me, curves.document()), wall()))));
+            case "curves" -> Optional.of(new Answer(200, mergedCurves()));
             default -> Optional.empty();
         };
     }
 
     @Override
-    public Answer act(Map<String, Object> action, Optional<String> authorization) {
-        return refusal.map(why -> LiveActions.refused(403, why)).orElseGet(() -> actions.begin(action, authorization.orElse("")));
+    public Optional<Answer> post(String name, Map<String, Object> fields, Operator operator) {
+        if (!name.equals("plan") && !name.equals("action")) {
+            return Optional.empty();
+        }
+        return refusal.map(why -> LiveActions.refused(403, why))
+                .or(() -> Optional.of(actions.post(fields, name.equals("plan") ? Optional.empty() : Optional.of(operator))));
     }
 
-    /** As {@code explain failover N} tells it, in the zone of the subscriber. */
+    private String mergedCurves() {
+        Tick now = ports.ticker().now();
+        Merged known = merged.filter(old -> now.since(old.at()).compareTo(Curves.STEP) < 0).orElseGet(() -> {
+            Snapshot snapshot = now().snapshot();
+            Map<MemberName, Map<?, ?>> documents = new TreeMap<>(Map.of(me, curves.document()));
+            members.read(snapshot.seen().view().members().values().stream().filter(member -> !member.name().equals(me)
+                    && snapshot.answers().containsKey(member.name())).toList(), "/console/samples", CURRENT).forEach((name, text) -> {
+                        try {
+                            documents.put(name, JsonText.read(text) instanceof Map<?, ?> document ? document : Map.of());
+                        } catch (IOException e) {
+                            LOG.debug("{} has no samples", name, e);
+                        }
+                    });
+            return new Merged(now, JsonText.write(Curves.merge(documents, wall())));
+        });
+        merged = Optional.of(known);
+        return known.json();
+    }
+
+    /** As {@code explain failover N} tells it, in the zone of the viewer. */
     private Answer outage(Map<String, String> query) {
         String number = query.getOrDefault("n", "1");
         if (!number.matches("[1-9]\\d{0,5}")) {
@@ -140,7 +182,7 @@ public final class LiveConsole implements Console, AutoCloseable {
         Optional<Subscription> subscription = subscribers.add(subscriber);
         if (subscription.isPresent()) {
             begin();
-            Background.run(LOG, "greet a page", CompletableFuture.runAsync(() -> LiveSubscribers.greet(subscriber, state())));
+            Background.run(LOG, "greet a page", CompletableFuture.runAsync(this::publish));
         }
         return subscription;
     }
@@ -161,6 +203,10 @@ public final class LiveConsole implements Console, AutoCloseable {
                 return;
             }
         }
+        publish();
+    }
+
+    private synchronized void publish() {
         subscribers.tell(state(), wall());
     }
 
@@ -168,35 +214,55 @@ public final class LiveConsole implements Console, AutoCloseable {
         return now().state();
     }
 
-    private synchronized Look now() {
+    private synchronized Cached now() {
         Tick now = ports.ticker().now();
-        if (last.filter(look -> now.since(look.at()).compareTo(SAME) < 0).isEmpty()) {
-            Snapshot snapshot = look();
-            last = Optional.of(new Look(now, snapshot, StateDocument.of(snapshot)));
+        if (last.filter(old -> !old.outline().equals(outline()) || !old.snapshot().seen().works()
+                || old.snapshot().answers().values().stream().anyMatch(answer -> answer.work().isPresent() && answer.position().isEmpty())).isPresent()) {
+            changed = Optional.of(now);
+        }
+        return now(changed.filter(at -> now.since(at).compareTo(SETTLING) < 0).isPresent() ? Freshness.CHANGING : Freshness.STEADY);
+    }
+
+    private synchronized Cached now(Freshness freshness) {
+        Tick now = ports.ticker().now();
+        if (last.filter(old -> now.since(old.at()).compareTo(freshness.snapshot()) < 0).isEmpty()) {
+            List<Object> outline = outline();
+            Snapshot snapshot = take(freshness.observation());
+            last = Optional.of(new Cached(now, outline, snapshot, StateDocument.of(snapshot)));
         }
         return last.get();
     }
 
-    private Snapshot look() {
+    /** The roles and states that the own loop has seen, without positions: a change of them is noticed without any request. */
+    private List<Object> outline() {
+        List<Object> outline = new ArrayList<>();
+        ports.board().read().ifPresent(known -> {
+            outline.addAll(List.of(known.postgres().state(), known.postgres().replicationState(), known.postgres().replicas().size()));
+            known.cluster().ifPresent(view -> {
+                outline.addAll(List.of(view.leader(), view.failover(), view.config().modified()));
+                view.members().values().forEach(member -> outline.add(member.record().state()));
+            });
+        });
+        return outline;
+    }
+
+    private Snapshot take(Duration maxAge) {
         Optional<ClusterView> current = ports.dcs().view(CURRENT, STORE);
         Optional<NodeStatus> known = ports.board().read();
         read = current.isPresent() ? wall() : known.map(NodeStatus::dcsLastSeen).filter(read::isBefore).orElse(read);
         ClusterView view = current.or(() -> known.flatMap(NodeStatus::cluster)).or(() -> ports.dcs().view(EVER, STORE)).orElse(NOTHING);
-        Map<MemberName, MemberAnswer> answers = members.ask(view, LOOK);
-        MemberAnswer.parse(self.document(Optional.of(LOOK)), wall()).ifPresent(own -> answers.put(me, own));
-        return Snapshots.of(new Snapshots.Found(ports.scope(), view, current.isPresent(), read), answers, lags(view, answers), events.all(STORE),
+        Map<MemberName, MemberAnswer> answers = members.ask(view, maxAge);
+        MemberAnswer.parse(self.document(Optional.of(maxAge)), wall()).ifPresent(own -> answers.put(me, own));
+        return Snapshots.of(new Snapshots.Found(ports.scope(), view, current.isPresent(), read), answers, Snapshots.lags(view, answers, wal), events.all(STORE),
                 wall(), new Snapshot.Server(me, ports.program().orElse(ports.version()), refusal));
     }
 
-    private Map<MemberName, Snapshot.Lag> lags(ClusterView view, Map<MemberName, MemberAnswer> answers) {
-        view.leader().map(lock -> answers.get(lock.holder())).ifPresent(leads -> leads.position().ifPresent(position -> wal.note(leads.at(), position)));
-        Map<MemberName, Snapshot.Lag> lags = new TreeMap<>();
-        answers.forEach((name, answer) -> {
-            if (!view.isLockedBy(name)) {
-                answer.position().flatMap(position -> wal.lag(answer.at(), position)).ifPresent(lag -> lags.put(name, lag));
-            }
-        });
-        return lags;
+    private void sample() {
+        curves.add(self.position());
+        synchronized (this) {
+            ports.board().read().filter(known -> LiveMember.walEnd(known).isKnown())
+                    .ifPresent(known -> wal.noteAtLeast(wall().minus(ports.ticker().now().since(known.taken())), LiveMember.walEnd(known).value()));
+        }
     }
 
     /** To the millisecond, as journals have it. */

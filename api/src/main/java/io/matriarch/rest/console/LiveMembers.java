@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,7 @@ final class LiveMembers {
         boolean first;
         synchronized (this) {
             send(view, MEMBER + "?" + LiveMember.MAX_AGE + "=" + maxAge.toMillis(), Duration.ZERO);
-            first = contacts.values().stream().anyMatch(contact -> !isNewer(contact, VALID));
+            first = contacts.values().stream().noneMatch(contact -> isNewer(contact, VALID));
             contacts.values().stream().filter(contact -> contact.answer.isPresent() || !isNewer(contact, VALID)).forEach(contact -> awaited.add(contact.request));
         }
         await(awaited, first ? TIMEOUT : BRIEFLY);
@@ -79,8 +80,8 @@ final class LiveMembers {
     }
 
     /** Asks the members that were not asked lately, and does not wait. They ask nobody in turn, so the requests end with the last page. */
-    void probe(ClusterView view) {
-        send(view, MEMBER, PROBE_INTERVAL);
+    void probe(ClusterView view, Duration maxAge) {
+        send(view, MEMBER, Collections.min(List.of(maxAge, PROBE_INTERVAL)));
     }
 
     /** Whether each member answers, as far as that was tried lately. */
@@ -108,13 +109,13 @@ final class LiveMembers {
         return contact.ended.filter(at -> ticker.now().since(at).compareTo(age) < 0).isPresent();
     }
 
-    /** @param interval since the last result from a member, at least */
+    /** @param interval since the last answer of a member, at least */
     private synchronized void send(ClusterView view, String path, Duration interval) {
         calls.renew();
         contacts.keySet().retainAll(view.members().keySet());
         view.members().forEach((name, member) -> member.record().apiUrl().filter(url -> !name.equals(me)).ifPresent(url -> {
             Contact contact = contacts.computeIfAbsent(name, unknown -> new Contact());
-            if (contact.request.isDone() && !isNewer(contact, interval)) {
+            if (contact.request.isDone() && (contact.answer.isEmpty() || !isNewer(contact, interval))) {
                 contact.request = calls.read(url, path, TIMEOUT).whenComplete((text, failure) -> store(contact, Optional.ofNullable(text)));
             }
         }));

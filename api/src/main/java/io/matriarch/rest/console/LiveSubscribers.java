@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The open pages. All get the same bytes: the document when it says something else than before, and else a sign of life. Threads: any. */
 final class LiveSubscribers {
@@ -17,6 +18,7 @@ final class LiveSubscribers {
 
     private final Set<Console.Subscriber> subscribers = new CopyOnWriteArraySet<>();
     private Map<String, Object> told = Map.of();
+    private final AtomicBoolean joined = new AtomicBoolean();
 
     /** Empty while there are too many. */
     Optional<Console.Subscription> add(Console.Subscriber subscriber) {
@@ -24,6 +26,7 @@ final class LiveSubscribers {
             return Optional.empty();
         }
         subscribers.add(subscriber);
+        joined.set(true);
         return Optional.of(() -> subscribers.remove(subscriber));
     }
 
@@ -31,18 +34,13 @@ final class LiveSubscribers {
         return subscribers.isEmpty();
     }
 
-    /** Tells everyone. */
+    /** Tells everyone; the whole state also when a page has joined. */
     synchronized void tell(Map<String, Object> state, Instant now) {
         Map<String, Object> news = lasting(state);
-        boolean changed = !news.equals(told);
+        boolean changed = joined.getAndSet(false) || !news.equals(told);
         told = news;
-        byte[] event = changed ? state(state) : event("alive", now.toString());
+        byte[] event = changed ? event("state", now, JsonText.write(state)) : event("alive", now, now.toString());
         subscribers.forEach(subscriber -> subscriber.tell(event, changed));
-    }
-
-    /** Tells the document to one that has just come. */
-    static void greet(Console.Subscriber subscriber, Map<String, Object> state) {
-        subscriber.tell(state(state), true);
     }
 
     /** Without what changes by itself: the last period in the strip ends now, and the first began a day ago. */
@@ -54,12 +52,8 @@ final class LiveSubscribers {
         return lasting;
     }
 
-    private static byte[] state(Map<String, Object> state) {
-        return event("state", JsonText.write(state));
-    }
-
-    /** @param data without line feeds */
-    private static byte[] event(String name, String data) {
-        return ("event: " + name + "\ndata: " + data + "\n\n").getBytes(StandardCharsets.UTF_8);
+    /** An event whose id is the time of sending, by which the page sets its clock. The data has no line feeds. */
+    private static byte[] event(String name, Instant now, String data) {
+        return ("event: " + name + "\nid: " + now + "\ndata: " + data + "\n\n").getBytes(StandardCharsets.UTF_8);
     }
 }

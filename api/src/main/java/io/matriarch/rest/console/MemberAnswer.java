@@ -1,6 +1,7 @@
 package io.matriarch.rest.console;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Revision;
 import io.matriarch.rest.JsonText;
 import java.io.IOException;
 import java.time.Instant;
@@ -28,7 +29,12 @@ public record MemberAnswer(String text, Map<?, ?> status, Instant at) {
     static final String FINDINGS = "findings";
     static final String GROUP = "group";
     static final String WORK = "work";
-    static final String COPIES = "copies";
+    static final String REPLICAS = "replicas";
+    static final String CONFIG = "config";
+
+    /** The positions of a replica, as its sender sees them. */
+    record Replica(long received, long replayed) {
+    }
 
     /** Empty for what is no status document, as an error page. */
     public static Optional<MemberAnswer> parse(String text, Instant received) {
@@ -92,9 +98,38 @@ public record MemberAnswer(String text, Map<?, ?> status, Instant at) {
         return part().get(WORK) instanceof Map<?, ?> work ? Optional.of(work) : Optional.empty();
     }
 
-    /** The copies that others take of it. */
-    List<Map<?, ?>> copies() {
-        return objects(part().get(COPIES));
+    /** Empty for a member that does not stream from this one. */
+    Optional<Replica> replica(MemberName name) {
+        return map(part().get(REPLICAS)).get(name.value()) instanceof List<?> pair && pair.size() == 2 && pair.get(0) instanceof Number received
+                && pair.get(1) instanceof Number replayed ? Optional.of(new Replica(received.longValue(), replayed.longValue())) : Optional.empty();
+    }
+
+    Optional<Long> replayed() {
+        return map(status.get("xlog")).get("replayed_location") instanceof Number position && position.longValue() > 0 ? Optional.of(position.longValue())
+                : Optional.empty();
+    }
+
+    boolean isReplayPaused() {
+        return Boolean.TRUE.equals(map(status.get("xlog")).get("paused"));
+    }
+
+    /** The text with the positions that the sender has seen since: a replica that was observed seconds ago would seem too far behind to lead. */
+    String textWith(Replica seen) {
+        if (replayed().filter(own -> own < seen.received()).isEmpty()) {
+            return text;
+        }
+        Map<Object, Object> xlog = new LinkedHashMap<>(map(status.get("xlog")));
+        xlog.put("received_location", Math.max(seen.received(), position().orElse(0L)));
+        xlog.put("replayed_location", Math.max(seen.replayed(), replayed().orElse(0L)));
+        Map<Object, Object> newer = new LinkedHashMap<>(status);
+        newer.put("xlog", xlog);
+        newer.remove(PART);
+        return JsonText.write(newer);
+    }
+
+    /** Whether it still works with a dynamic configuration from before this revision; members of earlier versions do not say. */
+    boolean hasConfigBefore(Revision revision) {
+        return part().get(CONFIG) instanceof Number read && read.longValue() < revision.value();
     }
 
     private Map<?, ?> part() {

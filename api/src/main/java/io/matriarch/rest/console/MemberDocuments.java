@@ -1,21 +1,27 @@
 package io.matriarch.rest.console;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.ha.SlotName;
 import io.matriarch.rest.ClusterDocument;
 import io.matriarch.rest.ClusterMode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The members: what each says of itself now, or the store has of it when it is silent. Pure. */
 final class MemberDocuments {
 
     private static final String STREAMING = "streaming";
+    private static final Member.MemberRecord DEPARTED = new Member.MemberRecord(Optional.empty(), Optional.empty(), "unknown", PostgresRole.UNINITIALIZED, "",
+            Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false, Map.of(), Map.of());
 
     private final Snapshot snapshot;
     private final ClusterView view;
@@ -29,7 +35,20 @@ final class MemberDocuments {
     }
 
     List<Map<String, Object>> all() {
-        return view.members().values().stream().map(this::document).toList();
+        Map<MemberName, Member> all = new TreeMap<>(view.members());
+        departed().forEach(name -> all.put(name, new Member(name, Revision.ABSENT, DEPARTED)));
+        return all.values().stream().map(this::document).toList();
+    }
+
+    /** The members whose key has expired, for as long as their replication slots are kept: their cards stay in place. */
+    List<MemberName> departed() {
+        return snapshot.seen().events().stream().map(JournalEvent::member).distinct()
+                .filter(name -> view.member(name).isEmpty() && view.status().retainSlots().contains(SlotName.of(name))).toList();
+    }
+
+    /** The members whose lag keeps them from leading. */
+    List<MemberName> lagging() {
+        return obstacles.keySet().stream().filter(name -> obstacles.get(name).contains("maximum_lag_on_failover")).toList();
     }
 
     private Map<String, Object> document(Member member) {
@@ -39,13 +58,14 @@ final class MemberDocuments {
         Optional<Snapshot.Lag> lag = Optional.ofNullable(snapshot.lags().get(name)).filter(known -> !leads);
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("name", name.value());
+        document.put("leads", leads && snapshot.seen().current());
         document.put("role", answer.flatMap(said -> said.text("role")).orElseGet(() -> role(member, leads)));
         document.put("state", answer.flatMap(said -> said.text("state")).orElse(member.record().state()));
         document.put("streaming", answer.flatMap(said -> said.text("replication_state")).filter(STREAMING::equals).isPresent());
         document.put("from", source(name).map(MemberName::value).orElse(null));
         document.put("lag_bytes", lag.map(Snapshot.Lag::bytes).orElse(null));
         document.put("lag_seconds", lag.flatMap(Snapshot.Lag::seconds).orElse(null));
-        document.put("lag_forbids", obstacles.getOrDefault(name, "").contains("maximum_lag_on_failover"));
+        document.put("lag_forbids", lagging().contains(name));
         document.put("sync", ClusterMode.isInSync(view, name));
         document.put("timeline", answer.<Object>map(said -> said.status().get("timeline")).orElseGet(() -> member.record().timeline().map(Timeline::value).orElse(null)));
         document.put("host", ClusterDocument.server(member).orElse(null));

@@ -33,12 +33,30 @@ final class Snapshots {
 
     static Snapshot of(Found found, Map<MemberName, MemberAnswer> answers, Map<MemberName, Snapshot.Lag> lags, List<JournalEvent> events, Instant now,
                     Snapshot.Server server) {
-        Map<MemberName, String> texts = new TreeMap<>();
-        answers.forEach((name, answer) -> texts.put(name, answer.text()));
         List<Finding> findings = new ArrayList<>();
         answers.values().forEach(answer -> answer.findings().forEach(finding -> finding(finding).ifPresent(findings::add)));
-        Evidence seen = Evidence.of(found.cluster(), found.view(), found.current(), texts, events, now, ZoneOffset.UTC).with(findings).asDated();
+        Evidence seen = Evidence.of(found.cluster(), found.view(), found.current(), texts(answers), events, now, ZoneOffset.UTC).with(findings).asDated();
         return new Snapshot(seen, answers, lags, found.asOf(), server);
+    }
+
+    /** The status documents, each with the newest positions that any member knows. */
+    static Map<MemberName, String> texts(Map<MemberName, MemberAnswer> answers) {
+        Map<MemberName, String> texts = new TreeMap<>();
+        answers.forEach((name, answer) -> texts.put(name, answers.values().stream().flatMap(sender -> sender.replica(name).stream()).findFirst()
+                .map(answer::textWith).orElse(answer.text())));
+        return texts;
+    }
+
+    /** How much each replica has yet to replay. The leader's figure is preferred, since it has both positions of one moment. */
+    static Map<MemberName, Snapshot.Lag> lags(ClusterView view, Map<MemberName, MemberAnswer> answers, WalHistory wal) {
+        Optional<MemberAnswer> leader = view.leader().map(lock -> answers.get(lock.holder())).filter(answer -> answer.position().isPresent());
+        leader.ifPresent(answer -> wal.note(answer.at(), answer.position().orElseThrow()));
+        Map<MemberName, Snapshot.Lag> lags = new TreeMap<>();
+        answers.forEach((name, answer) -> answer.replayed().filter(replayed -> !view.isLockedBy(name)).flatMap(replayed -> leader.isEmpty()
+                ? Optional.of(new Snapshot.Lag(Math.max(0, view.status().optime().value() - replayed), Optional.empty()))
+                : leader.get().replica(name).flatMap(seen -> wal.lag(leader.get().at(), seen.replayed())).or(() -> wal.lag(answer.at(), replayed)))
+                .ifPresent(lag -> lags.put(name, lag)));
+        return lags;
     }
 
     /** A finding as members tell it to each other. */

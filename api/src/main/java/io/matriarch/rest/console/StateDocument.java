@@ -1,17 +1,16 @@
 package io.matriarch.rest.console;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.JournalEvent;
-import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Tags;
 import io.matriarch.ha.Succession;
 import io.matriarch.rest.Evidence;
-import io.matriarch.rest.Explanation;
 import io.matriarch.rest.Outage;
-import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -20,16 +19,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The body of {@code GET /console/state}: everything that the console and {@code matriarch top} show of a cluster at one moment. Pure. */
 public final class StateDocument {
 
     private static final int EVENTS = 50;
     private static final double MILLIS = 1000.0;
-    private static final String TO_DO = "To do:";
-    private static final String[] LEVELS = {"fine", "degraded", "down"};
-    /** One that takes longer is no planned pause any more. */
-    private static final Duration MOVING = Duration.ofSeconds(15);
 
     private final Snapshot snapshot;
     private final Evidence seen;
@@ -45,8 +41,8 @@ public final class StateDocument {
         this.view = seen.view();
         this.works = seen.works();
         this.leader = seen.leader().filter(name -> works);
-        this.lost = works ? Optional.empty() : Outage.lastingSince(seen.events()).filter(seen.now()::isAfter);
-        this.history = new LeaderHistory(seen.events(), leader, lost, seen.current(), seen.now());
+        this.lost = works || Verdict.leaderOfOthers(snapshot).isPresent() ? Optional.empty() : Outage.lastingSince(seen.events()).filter(seen.now()::isAfter);
+        this.history = new LeaderHistory(seen.events(), leader.or(() -> Verdict.leaderOfOthers(snapshot).filter(name -> seen.current())), lost, seen.current(), seen.now());
     }
 
     /** The document as a JSON value. Moments in sentences are written as {@code 2026-12-22T03:04:10Z}. */
@@ -56,6 +52,8 @@ public final class StateDocument {
 
     private Map<String, Object> document() {
         Succession.Outlook outlook = seen.outlook();
+        MemberDocuments members = new MemberDocuments(snapshot, outlook.obstacles());
+        GroupDocument group = new GroupDocument(view, snapshot.answers(), snapshot.server().name(), members.departed());
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("cluster", seen.cluster());
         document.put("served_by", snapshot.server().name().value());
@@ -63,17 +61,18 @@ public final class StateDocument {
         document.put("as_of", snapshot.asOf().toString());
         document.put("version", snapshot.server().version());
         document.put("actions", map("allowed", snapshot.server().refusal().isEmpty(), "why_not", snapshot.server().refusal().orElse(null)));
-        document.put("verdict", verdict());
+        document.put("verdict", new Verdict(snapshot, works ? leader.flatMap(name -> history.since(seen.events(), name)) : lost)
+                .document(members.lagging(), group.absent()));
         document.put("view", map("quorum", seen.current(), "sentence", seen.current() ? null : snapshot.server().name() + " cannot reach a majority of the agents"
                 + (snapshot.asOf().equals(Instant.EPOCH) ? "." : "; what follows is of " + seconds(snapshot.asOf()) + ".")));
         document.put("leader", leader.map(name -> map("name", name.value(), "since", history.since(seen.events(), name).map(Instant::toString).orElse(null),
                 "why", history.last(name).map(Outage::cause).orElse(null))).orElse(null));
         document.put("no_primary_since", seen.current() ? lost.map(Instant::toString).orElse(null) : null);
-        document.put("moving", moving().map(request -> map("from", request.leader().or(seen::leader).map(MemberName::value).orElse(null), "to",
+        document.put("moving", Verdict.switchover(view).map(request -> map("from", request.leader().or(seen::leader).map(MemberName::value).orElse(null), "to",
                 request.candidate().map(MemberName::value).orElse(null))).orElse(null));
         document.put("next", leader.map(name -> next(name, outlook)).orElse(null));
-        document.put("members", new MemberDocuments(snapshot, outlook.obstacles()).all());
-        document.put("group", GroupDocument.of(view, snapshot.answers(), snapshot.server().name()));
+        document.put("members", members.all());
+        document.put("group", group.document());
         document.put("pause", view.isPaused() ? pause() : null);
         document.put("left_behind", leftBehind());
         document.put("strip", history.strip(seen.now()));
@@ -81,42 +80,6 @@ public final class StateDocument {
         document.put("events", events());
         document.put("findings", findings());
         return document;
-    }
-
-    private Map<String, Object> verdict() {
-        Explanation explanation = Explanation.of(seen);
-        List<String> lines = explanation.lines();
-        int end = lines.indexOf(TO_DO);
-        List<String> about = lines.subList(1, end < 0 ? lines.size() : end).stream().filter(this::isOfItsOwn).map(line -> line.strip().replaceAll(" +", " ")).toList();
-        List<Map<String, Object>> remedies = new ArrayList<>();
-        if (end >= 0) {
-            lines.subList(end + 1, lines.size()).forEach(line -> remedies.add(Remedy.parse(line.strip()).document()));
-        }
-        Optional<Instant> since = works ? leader.flatMap(name -> history.since(seen.events(), name)) : lost;
-        boolean moves = !works && moving().isPresent() && since.filter(seen.now().minus(MOVING)::isBefore).isPresent();
-        return map("level", LEVELS[moves ? 1 : explanation.exitCode()], "sentence", moves ? "Cluster " + seen.cluster() + " switches over. Writes fail for a moment."
-                : works || view.members().isEmpty() ? lines.get(0) : seen.current() ? "Cluster " + seen.cluster() + " has NO PRIMARY. Writes fail." : alone(), "since",
-                since.map(Instant::toString).orElse(null), "lines", about, "to_do", remedies);
-    }
-
-    /** A switchover that was asked for and has not happened yet. */
-    private Optional<FailoverRequest> moving() {
-        return view.failover().filter(request -> request.scheduledAt().isEmpty() && request.candidate().or(request::leader).isPresent());
-    }
-
-    /** The others may have a majority without this one, and a primary. */
-    private String alone() {
-        List<MemberName> silent = view.members().keySet().stream().filter(name -> !snapshot.answers().containsKey(name)).toList();
-        return silent.isEmpty() ? "The agents of cluster " + seen.cluster() + " have no majority, so it has no primary. Writes fail."
-                : snapshot.server().name() + " does not reach " + names(silent) + ". Unless they reach each other, cluster " + seen.cluster() + " has no primary.";
-    }
-
-    /** Of a cluster that works, other parts of the document tell what its members do and who would lead next. */
-    private boolean isOfItsOwn(String line) {
-        if (line.startsWith("  More ")) {
-            return false;
-        }
-        return !works || (line.startsWith("  ") && view.members().keySet().stream().noneMatch(name -> line.startsWith("  " + name + "  ")));
     }
 
     private Map<String, Object> next(MemberName name, Succession.Outlook outlook) {
@@ -157,6 +120,11 @@ public final class StateDocument {
             if (Tags.nofailover(member.record().tags())) {
                 left.add("tag nofailover on " + name);
             }
+            Stream.of("noloadbalance", "nosync", "nostream").filter(tag -> DynamicConfig.isOn(member.record().tags().get(tag)))
+                    .forEach(tag -> left.add("tag " + tag + " on " + name));
+            if (Optional.ofNullable(snapshot.answers().get(name)).filter(MemberAnswer::isReplayPaused).isPresent()) {
+                left.add("replay paused on " + name + ", until select pg_wal_replay_resume()");
+            }
         });
         return left;
     }
@@ -177,17 +145,14 @@ public final class StateDocument {
     private List<Map<String, Object>> findings() {
         Map<String, Map<String, Object>> findings = new TreeMap<>();
         snapshot.answers().forEach((name, answer) -> answer.findings().forEach(finding -> findings.put(List.of("critical", "warning", "hint")
-                .indexOf(String.valueOf(finding.get("severity"))) + " " + finding.get("id") + " " + finding.get("member"), map("id", finding.get("id"), "severity",
+                .indexOf(String.valueOf(finding.get("severity"))) + " " + finding.get("id") + " " + finding.get("member") + " " + finding.get("meaning"),
+                map("id", finding.get("id"), "severity",
                 finding.get("severity"), "member", finding.get("member"), "meaning", finding.get("meaning"), "remedy", finding.get("remedy")))));
         return List.copyOf(findings.values());
     }
 
-    private static String names(List<MemberName> members) {
-        return members.stream().map(MemberName::value).collect(Collectors.joining(" and "));
-    }
-
     private static String seconds(Instant at) {
-        return at.truncatedTo(java.time.temporal.ChronoUnit.SECONDS).toString();
+        return at.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     /** Keys and values in turn; a value may be null. */

@@ -26,15 +26,11 @@ final class WalHistory {
         positions.headMap(at.minus(KEPT)).clear();
     }
 
-    /** Empty before the first look. After the last one the position stays as it was. */
-    Optional<Long> at(Instant moment) {
-        Map.Entry<Instant, Long> before = positions.floorEntry(moment);
-        Map.Entry<Instant, Long> after = positions.ceilingEntry(moment);
-        if (before == null || after == null || before.getKey().equals(after.getKey())) {
-            return Optional.ofNullable(before).or(() -> Optional.ofNullable(after)).map(Map.Entry::getValue);
+    /** Notes a position that the leader had at least, as a replica knows it while no page is open. */
+    void noteAtLeast(Instant at, long position) {
+        if (positions.isEmpty() || (position >= positions.lastEntry().getValue() && at.isAfter(positions.lastKey()))) {
+            note(at, position);
         }
-        double part = Duration.between(before.getKey(), moment).toMillis() / (double) Math.max(1, Duration.between(before.getKey(), after.getKey()).toMillis());
-        return Optional.of(before.getValue() + Math.round(part * (after.getValue() - before.getValue())));
     }
 
     /**
@@ -43,18 +39,10 @@ final class WalHistory {
      * @return empty while nothing is known of the leader
      */
     Optional<Snapshot.Lag> lag(Instant at, long position) {
-        return at(at).map(end -> {
+        return Optional.ofNullable(positions.floorEntry(at)).map(Map.Entry::getValue).map(end -> {
             long bytes = Math.max(0, end - position);
             return new Snapshot.Lag(bytes, bytes == 0 ? Optional.of(0.0) : passed(position).map(then -> Math.max(0, Duration.between(then, at).toMillis()) / MILLIS));
         });
-    }
-
-    /** How many bytes the leader wrote in a second; empty when it was not looked at before that time. */
-    Optional<Long> rate(Instant from, Instant to) {
-        if (positions.isEmpty() || positions.firstKey().isAfter(from)) {
-            return Optional.empty();
-        }
-        return at(from).flatMap(begin -> at(to).map(end -> Math.max(0, end - begin) * 1000 / Math.max(1, Duration.between(from, to).toMillis())));
     }
 
     /** When the leader was at a position; empty when that was before the first look. */

@@ -82,7 +82,7 @@ public final class ProbeBench {
     }
 
     /** Times count from the moment a check was due, also when the one before it was late. Sorted. */
-    private long[] load(InetSocketAddress door, int seconds, Map<String, Integer> answers) {
+    long[] load(InetSocketAddress door, int seconds, Map<String, Integer> answers) {
         int each = PER_SECOND * seconds / CLIENTS;
         long step = TimeUnit.SECONDS.toNanos(CLIENTS) / PER_SECOND;
         long[] micros = new long[each * CLIENTS];

@@ -1,0 +1,101 @@
+// The sections of the page that are text: each turns a part of the state into a template.
+import {html, nothing} from './lit-html.js';
+import {age, command, duration, sentence, time} from './format.js';
+import {explain} from './history.js';
+
+const ICONS = {fine: 'M7 12.5l3.5 3.5L17 9', degraded: 'M12 6.5v7m0 3.9v.1', down: 'M8 8l8 8m0-8l-8 8', stale: 'M7 12h10'};
+const SEVERITIES = {critical: 'down', warning: 'degraded'};
+const FIRST_EVENTS = 5;
+
+export function headline({verdict}) {
+  if (verdict.level === 'degraded') return verdict.to_do.length ? 'Needs attention' : 'Keep an eye on it';
+  return verdict.level === 'fine' ? 'All is well' : 'Act now';
+}
+
+const list = lines => lines.length ? html`<ul class="lines">${lines.map(line => html`<li>${sentence(line)}</li>`)}</ul>` : nothing;
+
+export const banners = ({view, pause}, button) => html`
+  ${view.sentence ? html`<p class="banner down"><span>${sentence(view.sentence)}</span></p>` : nothing}
+  ${pause ? html`<p class="banner paused degraded"><span><b>Paused${pause.since ? ` for ${age(pause.since)}` : ''}</b>${pause.by ? ` by ${pause.by}` : ''}.
+    There is no automatic failover.</span>${button('resume')}</p>` : nothing}`;
+
+export function verdict(state, stale) {
+  const {level, lines, to_do: toDo} = state.verdict;
+  const serious = state.findings.filter(finding => finding.severity !== 'hint').length;
+  return html`
+    <section class="verdict ${level}">
+      <svg class="icon" viewBox="0 0 24 24" aria-hidden="true"><circle cx="12" cy="12" r="12"/><path d=${ICONS[stale ? 'stale' : level]}/></svg>
+      <div aria-live="polite" aria-atomic="true">
+        <p class="headline">${stale ? 'Last known state' : headline(state)}</p>
+        <h1>${sentence(state.verdict.sentence)}</h1>
+      </div>
+      <div class="detail">
+        ${state.no_primary_since && !stale ? html`<p class="counter" role="timer">No writes for <b>${age(state.no_primary_since)}</b>,
+          since ${time(state.no_primary_since)}</p>` : nothing}
+        ${level === 'fine' && !stale ? html`<p>${state.verdict.since ? `Without interruption for ${age(state.verdict.since)}.` : ''}
+          ${serious ? html`<a href="#doctor">The doctor has ${serious} ${serious === 1 ? 'finding' : 'findings'}.</a>` : 'Nothing to do.'}</p>` : nothing}
+        ${list(lines)}
+        ${toDo.length ? html`<h2>To do${level === 'down' && toDo.length > 1 ? ', best first' : ''}</h2>
+          <ol class="steps">${toDo.map(step => html`<li>${sentence(step.text)}${step.on ? ` (on ${step.on})` : ''}
+            ${step.command ? command(step.command) : nothing}</li>`)}</ol>` : nothing}
+      </div>
+    </section>`;
+}
+
+export const leadership = ({leader, next, outages: [last]}) => !leader ? nothing : html`
+  <div class="pair">
+    <section class="card">
+      <h2>Who leads, and why</h2>
+      <p class="figure">${leader.name} ${leader.since ? html`<small>since ${time(leader.since)}</small>` : nothing}</p>
+      <p>${leader.why ? html`Because ${sentence(leader.why)}. Writes stopped for ${duration(last.seconds)}.
+        <button class="link" @click=${() => explain(last)}>What happened</button>` : 'The journal knows no other leader before it.'}</p>
+    </section>
+    <section class="card">
+      <h2>If ${leader.name} is lost now</h2>
+      ${next.successors.length ? html`
+        <p class="figure">${next.successors.join(' or ')} <small>leads after about ${next.seconds} s</small></p>
+        <p>${next.lossless ? 'No acknowledged commit is lost.' : 'The last commits may be lost: replication is asynchronous.'}</p>`
+      : html`<p class="figure alarm">Nobody can take over</p>`}
+      ${list(next.obstacles.map(obstacle => `Not ${obstacle.member}: ${obstacle.why}`))}
+    </section>
+  </div>`;
+
+/** A name with yes, no or unknown, by shape as well as by colour. */
+export const mark = (name, yes) => html`<span class="pill ${yes === null ? '' : yes ? 'fine' : 'down'}"><span role="img"
+  aria-label=${yes === null ? 'unknown:' : yes ? 'yes:' : 'no:'}>${yes === null ? '?' : yes ? '✓' : '✕'}</span> ${name}</span>`;
+
+export const quorum = ({group, view}) => html`
+  <section class="card">
+    <h2>How many nodes may still fail</h2>
+    ${group ? html`
+      <p class="figure ${group.may_fail === 0 || !view.quorum ? 'alarm' : ''}">${view.quorum ? ['None', 'One', 'Two', 'Three'][group.may_fail] ?? group.may_fail ?? 'Not known' : 'No majority'}
+        <small>${group.answer === null ? `${group.voters} voters` : `${group.answer} of ${group.voters} voters up`},
+          ${!view.quorum && group.answer > group.voters / 2 ? 'but not connected' : `${Math.floor(group.voters / 2) + 1} needed`}</small></p>
+      <p class="pills">${group.peers.map(peer => mark(peer.name + (peer.leader ? ' · Raft leader' : ''), peer.answers))}</p>`
+    : html`<p>Not known here: this agent has no vote in the store.</p>`}
+  </section>`;
+
+export function leftBehind(state) {
+  const all = [...state.pause ? ['management is paused'] : [], ...state.left_behind];
+  return html`<section class="card"><h2>Left behind</h2>
+    ${all.length ? list(all) : html`<p class="figure">Nothing</p><p>No pause, pending restart, restricting tag or scheduled action.</p>`}</section>`;
+}
+
+export const findings = state => html`
+  <section class="card" id="doctor">
+    <h2>Doctor <small>what two checks in a row found, a minute apart</small></h2>
+    ${state.findings.length ? html`<ul class="rows findings">${state.findings.map(finding => html`
+      <li><span class="pill ${SEVERITIES[finding.severity] ?? ''}">${finding.severity}</span>
+        <div><p><b>${finding.id}</b>${finding.member ? ` on ${finding.member}` : ''}: ${sentence(finding.meaning)}</p>${command(finding.remedy)}</div></li>`)}</ul>`
+    : html`<p>No findings so far. For all checks, now: <code>matriarch doctor</code></p>`}
+  </section>`;
+
+const events = some => html`<ol class="rows journal">${some.map(event => html`
+  <li>${time(event.time)}<b>${event.member}</b><span>${sentence(event.text)}${event.by ? ` (${event.by})` : ''}</span><code>${event.event}</code></li>`)}</ol>`;
+
+export const journal = state => html`
+  <section class="card">
+    <h2>Journal <small>newest first</small></h2>
+    ${events(state.events.slice(0, FIRST_EVENTS))}
+    ${state.events.length > FIRST_EVENTS ? html`<details><summary>Earlier events</summary>${events(state.events.slice(FIRST_EVENTS))}</details>` : nothing}
+  </section>`;

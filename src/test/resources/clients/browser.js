@@ -1,0 +1,133 @@
+// Drives Chromium for ConsoleIT: node browser.js CHROMIUM PICTURES HOST,HOST. Reads a command a line, as a JSON array, and answers a line.
+// Buttons and fields are worked by keyboard alone.
+const assert = require('node:assert/strict');
+const {once} = require('node:events');
+const http = require('node:http');
+const readline = require('node:readline');
+const axe = require('axe-core');
+const {chromium} = require('playwright-core');
+
+const [executablePath, pictures, hosts] = process.argv.slice(2);
+const PATIENCE_MS = 60000;
+const SCREENS = [['phone', {width: 375, height: 740}, 'dark'], ['wide', {width: 1280, height: 900}, 'light']];
+const problems = [];
+let browser;
+let page;
+
+const hasDialog = async () => await page.locator('dialog[open]').count() > 0;
+const button = async name => page.locator(await hasDialog() ? 'dialog[open]' : 'body').getByRole('button', {name, exact: true});
+
+async function until(what, condition) {
+  const deadline = Date.now() + PATIENCE_MS;
+  while (!await condition()) {
+    assert(Date.now() < deadline, `waited in vain for ${what}`);
+    await page.waitForTimeout(150);
+  }
+}
+
+async function replaceText(text, key) {
+  await page.keyboard.press('Control+A');
+  await page.keyboard.insertText(text);
+  await page.keyboard.press(key);
+}
+
+const commands = {
+  async open(url) {
+    await page.goto(url);
+    await page.locator('h1').waitFor();
+    await page.evaluate(axe.source);
+  },
+
+  see: (...patterns) => until(patterns, async () => {
+    const text = await page.innerText('body');
+    return patterns.every(pattern => new RegExp(pattern).test(text));
+  }),
+
+  async picture(name, ...patterns) {
+    await commands.see(...patterns);
+    for (const [screen, size, colorScheme] of SCREENS) {
+      await page.setViewportSize(size);
+      await page.emulateMedia({colorScheme});
+      await page.screenshot({path: `${pictures}/${name}-${screen}.png`, fullPage: !await hasDialog(), caret: 'initial'});
+      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), size.width, `${name} scrolls sideways`);
+      const found = await page.evaluate(async () => (await axe.run({preload: false, resultTypes: ['violations']})).violations
+        .map(violation => `${violation.impact} ${violation.id}: ${violation.nodes[0].html} ${violation.nodes[0].failureSummary}`));
+      assert.deepEqual(found, []);
+    }
+  },
+
+  async press(name) {
+    await until(`the button ${name}`, () => commands.enabled(name));
+    await (await button(name)).press('Enter');
+  },
+
+  enabled: async name => (await button(name)).isEnabled(),
+
+  async type(text) {
+    await page.locator('input:focus').waitFor();
+    await replaceText(text, 'Enter');
+  },
+
+  async login(user, password) {
+    await page.locator('input[name=user]:focus').waitFor();
+    await replaceText(user, 'Tab');
+    await replaceText(password, 'Enter');
+  },
+
+  edit: async (from, to) => replaceText((await page.locator('textarea:focus').inputValue()).replace(from, to), 'Tab'),
+
+  transferred: () => page.evaluate(() => performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0)),
+
+  /** Nine loads without the cache, sorted. */
+  async loadTimes() {
+    const fresh = await browser.newPage();
+    const session = await fresh.context().newCDPSession(fresh);
+    const times = [];
+    while (times.length < 9) {
+      await session.send('Network.clearBrowserCache');
+      await fresh.goto(page.url());
+      await fresh.locator('#writes canvas').waitFor();
+      times.push(await fresh.evaluate(() => new Promise(resolve => new PerformanceObserver(list => list.getEntriesByName('first-contentful-paint')
+        .forEach(paint => resolve(Math.round(paint.startTime)))).observe({type: 'paint', buffered: true}))));
+    }
+    await fresh.close();
+    return times.sort((a, b) => a - b);
+  },
+
+  /** Submits a form, whose body is valid JSON, from a port of loopback, in a browser that knows the login. */
+  async foreignForm(url, leader, username, password) {
+    const server = http.createServer((request, response) => response.setHeader('Content-Type', 'text/html')
+      .end(`<form method="post" enctype="text/plain" action="${url}"><input name='{"leader":"${leader}","x":"' value='"}'><button>Go</button></form>`));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const foreign = await browser.newPage({httpCredentials: {username, password}});
+    try {
+      await foreign.goto(`http://127.0.0.1:${server.address().port}/`);
+      const [response] = await Promise.all([foreign.waitForResponse(url), foreign.click('button')]);
+      return `${response.status()} ${await response.text()}`;
+    } finally {
+      await foreign.close();
+      server.close();
+    }
+  },
+};
+
+(async () => {
+  const reachable = hosts.split(',').map(host => `, EXCLUDE ${host}`).join('');
+  browser = await chromium.launch({executablePath, args: ['--disable-gpu', '--disable-quic', '--no-proxy-server', `--host-resolver-rules=MAP * ~NOTFOUND${reachable}`]});
+  page = await browser.newPage({timezoneId: 'Europe/Berlin', locale: 'en-GB'});
+  page.setDefaultTimeout(PATIENCE_MS);
+  page.on('pageerror', error => problems.push(error.stack));
+  page.on('response', response => response.status() >= 400 && response.status() !== 401 && problems.push(`${response.status()} for ${response.url()}`));
+  await page.addInitScript(() => addEventListener('securitypolicyviolation', event => reportError(new Error(`${event.violatedDirective}: ${event.blockedURI}`))));
+  for await (const line of readline.createInterface({input: process.stdin})) {
+    const [name, ...words] = JSON.parse(line);
+    try {
+      const result = await commands[name](...words);
+      assert.deepEqual(problems.splice(0), []);
+      console.log(JSON.stringify({result}));
+    } catch (error) {
+      console.log(JSON.stringify({error: `${error.message} ${problems.splice(0)}\nThe page: ${(await page.innerText('body')).replace(/\s+/g, ' ')}`}));
+    }
+  }
+  await browser.close();
+})();

@@ -1,0 +1,126 @@
+package io.matriarch.tools.bench;
+
+import io.matriarch.tools.drill.GapMeter;
+import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.SteadyWriter;
+import io.matriarch.tools.drill.Wait;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The cost of open console pages: processor time of the agents, and the latency of health checks at the primary, which serves the pages. The
+ * numbers of pages take turns, so that a drift of the machine affects all alike. A writer keeps the state changing. One thread.
+ */
+public final class ConsoleBench {
+
+    /** Members of the cluster. */
+    public static final int MEMBERS = 3;
+
+    private static final int MANY = 20;
+    private static final int ROUNDS = 3;
+    private static final int CHECK_SECONDS = 5;
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** As often as the page asks for its curves. */
+    private static final Duration CURVES = Duration.ofSeconds(20);
+    /** An agent notices a closed page at its second write. */
+    private static final Duration CLOSING = Duration.ofSeconds(3);
+
+    private final LocalCluster cluster;
+    private final Consumer<String> out;
+    private final Map<String, List<Double>> figures = new LinkedHashMap<>();
+
+    /** @param cluster of {@link #MEMBERS} agents, not started */
+    public ConsoleBench(LocalCluster cluster, Consumer<String> out) {
+        this.cluster = cluster;
+        this.out = out;
+    }
+
+    /** @param seconds of each measurement of processor time */
+    public void run(int seconds) {
+        cluster.startAll();
+        LocalAgent primary = cluster.awaitStreaming(MEMBERS - 1, PATIENCE);
+        try (SteadyWriter writer = cluster.writer(new GapMeter())) {
+            writer.prepare(primary);
+            writer.start();
+            withPages(primary, 1, () -> Wait.pause(Duration.ofSeconds(2L * seconds)));
+            for (int round = 0; round < ROUNDS; round++) {
+                IntStream.of(0, 1, MANY).forEach(pages -> withPages(primary, pages, () -> processors(primary, pages, seconds)));
+            }
+        }
+        ProbeBench probes = new ProbeBench(cluster, out);
+        InetSocketAddress address = new InetSocketAddress(primary.site().host(), primary.site().restPort());
+        probes.load(address, 2 * CHECK_SECONDS, new ConcurrentHashMap<>());
+        for (int round = 0; round < ROUNDS; round++) {
+            IntStream.of(0, MANY).forEach(pages -> withPages(primary, pages, () -> {
+                long[] micros = probes.load(address, CHECK_SECONDS, new ConcurrentHashMap<>());
+                IntStream.of(50, 99).forEach(rank -> note(pages, "health check p" + rank + ", ms", Load.percentile(micros, rank) / 1e3));
+            }));
+        }
+        figures.forEach((what, values) -> {
+            Collections.sort(values);
+            out.accept("  %-48s median %5.2f (%.2f to %.2f)".formatted(what, values.get(ROUNDS / 2), values.get(0), values.get(ROUNDS - 1)));
+        });
+    }
+
+    private void processors(LocalAgent serving, int pages, int seconds) {
+        Map<LocalAgent, Long> before = cluster.agents().stream().collect(Collectors.toMap(agent -> agent, ConsoleBench::processorMillis));
+        Wait.pause(Duration.ofSeconds(seconds));
+        Map<Boolean, Double> percent = cluster.agents().stream().collect(Collectors.partitioningBy(serving::equals,
+                Collectors.averagingDouble(agent -> (processorMillis(agent) - before.get(agent)) / (10.0 * seconds))));
+        note(pages, "the serving agent, % of a core", percent.get(true));
+        note(pages, "each other agent, % of a core", percent.get(false));
+    }
+
+    private void note(int pages, String what, double value) {
+        figures.computeIfAbsent("%2d pages: %s".formatted(pages, what), key -> new ArrayList<>()).add(value);
+    }
+
+    private static long processorMillis(LocalAgent agent) {
+        return ProcessHandle.of(agent.pid()).flatMap(process -> process.info().totalCpuDuration())
+                .orElseThrow(() -> new BenchException("the processor time of " + agent.name() + " cannot be read")).toMillis();
+    }
+
+    private static void withPages(LocalAgent agent, int pages, Runnable measurement) {
+        List<Background> open = IntStream.range(0, pages).mapToObj(i -> new Background("page", self -> page(agent, self))).toList();
+        try {
+            measurement.run();
+        } finally {
+            open.forEach(Background::close);
+        }
+        if (pages > 0) {
+            Wait.pause(CLOSING);
+        }
+    }
+
+    /** Sends the requests of an open page. */
+    private static void page(LocalAgent agent, Background self) throws InterruptedException {
+        try (Socket socket = new Socket(agent.site().host(), agent.site().restPort())) {
+            socket.getOutputStream().write("GET /console/stream HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            InputStream in = socket.getInputStream();
+            boolean served = false;
+            for (int second = 0; !self.isOverWithin(TimeUnit.SECONDS.toNanos(1)); second++) {
+                served |= new String(in.readNBytes(in.available()), StandardCharsets.UTF_8).contains("event: state");
+                if (second % CURVES.toSeconds() == 2 && (!served || agent.rest().get("/console/curves").filter(reply -> reply.status() == 200).isEmpty())) {
+                    throw new BenchException(agent.name() + " does not serve the console");
+                }
+            }
+        } catch (IOException e) {
+            throw new BenchException("the stream of " + agent.name() + " failed: " + e.getMessage(), e);
+        }
+    }
+}

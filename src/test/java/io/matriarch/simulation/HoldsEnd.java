@@ -1,5 +1,7 @@
 package io.matriarch.simulation;
 
+import io.matriarch.ha.Decision;
+import io.matriarch.ha.Effect;
 import io.matriarch.router.Routes;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +40,14 @@ final class HoldsEnd implements Invariant {
             look(world);
             start(world);
         });
+    }
+
+    /** A whole restart may lie between two looks. */
+    @Override
+    public void decided(World world, Host host, Decision decision) {
+        if (resting.equals(Optional.of(host)) && decision.effects().stream().anyMatch(Effect.Begin.class::isInstance)) {
+            restsSince = world.now();
+        }
     }
 
     private void look(World world) {

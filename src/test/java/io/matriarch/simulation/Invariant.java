@@ -1,5 +1,7 @@
 package io.matriarch.simulation;
 
+import io.matriarch.ha.Decision;
+
 /** A property that holds at every moment. One class each; those about a single kind of event are told of it. */
 interface Invariant {
 
@@ -15,6 +17,10 @@ interface Invariant {
 
     /** Looks at the world after an event; reports a breach to it. */
     default void afterEvent(World world) {
+    }
+
+    /** An agent has made a decision. */
+    default void decided(World world, Host host, Decision decision) {
     }
 
     /** A server acknowledged a commit that ends there. */

@@ -22,8 +22,8 @@ class PlantedBugsTest {
     private static final int MOST_SEEDS = 60;
     /** The search for rare ones begins with a seed that has found them before. */
     private static final Map<String, Integer> KNOWN = Map.of("CUT_EPOCH_LOST", 40, "PERMIT_OLDER_THAN_A_STALL", 34,
-            "START_OUTLIVES_A_FENCE", 20, "POSITIONS_NOT_COMPARED", 16, "LATE_PROMOTE", 9, "SLOW_IS_ABSENT", 9,
-            "GUARD_KEEPS_THE_LATER_DEADLINE", 8);
+            "START_OUTLIVES_A_FENCE", 29, "POSITIONS_NOT_COMPARED", 16, "LATE_PROMOTE", 9, "SLOW_IS_ABSENT", 9,
+            "GUARD_KEEPS_THE_LATER_DEADLINE", 8, "SLOTS_NAMED_LIKE_MEMBERS", 11, "SHORTER_LEASE_THAN_THE_GUARD_RELIES_ON", 7);
 
     private final List<String> found = new ArrayList<>();
 

@@ -288,6 +288,7 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
 
     void decided(Host host, Decision decision) {
         host.decided(decision.rule(), loop.now());
+        invariants.forEach(invariant -> invariant.decided(this, host, decision));
         if (decision.rule() == Rule.FORCED_PROMOTION) {
             operatorDeeds.forced(host);
             tally.count("synchronous commits given up by forced failovers", dropWhatLacks(host.server().orElseThrow()));

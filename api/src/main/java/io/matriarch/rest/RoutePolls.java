@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -36,7 +37,7 @@ final class RoutePolls extends Handler.Wrapper {
         Thread thread = new Thread(task, "rest-route");
         thread.setDaemon(true);
         return thread;
-    }, new ScheduledThreadPoolExecutor.DiscardPolicy());
+    }, new ThreadPoolExecutor.DiscardPolicy());
 
     private record Poll(Query query, InetAddress client, Response response, Callback callback, Tick since) {
     }

@@ -3,9 +3,13 @@ package io.matriarch.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,17 +19,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The three rolls on one synchronous cluster under a writer. */
+/** The three rolls, and the strings of {@code dsn} through a switchover, on one synchronous cluster under a writer. */
 @Tag("beside")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RollIT {
+
+    /** A router never connects by loopback, so it needs network namespaces. */
+    private static final boolean ROUTED = ServerAccount.isRoot() && Files.isExecutable(Path.of("/usr/sbin/nft")) && Files.isExecutable(Path.of("/sbin/ip"));
 
     private RunningCluster running;
     private Path work;
@@ -33,9 +43,14 @@ class RollIT {
     @BeforeAll
     void start(@TempDir Path dir, @TempDir Path own) {
         work = own;
-        running = RunningCluster.start(OnEtcd.plan(dir, 3, Replication.valueOf(System.getProperty("matriarch.test.replication", "SYNC"))), agent -> {
+        LocalCluster.Plan plan = OnEtcd.plan(dir, 3, Replication.valueOf(System.getProperty("matriarch.test.replication", "SYNC")));
+        running = RunningCluster.start(new LocalCluster.Plan(3, dir, plan.binDir(), plan.account(), plan.launch(),
+                ROUTED ? NamespaceNetwork.create(3) : plan.network(), plan.replication(), ""), agent -> {
+            // One router only: a second one would hide a timeout at the first.
+            String router = ROUTED && agent.name().equals("node1")
+                    ? "router: {listen: '0.0.0.0:5000', replicas: '0.0.0.0:5001', hold: 30s, allow: [198.18.0.0/15]}\n" : "";
             Path file = agent.site().configFile();
-            Files.writeString(file, Files.readString(file).replace("raft:\n", "raft:\n  leader_lease: 8\n"));
+            Files.writeString(file, Files.readString(file).replace("raft:\n", "raft:\n  leader_lease: 8\n") + router);
         });
     }
 
@@ -76,6 +91,12 @@ class RollIT {
     private void assertSwitchovers(int count, int timelineBefore) {
         assertEquals(timelineBefore + count, timeline());
         running.assertNothingLost();
+    }
+
+    @TestFactory
+    Stream<DynamicTest> driversFollowASwitchover() throws Exception {
+        assumeTrue(ROUTED, "network namespaces need root, iproute2 and nftables");
+        return new DsnSwitchover(running, work).run();
     }
 
     @Test

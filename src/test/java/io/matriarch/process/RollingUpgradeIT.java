@@ -60,6 +60,8 @@ class RollingUpgradeIT {
                 LocalNetwork.loopback(), usual.replication(), ""), agent -> ReleasedProgram.use(agent.site(), programs.released()))) {
             Map<String, JsonNode> shapes = answers(running);
             script(running, programs.released());
+            String rolled = Matriarch.run("-c", running.primary().site().configFile().toString(), "roll", "restart", "--all", "--drain", "1", "--force");
+            assertTrue(rolled.contains("roll restart is complete"), rolled);
             List<LocalAgent> order = new ArrayList<>(running.cluster().agents());
             order.remove(running.primary());
             order.add(running.primary());

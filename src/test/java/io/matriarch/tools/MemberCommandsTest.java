@@ -221,12 +221,31 @@ class MemberCommandsTest {
     }
 
     @Test
-    void aDriverGetsAllMembersTheLeaderFirst() {
+    void aStringThroughTheRoutersOutlastsTheLongestHold() {
+        assertTrue(refusal("dsn", "--router").contains("no member publishes router.listen"));
+        world.published.put("a", Map.of("router", Map.of("primary", "10.0.0.1:5000", "hold", 12.5)));
+        world.published.put("c", Map.of("router", Map.of("primary", "[fd00::3]:5000", "replicas", "[fd00::3]:5001", "hold", 10)));
+        world.run("", "dsn", "--router");
+        assertTrue(world.lastLine().startsWith("host=10.0.0.1,fd00::3 port=5000,5000 dbname='postgres' target_session_attrs=read-write connect_timeout=16 "));
+        world.run("", "dsn", "--router", "--driver", "pgx", "-r", "replica");
+        assertEquals("postgres://[fd00::3]:5001/postgres?target_session_attrs=any&connect_timeout=13", world.lastLine());
+        world.run("", "dsn", "--router", "--driver", "npgsql");
+        assertEquals("Host=10.0.0.1:5000,[fd00::3]:5000;Database=\"postgres\";Target Session Attributes=primary;Host Recheck Seconds=1;Timeout=16;Keepalive=10",
+                world.lastLine());
+        world.run("", "dsn");
+        assertEquals("host=10.0.0.1 port=5432", world.lastLine());
+        world.published.put("b", Map.of("router", Map.of("primary", "nowhere")));
+        assertEquals(1, world.run("", "dsn", "--router"));
+        assertTrue(world.err().contains("member b publishes a router at 'nowhere'"), world::err);
+    }
+
+    @Test
+    void aDriverGetsAllMembersTheLeaderFirstForWriters() {
         assertEquals(0, world.run("", "dsn", "--driver", "libpq"));
         assertEquals("host=10.0.0.1,10.0.0.2,10.0.0.3 port=5432,5432,5432 dbname='postgres' target_session_attrs=read-write"
                 + " connect_timeout=3 keepalives_idle=10 keepalives_interval=5 keepalives_count=3 tcp_user_timeout=25000", world.lastLine());
         world.run("", "dsn", "--driver", "JDBC", "-r", "replica", "-d", "a b/c");
-        assertEquals("jdbc:postgresql://10.0.0.1:5432,10.0.0.2:5432,10.0.0.3:5432/a%20b%2Fc?targetServerType=preferSecondary&loadBalanceHosts=true"
+        assertEquals("jdbc:postgresql://10.0.0.2:5432,10.0.0.3:5432,10.0.0.1:5432/a%20b%2Fc?targetServerType=preferSecondary&loadBalanceHosts=true"
                 + "&hostRecheckSeconds=1&connectTimeout=3&tcpKeepAlive=true", world.lastLine());
         assertEquals("Error: --driver and --member are mutually exclusive options\n", refusal("dsn", "--driver", "pgx", "-m", "a"));
     }

@@ -219,6 +219,9 @@ class RollTest {
         assertStops(ALL, "the agent of b is away");
         assertStops(ALL, "the agent of b is away");
         assertEquals(List.of("restart b"), cluster.steps);
+        cluster.nodes.get("b").awayUntil = 0;
+        cluster.nodes.get("b").status.putAll(Map.of("state", "stopped", "postmaster_start_time", ""));
+        assertEquals("Would be refused: PostgreSQL of b is not running (stopped)", plan(ALL), "b does not count as done");
     }
 
     @Test

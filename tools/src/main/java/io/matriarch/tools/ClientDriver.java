@@ -4,7 +4,6 @@ import io.matriarch.config.HostPort;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -12,62 +11,66 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * A driver of clients, and the connection string with which it finds the primary, or a replica, among all members: it tries one after the
+ * A driver of clients, and the connection string with which it finds the primary, or a replica, among its targets: it tries one after the
  * other, gives up on one that is silent, and notices within half a minute that the other side of an idle connection has gone.
  */
 enum ClientDriver {
     /** The program psql, and all drivers that are made of libpq. */
     LIBPQ {
         @Override
-        String text(List<HostPort> members, String database, boolean writes) {
-            return "host=" + joined(members, HostPort::host) + " port=" + joined(members, m -> Integer.toString(m.port())) + " dbname='"
-                    + database.replace("\\", "\\\\").replace("'", "\\'") + "' target_session_attrs=" + (writes ? "read-write" : "prefer-standby")
-                    + " connect_timeout=3 keepalives_idle=10 keepalives_interval=5 keepalives_count=3 tcp_user_timeout=25000";
+        String text(ClientTargets targets, String database) {
+            return "host=" + joined(targets, HostPort::host) + " port=" + joined(targets, m -> Integer.toString(m.port())) + " dbname='"
+                    + database.replace("\\", "\\\\").replace("'", "\\'") + "' target_session_attrs=" + targets.server().sessionAttributes
+                    + " connect_timeout=" + targets.timeout() + " keepalives_idle=10 keepalives_interval=5 keepalives_count=3 tcp_user_timeout=25000";
         }
     },
     JDBC {
         @Override
-        String text(List<HostPort> members, String database, boolean writes) {
+        String text(ClientTargets targets, String database) {
             // what it knows of a host it believes for ten seconds, unless told otherwise
-            return "jdbc:postgresql://" + joined(members, HostPort::toString) + "/" + inUrl(database) + "?targetServerType="
-                    + (writes ? "primary" : "preferSecondary&loadBalanceHosts=true") + "&hostRecheckSeconds=1&connectTimeout=3&tcpKeepAlive=true";
+            return "jdbc:postgresql://" + joined(targets, HostPort::toString) + "/" + inUrl(database) + "?targetServerType="
+                    + switch (targets.server()) {
+                        case PRIMARY -> "primary";
+                        case PREFER_REPLICA -> "preferSecondary&loadBalanceHosts=true";
+                        case ANY -> "any&loadBalanceHosts=true";
+                    } + "&hostRecheckSeconds=1&connectTimeout=" + targets.timeout() + "&tcpKeepAlive=true"
+                    // The first answer of the server has a timeout of its own, 5000 ms by default, and a hold delays just that answer.
+                    + (targets.hold() > 0 ? "&sslResponseTimeout=" + targets.timeout() * 1000 : "");
         }
     },
     NPGSQL {
         @Override
-        String text(List<HostPort> members, String database, boolean writes) {
-            return "Host=" + joined(members, HostPort::toString) + ";Database=\"" + database.replace("\"", "\"\"") + "\";Target Session Attributes="
-                    + (writes ? "primary" : "prefer-standby;Load Balance Hosts=true") + ";Host Recheck Seconds=1;Timeout=3;Keepalive=10";
+        String text(ClientTargets targets, String database) {
+            // Npgsql takes session attributes only with several hosts.
+            String choice = targets.addresses().size() == 1 ? "" : ";Target Session Attributes=" + (targets.server() == ClientTargets.Server.PRIMARY
+                    ? "primary" : targets.server().sessionAttributes + ";Load Balance Hosts=true") + ";Host Recheck Seconds=1";
+            return "Host=" + joined(targets, HostPort::toString) + ";Database=\"" + database.replace("\"", "\"\"") + "\"" + choice
+                    + ";Timeout=" + targets.timeout() + ";Keepalive=10";
         }
     },
     /** For Go. */
     PGX {
         @Override
-        String text(List<HostPort> members, String database, boolean writes) {
-            return "postgres://" + joined(members, HostPort::toString) + "/" + inUrl(database) + "?target_session_attrs="
-                    + (writes ? "read-write" : "prefer-standby") + "&connect_timeout=3";
+        String text(ClientTargets targets, String database) {
+            return "postgres://" + joined(targets, HostPort::toString) + "/" + inUrl(database) + "?target_session_attrs="
+                    + targets.server().sessionAttributes + "&connect_timeout=" + targets.timeout();
         }
     },
-    /** For Python, with psycopg 3 or 2. */
+    /** For Python, with its default dialect. The database is a parameter, since SQLAlchemy does not decode the path of a URL. */
     SQLALCHEMY {
         @Override
-        String text(List<HostPort> members, String database, boolean writes) {
-            return "postgresql+psycopg:///" + inUrl(database) + "?host=" + joined(members, HostPort::host) + "&port="
-                    + joined(members, m -> Integer.toString(m.port())) + "&target_session_attrs=" + (writes ? "read-write" : "prefer-standby")
-                    + "&connect_timeout=3&keepalives_idle=10&keepalives_interval=5&keepalives_count=3&tcp_user_timeout=25000";
+        String text(ClientTargets targets, String database) {
+            return "postgresql:///?dbname=" + inUrl(database) + "&host=" + joined(targets, HostPort::host) + "&port="
+                    + joined(targets, m -> Integer.toString(m.port())) + "&target_session_attrs=" + targets.server().sessionAttributes
+                    + "&connect_timeout=" + targets.timeout() + "&keepalives_idle=10&keepalives_interval=5&keepalives_count=3&tcp_user_timeout=25000";
         }
     };
 
-    /**
-     * The string, without user and password.
-     *
-     * @param members in the order in which they are tried
-     * @param writes  to the primary; else to a replica, and to the primary only when there is none
-     */
-    abstract String text(List<HostPort> members, String database, boolean writes);
+    /** The string, without user and password. */
+    abstract String text(ClientTargets targets, String database);
 
-    private static String joined(List<HostPort> members, Function<HostPort, String> part) {
-        return members.stream().map(part).collect(Collectors.joining(","));
+    private static String joined(ClientTargets targets, Function<HostPort, String> part) {
+        return targets.addresses().stream().map(part).collect(Collectors.joining(","));
     }
 
     private static String inUrl(String text) {

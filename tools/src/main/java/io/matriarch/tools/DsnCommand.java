@@ -1,10 +1,7 @@
 package io.matriarch.tools;
 
 import io.matriarch.cluster.ClusterView;
-import io.matriarch.config.HostPort;
 import io.matriarch.rest.ClusterDocument;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -34,8 +31,11 @@ final class DsnCommand implements Runnable {
                     + " libpq, jdbc, npgsql, pgx or sqlalchemy.")
     private Optional<ClientDriver> driver;
 
+    @Option(names = "--router", description = "A connection string with the routers of the members; for libpq unless --driver names another.")
+    private boolean router;
+
     @Option(names = {"-d", "--dbname"}, paramLabel = "DBNAME", defaultValue = "postgres",
-            description = "With --driver: the database; ${DEFAULT-VALUE} by default.")
+            description = "With --driver or --router: the database; ${DEFAULT-VALUE} by default.")
     private String database;
 
     @Mixin
@@ -54,9 +54,15 @@ final class DsnCommand implements Runnable {
         if (driver.isPresent() && member.isPresent()) {
             throw new CtlError("--driver and --member are mutually exclusive options");
         }
+        if (router && member.isPresent()) {
+            throw new CtlError("--router and --member are mutually exclusive options");
+        }
         try (CtlSession session = CtlSession.open(root, cluster)) {
-            if (driver.isPresent()) {
-                session.terminal().line(driver.get().text(addresses(session.store().read()), database, role.filter(DsnCommand::reads).isEmpty()));
+            if (driver.isPresent() || router) {
+                ClusterView view = session.store().read();
+                boolean writes = role.filter(DsnCommand::reads).isEmpty();
+                ClientTargets targets = router ? ClientTargets.routers(view, writes) : ClientTargets.members(view, writes);
+                session.terminal().line(driver.orElse(ClientDriver.LIBPQ).text(targets, database));
                 return;
             }
             Map<String, Object> shown = address(session.store().read(), role, member)
@@ -67,20 +73,6 @@ final class DsnCommand implements Runnable {
 
     private static boolean reads(MemberRole role) {
         return role == MemberRole.REPLICA || role == MemberRole.STANDBY || role == MemberRole.ANY;
-    }
-
-    /** All members that say where they are; the one that leads now first, since it is tried first. */
-    private static List<HostPort> addresses(ClusterView view) {
-        List<HostPort> addresses = new ArrayList<>();
-        for (Map<String, Object> member : ClusterDocument.members(view)) {
-            if (member.get("host") instanceof String host && member.get("port") instanceof Integer port) {
-                addresses.add(String.valueOf(member.get("role")).endsWith("leader") ? 0 : addresses.size(), new HostPort(host, port));
-            }
-        }
-        if (addresses.isEmpty()) {
-            throw new CtlError("Can not find a suitable member");
-        }
-        return addresses;
     }
 
     /** @throws CtlError when both are given */

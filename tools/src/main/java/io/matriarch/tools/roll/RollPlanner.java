@@ -34,7 +34,8 @@ final class RollPlanner {
             return RollProgress.start(order, state);
         }
         RollProgress before = stored.get();
-        RollProgress now = before.begun().flatMap(begun -> state.member(begun.member()).filter(member -> !member.startTime().equals(begun.startTime()))
+        RollProgress now = before.begun().flatMap(begun -> state.member(begun.member())
+                .filter(member -> !member.startTime().isEmpty() && !member.startTime().equals(begun.startTime()))
                 .map(member -> before.after(begun.step(), member.position()))).orElseGet(before::withoutBegun);
         return now.repeating(state.members().stream().filter(member -> order.kind() == RollOrder.Kind.RESTART ? member.isPending()
                 : member.version() < order.version()).map(RollMember::name).filter(now.done()::contains).toList());

@@ -1,0 +1,72 @@
+package io.matriarch.tools;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.Member;
+import io.matriarch.config.HostPort;
+import io.matriarch.rest.ClusterDocument;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Where a connection string leads: to all members, or to their routers. Pure.
+ *
+ * @param addresses in the order in which they are tried
+ * @param hold      the longest time for which one of them keeps a new connection waiting, in whole seconds
+ */
+record ClientTargets(List<HostPort> addresses, Server server, long hold) {
+
+    private static final int CONNECT_SECONDS = 3;
+
+    /** The server that the driver has to look for, with libpq's word for it. */
+    enum Server {
+        PRIMARY("read-write"), PREFER_REPLICA("prefer-standby"), ANY("any");
+
+        final String sessionAttributes;
+
+        Server(String sessionAttributes) {
+            this.sessionAttributes = sessionAttributes;
+        }
+    }
+
+    /** The connect timeout in seconds. It outlasts the hold, or the driver would turn the wait into an error. */
+    long timeout() {
+        return hold + CONNECT_SECONDS;
+    }
+
+    /** All members that say where they are. The leader comes first for writers and last for readers, which saves them a connection. */
+    static ClientTargets members(ClusterView view, boolean writes) {
+        List<HostPort> addresses = view.members().values().stream().sorted(Comparator.comparing(member -> view.isLockedBy(member.name()) != writes))
+                .flatMap(member -> ClusterDocument.server(member).stream()).map(address -> HostPort.parse(address, 0)).toList();
+        if (addresses.isEmpty()) {
+            throw new CtlError("Can not find a suitable member");
+        }
+        return new ClientTargets(addresses, writes ? Server.PRIMARY : Server.PREFER_REPLICA, 0);
+    }
+
+    /** The routers that members publish. Their port for replicas leads to nothing else, so the driver need not look for one. */
+    static ClientTargets routers(ClusterView view, boolean writes) {
+        List<HostPort> addresses = new ArrayList<>();
+        long hold = 0;
+        for (Member member : view.members().values()) {
+            if (member.record().extra().get("router") instanceof Map<?, ?> router && router.get(writes ? "primary" : "replicas") instanceof String address) {
+                addresses.add(published(member, address));
+                hold = Math.max(hold, router.get("hold") instanceof Number seconds ? (long) Math.ceil(seconds.doubleValue()) : 0);
+            }
+        }
+        if (addresses.isEmpty()) {
+            throw new CtlError("no member publishes " + (writes ? "router.listen" : "router.replicas")
+                    + ". Set it to an address that other machines can reach, or leave out --router");
+        }
+        return new ClientTargets(addresses, writes ? Server.PRIMARY : Server.ANY, hold);
+    }
+
+    private static HostPort published(Member member, String address) {
+        try {
+            return HostPort.parse(address, -1); // no default port
+        } catch (IllegalArgumentException e) {
+            throw new CtlError("member " + member.name() + " publishes a router at '" + address + "', which is not HOST:PORT");
+        }
+    }
+}

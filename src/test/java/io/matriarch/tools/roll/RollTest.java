@@ -147,6 +147,13 @@ class RollTest {
     }
 
     @Test
+    void theLeaderSpeaksForAReplicaWithoutAReplicationState() {
+        assertRefused(ALL, "c does not stream", c -> c.nodes.get("c").status.put("replication_state", null));
+        cluster.nodes.get("a").status.put("replication", List.of(Map.of("application_name", "c", "state", "streaming")));
+        assertHas("Would be done", plan(ALL));
+    }
+
+    @Test
     void refusesWithoutAQuorumMargin() {
         assertRefused(ALL, "the consensus group lacks c:2380", c -> c.voters.put("c:2380", GroupStatus.Role.UNREACHABLE));
         assertRefused(REBOOT, "a reboot would leave the consensus group of 2", c -> c.voters.remove("c:2380"));

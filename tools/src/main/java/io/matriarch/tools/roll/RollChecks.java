@@ -64,7 +64,7 @@ final class RollChecks {
         if (Tags.nostream(replica.tags())) {
             return Optional.empty();
         }
-        if (!"streaming".equals(replica.status().get("replication_state")) || replica.timeline() < leader.timeline()) {
+        if (!replica.streams(leader) || replica.timeline() < leader.timeline()) {
             return Optional.of(replica.name() + " does not stream the log of " + leader.name());
         }
         // A replica that cannot be promoted may delay its replay on purpose.

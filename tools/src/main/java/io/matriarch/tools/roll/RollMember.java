@@ -75,9 +75,18 @@ public record RollMember(Member key, Map<?, ?> status) {
 
     /** The names of the standbys that stream from it in a {@code sync_state}. */
     List<String> standbys(String syncState) {
+        return standbysWith("sync_state", syncState);
+    }
+
+    /** Whether it streams. Older versions of Patroni do not say so themselves; the leader's list tells then. */
+    boolean streams(RollMember leader) {
+        return status.get("replication_state") instanceof String own ? own.equals("streaming") : leader.standbysWith("state", "streaming").contains(name());
+    }
+
+    private List<String> standbysWith(String field, String value) {
         List<String> names = new ArrayList<>();
         for (Object row : status.get("replication") instanceof List<?> rows ? rows : List.of()) {
-            if (row instanceof Map<?, ?> standby && syncState.equals(standby.get("sync_state"))) {
+            if (row instanceof Map<?, ?> standby && value.equals(standby.get(field))) {
                 names.add(String.valueOf(standby.get("application_name")));
             }
         }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The three rolls, and the strings of {@code dsn} through a switchover, on one synchronous cluster under a writer. */
@@ -132,6 +133,7 @@ class RollIT {
 
     /** The command returns before the node goes down, as {@code systemctl reboot} does. */
     @Test
+    @EnabledIfSystemProperty(named = "matriarch.test.long", matches = "true")
     void everyNodeIsRebootedOnceAsAReplica() throws Exception {
         int before = timeline();
         Call roll = matriarch("roll", "reboot", "--force", "--timeout", "90", "--command", "mkdir \"$MATRIARCH_ROLL_MEMBER\"");

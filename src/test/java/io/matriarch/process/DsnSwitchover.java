@@ -24,7 +24,7 @@ final class DsnSwitchover {
 
     private static final String DATABASE = "it's a/b&c";
     private static final String QUERY = "SELECT CASE WHEN pg_is_in_recovery() THEN 'a replica' ELSE host(inet_server_addr()) END";
-    /** The drain, and so the hold, is longer than the 5 s for which JDBC waits for a first answer by default. */
+    /** The drain, and so the hold, is longer than the connect timeout of a string without a router. */
     private static final String DRAIN_SECONDS = "6";
 
     private record Dsn(String driver, boolean router, boolean replica, String text) {

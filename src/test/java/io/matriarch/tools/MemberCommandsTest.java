@@ -229,6 +229,8 @@ class MemberCommandsTest {
         assertTrue(world.lastLine().startsWith("host=10.0.0.1,fd00::3 port=5000,5000 dbname='postgres' target_session_attrs=read-write connect_timeout=16 "));
         world.run("", "dsn", "--router", "--driver", "pgx", "-r", "replica");
         assertEquals("postgres://[fd00::3]:5001/postgres?target_session_attrs=any&connect_timeout=13", world.lastLine());
+        world.run("", "dsn", "--router", "--driver", "jdbc");
+        assertTrue(world.lastLine().endsWith("&connectTimeout=16&tcpKeepAlive=true&sslResponseTimeout=16000"), world::lastLine);
         world.run("", "dsn", "--router", "--driver", "npgsql");
         assertEquals("Host=10.0.0.1:5000,[fd00::3]:5000;Database=\"postgres\";Target Session Attributes=primary;Host Recheck Seconds=1;Timeout=16;Keepalive=10",
                 world.lastLine());

@@ -35,7 +35,7 @@ final class RollCommand implements Runnable {
     private final MatriarchCommand root;
 
     @Mixin
-    private HelpOption help;
+    HelpOption help;
 
     RollCommand(MatriarchCommand root) {
         this.root = root;
@@ -61,7 +61,7 @@ final class RollCommand implements Runnable {
         private PlanOption plan;
 
         @Mixin
-        private HelpOption help;
+        HelpOption help;
 
         private Duration timeout() {
             return Duration.ofSeconds(UnitText.parse(timeout, "s").stream().filter(seconds -> seconds > 0).findFirst().orElseThrow(() ->

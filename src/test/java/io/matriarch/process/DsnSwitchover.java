@@ -48,7 +48,7 @@ final class DsnSwitchover {
         running.awaitWhole();
         LocalAgent from = running.primary();
         String direct = dsn("--driver=jdbc");
-        try (Connection busy = drivers.connect(direct); Connection idle = drivers.connect(direct); Statement statement = busy.createStatement()) {
+        try (Connection busy = drivers.connect(direct); Statement statement = busy.createStatement()) {
             statement.execute("CREATE DATABASE \"" + DATABASE + "\"");
             RealDrivers.NAMES.stream().filter(drivers::has).forEach(this::print);
             running.await("every member has the database", () -> running.cluster().agents().stream().allMatch(agent ->
@@ -59,9 +59,7 @@ final class DsnSwitchover {
             statement.execute("BEGIN");
             var reply = CompletableFuture.supplyAsync(() -> from.rest().post("/switchover",
                     Map.of("leader", from.name(), "candidate", to.name(), "drain", DRAIN_SECONDS)));
-            while (!reply.isDone() && idle.isValid(0)) { // the drain ends it, once the hold has begun
-                Poll.pause();
-            }
+            running.await("the hold has begun", () -> reply.isDone() || RouterIT.shows(running.cluster().agent(0), "servers", 0));
             assertFalse(reply.isDone(), "the switchover ended before the clients came");
             strings.stream().filter(dsn -> dsn.router() && !dsn.replica()).forEach(dsn -> attempt("during", dsn, to));
             assertEquals(200, reply.get().orElseThrow().status());

@@ -19,6 +19,7 @@ import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.RestDoor;
 import io.matriarch.tools.drill.RoutedCluster;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.Shell;
 import io.matriarch.tools.drill.Wait;
 import java.io.IOException;
 import java.io.StringReader;
@@ -52,6 +53,7 @@ import org.postgresql.PGConnection;
 class RouterIT {
 
     private LocalCluster cluster;
+    private Path psql;
     private Process alone;
     private String aloneAddress;
     private String aloneReplicas;
@@ -60,6 +62,7 @@ class RouterIT {
     void start(@TempDir Path dir) throws IOException {
         assumeTrue(ServerAccount.isRoot() && Files.isExecutable(Path.of("/usr/sbin/nft")), "network namespaces need root and nftables");
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
+        psql = usual.binDir().resolve("psql");
         AgentLaunch launch = AgentLaunch.find(usual.account(), dir, text -> { });
         cluster = RoutedCluster.create(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), launch, NamespaceNetwork.create(3), Replication.QUORUM, ""), true);
         cluster.agents().forEach(agent -> RoutedCluster.edit(agent, text -> text.replace("router: {", "router: {hold: 30s, ") + "tags: {site: " + agent.name() + "}\n"));
@@ -116,7 +119,7 @@ class RouterIT {
         }
     }
 
-    private static boolean shows(LocalAgent agent, String metric, int value) {
+    static boolean shows(LocalAgent agent, String metric, int value) {
         return agent.rest().get("/metrics").map(RestDoor.Reply::text).orElse("").lines()
                 .anyMatch(line -> line.matches("matriarch_router_" + metric + "\\{.*port=\"primary\".*} " + value + "(\\.0)?"));
     }
@@ -230,7 +233,9 @@ class RouterIT {
         await("the router of that node refuses", () -> shows(primary, "servers", 0));
         assertTrue(primary.rest().get("/route?from=" + primary.site().host()).orElseThrow().text()
                 .contains("line 4 of its pg_hba.conf lets " + primary.site().host() + " in by trust"));
-        assertEquals("1", answer(aloneAddress, "select 1"), "a router with another address");
+        assertEquals("1\n", Shell.output(List.of("env", "PGPASSFILE=" + cluster.passwordFile(), psql.toString(), "-XAtc", "select 1", "postgres://postgres@"
+                + primary.site().host() + ":" + RoutedCluster.PRIMARY_PORT + "," + aloneAddress + "/postgres?connect_timeout=5")),
+                "libpq goes on to a router with another address");
         Files.writeString(hba, closed);
         primary.sql().ask("select pg_reload_conf()");
         await("it serves again", () -> shows(primary, "servers", 1));

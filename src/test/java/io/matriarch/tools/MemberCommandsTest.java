@@ -226,13 +226,13 @@ class MemberCommandsTest {
         world.published.put("a", Map.of("router", Map.of("primary", "10.0.0.1:5000", "hold", 12.5)));
         world.published.put("c", Map.of("router", Map.of("primary", "[fd00::3]:5000", "replicas", "[fd00::3]:5001", "hold", 10)));
         world.run("", "dsn", "--router");
-        assertTrue(world.lastLine().startsWith("host=10.0.0.1,fd00::3 port=5000,5000 dbname='postgres' target_session_attrs=read-write connect_timeout=16 "));
+        assertTrue(world.lastLine().startsWith("host=10.0.0.1,fd00::3 port=5000,5000 dbname='postgres' target_session_attrs=read-write connect_timeout=8 "));
         world.run("", "dsn", "--router", "--driver", "pgx", "-r", "replica");
         assertEquals("postgres://[fd00::3]:5001/postgres?target_session_attrs=any&connect_timeout=13", world.lastLine());
         world.run("", "dsn", "--router", "--driver", "jdbc");
-        assertTrue(world.lastLine().endsWith("&connectTimeout=16&tcpKeepAlive=true&sslResponseTimeout=16000"), world::lastLine);
+        assertTrue(world.lastLine().endsWith("&connectTimeout=8&tcpKeepAlive=true&sslResponseTimeout=16000"), world::lastLine);
         world.run("", "dsn", "--router", "--driver", "npgsql");
-        assertEquals("Host=10.0.0.1:5000,[fd00::3]:5000;Database=\"postgres\";Target Session Attributes=primary;Host Recheck Seconds=1;Timeout=16;Keepalive=10",
+        assertEquals("Host=10.0.0.1:5000,[fd00::3]:5000;Database=\"postgres\";Target Session Attributes=primary;Host Recheck Seconds=1;Timeout=8;Keepalive=10",
                 world.lastLine());
         world.run("", "dsn");
         assertEquals("host=10.0.0.1 port=5432", world.lastLine());

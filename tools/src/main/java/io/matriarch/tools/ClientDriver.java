@@ -35,7 +35,7 @@ enum ClientDriver {
                         case ANY -> "any&loadBalanceHosts=true";
                     } + "&hostRecheckSeconds=1&connectTimeout=" + targets.timeout() + "&tcpKeepAlive=true"
                     // The first answer of the server has a timeout of its own, 5000 ms by default, and a hold delays just that answer.
-                    + (targets.hold() > 0 ? "&sslResponseTimeout=" + targets.timeout() * 1000 : "");
+                    + (targets.hold() > 0 ? "&sslResponseTimeout=" + targets.totalTimeout() * 1000 : "");
         }
     },
     NPGSQL {
@@ -53,7 +53,7 @@ enum ClientDriver {
         @Override
         String text(ClientTargets targets, String database) {
             return "postgres://" + joined(targets, HostPort::toString) + "/" + inUrl(database) + "?target_session_attrs="
-                    + targets.server().sessionAttributes + "&connect_timeout=" + targets.timeout();
+                    + targets.server().sessionAttributes + "&connect_timeout=" + targets.totalTimeout();
         }
     },
     /** For Python, with its default dialect. The database is a parameter, since SQLAlchemy does not decode the path of a URL. */

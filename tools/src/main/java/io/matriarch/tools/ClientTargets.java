@@ -30,8 +30,16 @@ record ClientTargets(List<HostPort> addresses, Server server, long hold) {
         }
     }
 
-    /** The connect timeout in seconds. It outlasts the hold, or the driver would turn the wait into an error. */
+    /**
+     * The connect timeout for each address, in seconds. Together they outlast the hold, or the driver would turn the wait into an error. One
+     * of several does not: libpq leaves a router that is cut off from the cluster when its own time is up, but not after the router's error.
+     */
     long timeout() {
+        return addresses.size() == 1 ? totalTimeout() : Math.max(CONNECT_SECONDS, hold / addresses.size() + 2);
+    }
+
+    /** The connect timeout for a driver that may count it once for all addresses. */
+    long totalTimeout() {
         return hold + CONNECT_SECONDS;
     }
 

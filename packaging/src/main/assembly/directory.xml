@@ -25,5 +25,6 @@
     <fileSet><directory>haproxy</directory><outputDirectory>etc</outputDirectory></fileSet>
     <fileSet><directory>monitoring</directory><outputDirectory>etc/monitoring</outputDirectory></fileSet>
     <fileSet><directory>docs</directory><outputDirectory>docs</outputDirectory></fileSet>
+    <fileSet><directory>pictures</directory><outputDirectory>pictures</outputDirectory></fileSet>
   </fileSets>
 </assembly>

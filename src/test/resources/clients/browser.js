@@ -1,5 +1,5 @@
-// Drives Chromium for ConsoleIT: node browser.js CHROMIUM PICTURES HOST,HOST. Reads a command a line, as a JSON array, and answers a line.
-// Buttons and fields are worked by keyboard alone.
+// Drives Chromium for ConsoleIT: node browser.js CHROMIUM PICTURES HOST,HOST BOTH. Reads a command a line, as a JSON array, and answers a line.
+// Buttons and fields are worked by keyboard alone. Unless BOTH is true, the two screens take turns.
 const assert = require('node:assert/strict');
 const {once} = require('node:events');
 const http = require('node:http');
@@ -7,12 +7,13 @@ const readline = require('node:readline');
 const axe = require('axe-core');
 const {chromium} = require('playwright-core');
 
-const [executablePath, pictures, hosts] = process.argv.slice(2);
+const [executablePath, pictures, hosts, both] = process.argv.slice(2);
 const PATIENCE_MS = 60000;
 const SCREENS = [['phone', {width: 375, height: 740}, 'dark'], ['wide', {width: 1280, height: 900}, 'light']];
 const problems = [];
 let browser;
 let page;
+let taken = 0;
 
 const hasDialog = async () => await page.locator('dialog[open]').count() > 0;
 const button = async name => page.locator(await hasDialog() ? 'dialog[open]' : 'body').getByRole('button', {name, exact: true});
@@ -45,7 +46,7 @@ const commands = {
 
   async picture(name, ...patterns) {
     await commands.see(...patterns);
-    for (const [screen, size, colorScheme] of SCREENS) {
+    for (const [screen, size, colorScheme] of both === 'true' ? SCREENS : [SCREENS[taken++ % 2]]) {
       await page.setViewportSize(size);
       await page.emulateMedia({colorScheme});
       await page.screenshot({path: `${pictures}/${name}-${screen}.png`, fullPage: !await hasDialog(), caret: 'initial'});

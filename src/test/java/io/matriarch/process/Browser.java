@@ -34,8 +34,8 @@ final class Browser implements AutoCloseable {
         String output = new String(npm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assumeTrue(npm.waitFor() == 0 || System.getenv("CI") != null, () -> "npm cannot install: " + output);
         assertEquals(0, npm.exitValue(), output);
-        driver = new ProcessBuilder("node", "browser.js", program("chromium").orElseThrow().toString(), pictures.toAbsolutePath().toString(), String.join(",", hosts))
-                .directory(dir.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        driver = new ProcessBuilder("node", "browser.js", program("chromium").orElseThrow().toString(), pictures.toAbsolutePath().toString(), String.join(",", hosts),
+                System.getProperty("matriarch.test.long", "false")).directory(dir.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         answers = driver.inputReader(StandardCharsets.UTF_8);
         commands = driver.outputWriter(StandardCharsets.UTF_8);
     }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The console in Chromium, on one real cluster that goes from state to state. Each state is awaited by its sentence, checked by axe-core and for
- * violations of the content security policy, and pictured at two widths in {@code target/console}.
+ * violations of the content security policy, and pictured in {@code target/console}: on a wide screen or a phone, in a long run on both.
  */
 @Tag("beside")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -249,7 +249,7 @@ class ConsoleIT {
             assertEquals(202, replica.rest().post("/reload", Map.of()).orElseThrow().status());
             browser.run("see", "tag nofailover on " + replica.name());
         }
-        browser.run("see", "(?:Failover|Interruption).* " + primary.name());
+        browser.run("see", "Who leads, and why\\s+" + primary.name() + "\\s+since");
         primary.killNode();
         browser.run("picture", "no-primary", "has NO PRIMARY", "No writes for \\d", "systemctl start matriarch", "<img src=x");
         replicas.get(1).killNode();

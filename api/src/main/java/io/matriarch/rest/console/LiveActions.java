@@ -111,7 +111,7 @@ final class LiveActions {
             ClusterView view = before.seen().view();
             Action.Call call = action.call(view);
             MemberName to = call.to().orElse(me);
-            progress.goesOn("Waiting for " + call.to().or(before.seen()::leader).orElse(me));
+            progress.goesOn("Waiting for " + call.to().or(before.seen()::leader).orElse(me) + (action.kind() == Action.Kind.SWITCHOVER ? " to hand over" : ""));
             Answer answer = to.equals(me) ? operator.api().send(call.method(), call.path(), JsonText.write(call.body())) : forward(call, view, operator);
             if (answer.status() < 200 || answer.status() >= 300) {
                 progress.end(false, to + " refused it: " + answer.status() + ", " + answer.body().lines().findFirst().orElse("")

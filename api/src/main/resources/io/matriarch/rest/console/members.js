@@ -73,7 +73,7 @@ const card = (state, member, button) => html`
     </dl>
     ${member.problem ? html`<p class="alarm">${member.problem}</p>` : nothing}
     ${member.work ? progress(member.work) : nothing}
-    ${state.actions.allowed && member.answers ? html`<div class="buttons">${member.leads || !state.leader ? nothing : button('switchover', member.name)}
+    ${state.actions.allowed && member.answers && (member.work?.what ?? 'replay') === 'replay' ? html`<div class="buttons">${member.leads || !state.leader ? nothing : button('switchover', member.name)}
       ${button('restart', member.name)}${member.leads || !state.leader ? nothing : button('reinitialize', member.name)}</div>` : nothing}
   </article>`;
 

@@ -44,12 +44,12 @@ class ConsoleRoutesTest {
         }
 
         @Override
-        public Optional<Answer> get(String name, Map<String, String> query) {
-            return name.equals("state") ? Optional.of(new Answer(200, "{\"cluster\": \"main\"}")) : Optional.empty();
+        public Optional<Console.Answer> get(String name, Map<String, String> query) {
+            return name.equals("state") ? Optional.of(new Console.Answer(200, "{\"cluster\": \"main\"}")) : Optional.empty();
         }
 
         @Override
-        public Optional<Answer> post(String name, Map<String, Object> fields, Operator operator) {
+        public Optional<Console.Answer> post(String name, Map<String, Object> fields, Operator operator) {
             return Optional.of(operator.api().send("POST", "/" + name, JsonText.write(fields)));
         }
 

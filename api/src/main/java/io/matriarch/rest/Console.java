@@ -35,7 +35,7 @@ public interface Console {
      */
     Optional<Subscription> follow(Subscriber subscriber);
 
-    /** @param body one JSON value when the console answers */
+    /** An answer; the body of the console's own is one JSON value. */
     record Answer(int status, String body) {
     }
 

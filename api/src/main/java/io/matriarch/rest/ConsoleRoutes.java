@@ -54,12 +54,12 @@ final class ConsoleRoutes extends Handler.Wrapper {
     @Override
     public boolean handle(Request request, Response response, Callback callback) throws Exception {
         String path = request.getHttpURI().getPath();
-        if (path == null || !path.startsWith(PATH) || path.length() > PATH.length() && path.charAt(PATH.length()) != '/') {
+        if (path == null || !path.startsWith(PATH) || (path.length() > PATH.length() && path.charAt(PATH.length()) != '/')) {
             return super.handle(request, response, callback);
         }
         HEADERS.forEach((name, value) -> response.getHeaders().put(new HttpField(name, value)));
         boolean head = request.getMethod().equals("HEAD");
-        if (console.isEmpty() || !head && !request.getMethod().equals("GET")) {
+        if (console.isEmpty() || (!head && !request.getMethod().equals("GET"))) {
             return super.handle(request, response, callback);
         }
         if (path.equals(PATH + "/")) { // the page names its files relative to /console, so that a proxy may add a prefix

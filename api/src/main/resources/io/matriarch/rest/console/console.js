@@ -77,9 +77,8 @@ function draw() {
   const stale = document.hidden || Date.now() - heard > STALE_MS;
   document.title = `${stale ? '' : `${sections.headline(state)} · `}${state.cluster} · Matriarch`;
   render(page(stale, actionButton(state, stale)), document.body);
-  if (stale) return;
   curves ??= import('./curves.js'); // the largest part comes after the verdict
-  curves.then(module => module.update(state));
+  curves.then(module => module.update(state, stale));
 }
 
 addEventListener('redraw', draw);

@@ -63,8 +63,8 @@ function chart(id, series, unit) {
   resizes.observe(element);
 }
 
-export async function update(state) {
-  if (Date.now() - fetched > REFRESH_MS) {
+export async function update(state, stale) {
+  if (!stale && Date.now() - fetched > REFRESH_MS) {
     fetched = Date.now();
     samples = await request('curves').catch(() => samples); // the banner says when the agent is gone
   }

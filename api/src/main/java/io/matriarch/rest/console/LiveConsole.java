@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.TimelineHistory;
@@ -69,7 +70,8 @@ public final class LiveConsole implements Console, AutoCloseable {
     private Optional<Cached> last = Optional.empty();
     private Optional<Tick> changed = Optional.empty();
     private Instant read = Instant.EPOCH;
-    private volatile Optional<Merged> merged = Optional.empty();
+    private final Object merging = new Object();
+    private Optional<Merged> merged = Optional.empty();
     private volatile Optional<String> refusal = Optional.of("the agent is starting");
 
     /**
@@ -92,7 +94,7 @@ public final class LiveConsole implements Console, AutoCloseable {
     private record Freshness(Duration snapshot, Duration observation) {
         /** While roles or states change, and for actions. */
         static final Freshness CHANGING = new Freshness(Duration.ofMillis(900), Duration.ofSeconds(1));
-        static final Freshness STEADY = new Freshness(Duration.ofMillis(2500), Duration.ofSeconds(10));
+        static final Freshness STEADY = new Freshness(Duration.ofMillis(4500), Duration.ofSeconds(10));
     }
 
     /** @param outline as {@link #outline} was then */
@@ -144,23 +146,29 @@ public final class LiveConsole implements Console, AutoCloseable {
                 .or(() -> Optional.of(actions.post(fields, name.equals("plan") ? Optional.empty() : Optional.of(operator))));
     }
 
+    /** The curves are merged once a step, however many pages ask. */
     private String mergedCurves() {
-        Tick now = ports.ticker().now();
-        Merged known = merged.filter(old -> now.since(old.at()).compareTo(Curves.STEP) < 0).orElseGet(() -> {
-            Snapshot snapshot = now().snapshot();
-            Map<MemberName, Map<?, ?>> documents = new TreeMap<>(Map.of(me, curves.document()));
-            members.read(snapshot.seen().view().members().values().stream().filter(member -> !member.name().equals(me)
-                    && snapshot.answers().containsKey(member.name())).toList(), "/console/samples", CURRENT).forEach((name, text) -> {
-                        try {
-                            documents.put(name, JsonText.read(text) instanceof Map<?, ?> document ? document : Map.of());
-                        } catch (IOException e) {
-                            LOG.debug("{} has no samples", name, e);
-                        }
-                    });
-            return new Merged(now, JsonText.write(Curves.merge(documents, wall())));
+        synchronized (merging) {
+            Tick now = ports.ticker().now();
+            if (merged.filter(old -> now.since(old.at()).compareTo(Curves.STEP) < 0).isEmpty()) {
+                merged = Optional.of(new Merged(now, JsonText.write(Curves.merge(allSamples(now().snapshot()), wall()))));
+            }
+            return merged.get().json();
+        }
+    }
+
+    private Map<MemberName, Map<?, ?>> allSamples(Snapshot snapshot) {
+        Map<MemberName, Map<?, ?>> documents = new TreeMap<>(Map.of(me, curves.document()));
+        List<Member> others = snapshot.seen().view().members().values().stream()
+                .filter(member -> !member.name().equals(me) && snapshot.answers().containsKey(member.name())).toList();
+        members.read(others, "/console/samples", CURRENT).forEach((name, text) -> {
+            try {
+                documents.put(name, JsonText.read(text) instanceof Map<?, ?> document ? document : Map.of());
+            } catch (IOException e) {
+                LOG.debug("{} has no samples", name, e);
+            }
         });
-        merged = Optional.of(known);
-        return known.json();
+        return documents;
     }
 
     /** As {@code explain failover N} tells it, in the zone of the viewer. */
@@ -182,7 +190,7 @@ public final class LiveConsole implements Console, AutoCloseable {
         Optional<Subscription> subscription = subscribers.add(subscriber);
         if (subscription.isPresent()) {
             begin();
-            Background.run(LOG, "greet a page", CompletableFuture.runAsync(this::publish));
+            Background.run(LOG, "greet a page", CompletableFuture.runAsync(() -> greet(subscriber)));
         }
         return subscription;
     }
@@ -204,6 +212,10 @@ public final class LiveConsole implements Console, AutoCloseable {
             }
         }
         publish();
+    }
+
+    private synchronized void greet(Subscriber subscriber) {
+        subscribers.greet(subscriber, state(), wall());
     }
 
     private synchronized void publish() {

@@ -32,7 +32,7 @@ final class LiveMembers {
     private static final Duration TIMEOUT = Duration.ofMillis(2500);
     /** How long a refresh waits for a member whose previous answer can be used instead. */
     private static final Duration BRIEFLY = Duration.ofMillis(400);
-    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(4);
     /** An older result is from when a page was last open, and says nothing of now. */
     private static final Duration VALID = Duration.ofSeconds(10);
 

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The open pages. All get the same bytes: the document when it says something else than before, and else a sign of life. Threads: any. */
 final class LiveSubscribers {
@@ -18,7 +17,8 @@ final class LiveSubscribers {
 
     private final Set<Console.Subscriber> subscribers = new CopyOnWriteArraySet<>();
     private Map<String, Object> told = Map.of();
-    private final AtomicBoolean joined = new AtomicBoolean();
+    private Map<String, Object> newest = Map.of();
+    private String json = "";
 
     /** Empty while there are too many. */
     Optional<Console.Subscription> add(Console.Subscriber subscriber) {
@@ -26,7 +26,6 @@ final class LiveSubscribers {
             return Optional.empty();
         }
         subscribers.add(subscriber);
-        joined.set(true);
         return Optional.of(() -> subscribers.remove(subscriber));
     }
 
@@ -34,13 +33,29 @@ final class LiveSubscribers {
         return subscribers.isEmpty();
     }
 
-    /** Tells everyone; the whole state also when a page has joined. */
+    /** Tells everyone. */
     synchronized void tell(Map<String, Object> state, Instant now) {
         Map<String, Object> news = lasting(state);
-        boolean changed = joined.getAndSet(false) || !news.equals(told);
+        boolean changed = !news.equals(told);
         told = news;
-        byte[] event = changed ? event("state", now, JsonText.write(state)) : event("alive", now, now.toString());
+        byte[] event = changed ? event("state", now, json(state)) : event("alive", now, now.toString());
         subscribers.forEach(subscriber -> subscriber.tell(event, changed));
+    }
+
+    /** Tells the state to a page that has just opened. If the others have an older one, the next round brings all to the same. */
+    synchronized void greet(Console.Subscriber subscriber, Map<String, Object> state, Instant now) {
+        if (!lasting(state).equals(told)) {
+            told = Map.of();
+        }
+        subscriber.tell(event("state", now, json(state)), true);
+    }
+
+    private String json(Map<String, Object> state) {
+        if (!state.equals(newest)) {
+            newest = state;
+            json = JsonText.write(state);
+        }
+        return json;
     }
 
     /** Without what changes by itself: the last period in the strip ends now, and the first began a day ago. */

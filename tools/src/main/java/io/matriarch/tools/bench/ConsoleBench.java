@@ -39,7 +39,6 @@ public final class ConsoleBench {
 
     private static final int MANY = 20;
     private static final int ROUNDS = 3;
-    private static final int CHECK_SECONDS = 5;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     /** As often as the page asks for its curves. */
     private static final Duration CURVES = Duration.ofSeconds(20);
@@ -63,17 +62,17 @@ public final class ConsoleBench {
         LocalAgent primary = cluster.awaitStreaming(MEMBERS - 1, PATIENCE);
         ProbeBench probes = new ProbeBench(cluster, out);
         InetSocketAddress address = new InetSocketAddress(primary.site().host(), primary.site().restPort());
-        probes.load(address, 2 * CHECK_SECONDS, new ConcurrentHashMap<>());
+        int checkSeconds = Math.max(1, seconds / 3);
+        withPages(primary, 1, () -> probes.load(address, seconds, new ConcurrentHashMap<>())); // to warm up
         for (int round = 0; round < ROUNDS; round++) {
             IntStream.of(0, MANY).forEach(pages -> withPages(primary, pages, () -> {
-                long[] micros = probes.load(address, CHECK_SECONDS, new ConcurrentHashMap<>());
+                long[] micros = probes.load(address, checkSeconds, new ConcurrentHashMap<>());
                 IntStream.of(50, 99).forEach(rank -> note(pages, "health check p" + rank + ", ms", Load.percentile(micros, rank) / 1e3));
             }));
         }
         try (SteadyWriter writer = cluster.writer(new GapMeter())) {
             writer.prepare(primary);
             writer.start();
-            withPages(primary, 1, () -> Wait.pause(Duration.ofSeconds(seconds)));
             for (int round = 0; round < ROUNDS; round++) {
                 IntStream.of(0, 1).forEach(pages -> withPages(primary, pages, () -> processors(primary, pages, seconds)));
             }
@@ -127,7 +126,7 @@ public final class ConsoleBench {
     }
 
     private static void withPages(LocalAgent agent, int pages, Runnable measurement) {
-        List<Background> open = IntStream.range(0, pages).mapToObj(i -> new Background("page", self -> page(agent, self))).toList();
+        List<Background> open = IntStream.range(0, pages).mapToObj(i -> new Background("page", self -> page(agent, i, self))).toList();
         try {
             measurement.run();
         } finally {
@@ -138,15 +137,16 @@ public final class ConsoleBench {
         }
     }
 
-    /** Sends the requests of an open page. */
-    private static void page(LocalAgent agent, Background self) throws InterruptedException {
+    /** Sends the requests of an open page; its number says in which second it asks for the curves. */
+    private static void page(LocalAgent agent, int number, Background self) throws InterruptedException {
         try (Socket socket = new Socket(agent.site().host(), agent.site().restPort())) {
             socket.getOutputStream().write("GET /console/stream HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             InputStream in = socket.getInputStream();
             boolean served = false;
             for (int second = 0; !self.isOverWithin(TimeUnit.SECONDS.toNanos(1)); second++) {
                 served |= new String(in.readNBytes(in.available()), StandardCharsets.UTF_8).contains("event: state");
-                if (second % CURVES.toSeconds() == 2 && (!served || agent.rest().get("/console/curves").filter(reply -> reply.status() == 200).isEmpty())) {
+                if ((second > 1 && !served) || (second % CURVES.toSeconds() == number
+                        && agent.rest().get("/console/curves").filter(reply -> reply.status() == 200).isEmpty())) {
                     throw new BenchException(agent.name() + " does not serve the console");
                 }
             }

@@ -92,10 +92,10 @@ public final class ClientsBench {
             List<String> address = List.of("127.0.0.1:" + haproxy.writePort());
             all(new Way("HAProxy", cluster, address, Habit.RECONNECTING, false));
             measure(new Way("HAProxy, told to hold", cluster, address, Habit.RECONNECTING, false), "switchover", switchovers, () -> {
-                tell(socket, "set var proc.hold int(1)");
+                tell(socket, "experimental-mode on; set var proc.hold int(1)");
                 switchOver(cluster);
                 Wait.pause(HAPROXY_CHECKS);
-                tell(socket, "set var proc.hold int(0)");
+                tell(socket, "experimental-mode on; set var proc.hold int(0)");
             });
         }
     }
@@ -152,8 +152,10 @@ public final class ClientsBench {
         }
     }
 
+    /** In a session of its own, as an operator's is: the scheduler shares processors among sessions. */
     private void roll(LocalCluster cluster, String... words) {
-        List<String> command = new ArrayList<>(List.of(home.resolve("bin/matriarch").toString(), "-c", cluster.agent(0).site().configFile().toString(), "roll"));
+        List<String> command = new ArrayList<>(List.of("setsid", "--wait", home.resolve("bin/matriarch").toString(), "-c",
+                cluster.agent(0).site().configFile().toString(), "roll"));
         command.addAll(List.of(words));
         command.add("--force");
         Path log = dir.resolve("roll.log");

@@ -162,7 +162,7 @@ public final class Roll {
     private RollState await(Duration limit, Function<RollState, Optional<String>> obstacle) {
         long start = ports.nanoTime();
         Duration nextReport = REPORT;
-        while (true) {
+        for (int look = 1; true; look++) {
             Optional<RollState> state = Optional.empty();
             Optional<String> why = Optional.empty();
             try {
@@ -178,7 +178,7 @@ public final class Roll {
                 return state.orElseThrow();
             }
             Duration waited = Duration.ofNanos(ports.nanoTime() - start);
-            if (waited.compareTo(limit) >= 0) {
+            if (waited.compareTo(limit) >= 0 && look > 1) { // on a busy machine the first look may only have loaded the HTTP client
                 throw new RollException((limit.equals(order.timeout()) ? "after " + limit.toSeconds() + " s (--timeout) " : "") + why.get());
             }
             if (waited.compareTo(nextReport) >= 0) {

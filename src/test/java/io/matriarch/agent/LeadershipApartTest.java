@@ -46,6 +46,15 @@ class LeadershipApartTest {
     }
 
     @Test
+    void aPrimaryThatWasJustPromotedIsLeftAlone() {
+        LeadershipApart apart = apart();
+        together = false;
+        looks(apart, 101);
+        together = true;
+        assertEquals(List.of(110L), looks(apart, 30));
+    }
+
+    @Test
     void nothingIsMovedThatIsApart() {
         together = false;
         assertEquals(List.of(), looks(apart(), 200));

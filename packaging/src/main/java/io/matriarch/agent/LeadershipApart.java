@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.raft.RatisPeer;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -18,6 +19,10 @@ final class LeadershipApart implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipApart.class);
     /** Agents that have just started take over slowly, and the lease of a primary that has just been founded is short. */
     private static final Duration AFTER_THE_START = Duration.ofSeconds(30);
+    /** Right after a promotion the others are busy following, and the guard of a synchronous cluster is not lenient yet. */
+    private static final Duration SETTLED = Duration.ofSeconds(10);
+    /** With a longer queue for each processor the election may outlast the lease of the leader lock. */
+    private static final int SATURATED = 3;
     private static final Duration BETWEEN_TRANSFERS = Duration.ofMinutes(1);
     /** The peer refuses when that would do harm. */
     private static final Duration AFTER_REFUSAL = Duration.ofSeconds(10);
@@ -40,13 +45,22 @@ final class LeadershipApart implements Runnable {
     }
 
     static LeadershipApart of(RatisPeer peer, BooleanSupplier primaryHere) {
-        return new LeadershipApart(() -> primaryHere.getAsBoolean() && peer.isRaftLeader(), peer::transferLeadershipAway, System::nanoTime);
+        return new LeadershipApart(() -> primaryHere.getAsBoolean() && peer.isRaftLeader(),
+                () -> isSaturated() ? CompletableFuture.completedFuture(false) : peer.transferLeadershipAway(), System::nanoTime);
+    }
+
+    private static boolean isSaturated() {
+        return ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage() > SATURATED * Runtime.getRuntime().availableProcessors();
     }
 
     /** Looks, and has the leadership moved when that is due. A failure does not end the looking. */
     @Override
     public void run() {
-        if (nanos.getAsLong() - next < 0 || !together.getAsBoolean()) {
+        long now = nanos.getAsLong();
+        if (!together.getAsBoolean()) {
+            next = now + Math.max(next - now, SETTLED.toNanos());
+        }
+        if (now - next < 0) {
             return;
         }
         boolean moved = transfer.get().exceptionally(failure -> {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -197,7 +198,11 @@ class ConsoleIT {
     @Order(6)
     void aPartitionIsNotTakenForALostPrimary() throws IOException {
         LocalAgent primary = running.primary();
-        running.await("a replica is the Raft leader", () -> running.cluster().raftLeader().filter(leader -> !leader.equals(primary)).isPresent());
+        running.await("a replica is the Raft leader", () -> {
+            Optional<LocalAgent> leader = running.cluster().raftLeader();
+            leader.filter(primary::equals).ifPresent(same -> running.cluster().handRaftLeadershipOn());
+            return leader.isPresent() && !leader.get().equals(primary);
+        });
         LocalAgent third = running.cluster().raftLeader().orElseThrow();
         LocalAgent cut = others(primary, third).get(0);
         open(third);

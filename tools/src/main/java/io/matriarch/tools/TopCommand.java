@@ -42,7 +42,7 @@ final class TopCommand implements Callable<Integer> {
     private boolean once;
 
     @Mixin
-    private HelpOption help;
+    HelpOption help;
 
     private record Received(JsonNode state, Instant at) {
     }

@@ -166,7 +166,7 @@ class RouterTest {
         Socket client = client();
         Socket accepted = patient(server.accept());
         assertJoined(client, accepted);
-        for (Map.Entry<String, Integer> lock : Map.of("a", 6, "b", 4).entrySet()) {
+        for (Map.Entry<String, Integer> lock : List.of(Map.entry("a", 6), Map.entry("b", 4))) {
             leads(lock.getKey(), lock.getValue(), server.getLocalPort());
             assertJoined(client(), patient(server.accept()));
             assertJoined(accepted, client);

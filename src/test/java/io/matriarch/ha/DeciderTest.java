@@ -46,7 +46,7 @@ class DeciderTest {
         justUp.memory = HaMemory.EMPTY;
         claimed.initialize = Optional.of("");
         Situation silent = Situation.nothingYet().member(B, PostgresRole.UNINITIALIZED, Map.of());
-        silent.settings = silent.settings.with(settings -> settings.founders = 3);
+        silent.settings = silent.settings.with(settings -> settings.limits = settings.limits.withFounders(3));
         Situation leaderExists = Situation.following().postgres(Situation.directory(DataDirectory.EMPTY));
         Situation clonefrom = Situation.following().postgres(Situation.directory(DataDirectory.EMPTY))
                 .member(C, PostgresRole.REPLICA, Map.of("clonefrom", true));

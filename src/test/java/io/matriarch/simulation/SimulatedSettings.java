@@ -59,8 +59,7 @@ final class SimulatedSettings implements SettingsSource {
             settings.failsafe = options.failsafe();
             settings.maxLeaderLease = Duration.ofMillis((long) (options.longestLease() * 1_000));
             settings.slots = SlotSettings.of(config);
-            settings.limits = options.limits();
-            settings.founders = listed;
+            settings.limits = options.limits().withFounders(listed);
         });
     }
 

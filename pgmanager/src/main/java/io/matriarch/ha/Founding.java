@@ -133,7 +133,7 @@ final class Founding {
         }
         if (view.isUnlocked() && claimable && f.settings().mayBootstrap() && !f.settings().nofailover()
                 && !isDataElsewhere(f, view)) {
-            Duration patience = view.members().size() < f.settings().options().founders() ? SILENCE : COURTESY;
+            Duration patience = view.members().size() < f.settings().options().limits().founders() ? SILENCE : COURTESY;
             if (f.memory().unlockedSince().filter(t -> f.now().since(t).compareTo(patience) >= 0).isEmpty()) {
                 return f.decide(Rule.WAIT_FOR_DATA, "waiting for members that may have data", Facts.SOON);
             }

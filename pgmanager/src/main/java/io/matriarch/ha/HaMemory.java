@@ -48,6 +48,16 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
 
     public static final HaMemory EMPTY = new Draft().done();
 
+    /** The notes in the order that programs written against 1857a3f use. */
+    public HaMemory(boolean started, Optional<Tick> graceUntil, boolean paused, boolean claimed, boolean founder, boolean founding, boolean unled,
+                    Optional<MemberName> formerLeader, Optional<Asked> asked, Backoff backoff, Optional<Tick> noRaceUntil, Optional<LeaseId> dropped,
+                    Optional<LeaseId> adopted, boolean raced, Optional<Move> switchover, Optional<Tick> troubleSince, Optional<Tick> shutdownSince,
+                    Optional<Tick> unlockedSince, SyncMemory sync, Upkeep upkeep, HookMemory hooks, SlotMemory slots, Set<MemberName> heirs,
+                    Optional<Tick> leavesSync) {
+        this(started, graceUntil, leavesSync, shutdownSince, claimed, founder, founding, unled, paused, formerLeader, unlockedSince, heirs, raced, adopted,
+                dropped, noRaceUntil, troubleSince, asked, switchover, backoff, sync, upkeep, hooks, slots);
+    }
+
     /** What an agent knows at its start that finds its cluster paused and cannot read the store yet. */
     public static HaMemory foundPaused() {
         return EMPTY.with(memory -> memory.paused = true);
@@ -165,6 +175,14 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
                          Map<String, Object> config, Optional<Tick> historyAt, Optional<Tick> notStreamingSince,
                          Optional<Tick> nudgedAt, Optional<Tick> refollowAt, long restartTried,
                          long reinitializeTried, Optional<Gap> leftBehind) {
+
+        public static final Upkeep NONE = new Draft().done();
+
+        /** The upkeep of a member that misses no WAL. */
+        public Upkeep(Optional<Tick> statusAt, Lsn statusWritten, Applied applied, Map<String, Object> config, Optional<Tick> historyAt,
+                      Optional<Tick> notStreamingSince, Optional<Tick> nudgedAt, Optional<Tick> refollowAt, long restartTried, long reinitializeTried) {
+            this(statusAt, statusWritten, applied, config, historyAt, notStreamingSince, nudgedAt, refollowAt, restartTried, reinitializeTried, Optional.empty());
+        }
 
         static final class Draft {
 

@@ -24,6 +24,46 @@ public record HaSettings(MemberName me, Duration loopWait, Duration ttl, Duratio
                          int failoverPriority, boolean nostream, Optional<MemberName> replicatefrom,
                          Map<String, Object> initialConfig, SyncSettings sync, boolean failsafe, HaOptions options) {
 
+    /** Settings without options. */
+    public HaSettings(MemberName me, Duration loopWait, Duration ttl, Duration retryTimeout, Duration leaderLease,
+                      long maximumLagOnFailover, Duration primaryStartTimeout, Duration pgCtlTimeout,
+                      boolean checkTimeline, boolean useSlots, boolean mayBootstrap, boolean nofailover,
+                      int failoverPriority, boolean nostream, Optional<MemberName> replicatefrom,
+                      Map<String, Object> initialConfig, SyncSettings sync, boolean failsafe) {
+        this(me, loopWait, ttl, retryTimeout, leaderLease, maximumLagOnFailover, primaryStartTimeout, pgCtlTimeout,
+                checkTimeline, useSlots, mayBootstrap, nofailover, failoverPriority, nostream, replicatefrom,
+                initialConfig, sync, failsafe, HaOptions.NONE);
+    }
+
+    /** The same settings with other options. */
+    public HaSettings withOptions(HaOptions others) {
+        return new HaSettings(me, loopWait, ttl, retryTimeout, leaderLease, maximumLagOnFailover, primaryStartTimeout,
+                pgCtlTimeout, checkTimeline, useSlots, mayBootstrap, nofailover, failoverPriority, nostream,
+                replicatefrom, initialConfig, sync, failsafe, others);
+    }
+
+    /** Settings without the failsafe mode. */
+    public HaSettings(MemberName me, Duration loopWait, Duration ttl, Duration retryTimeout, Duration leaderLease,
+                      long maximumLagOnFailover, Duration primaryStartTimeout, Duration pgCtlTimeout,
+                      boolean checkTimeline, boolean useSlots, boolean mayBootstrap, boolean nofailover,
+                      int failoverPriority, boolean nostream, Optional<MemberName> replicatefrom,
+                      Map<String, Object> initialConfig, SyncSettings sync) {
+        this(me, loopWait, ttl, retryTimeout, leaderLease, maximumLagOnFailover, primaryStartTimeout, pgCtlTimeout,
+                checkTimeline, useSlots, mayBootstrap, nofailover, failoverPriority, nostream, replicatefrom,
+                initialConfig, sync, false);
+    }
+
+    /** Settings without synchronous replication. */
+    public HaSettings(MemberName me, Duration loopWait, Duration ttl, Duration retryTimeout, Duration leaderLease,
+                      long maximumLagOnFailover, Duration primaryStartTimeout, Duration pgCtlTimeout,
+                      boolean checkTimeline, boolean useSlots, boolean mayBootstrap, boolean nofailover,
+                      int failoverPriority, boolean nostream, Optional<MemberName> replicatefrom,
+                      Map<String, Object> initialConfig) {
+        this(me, loopWait, ttl, retryTimeout, leaderLease, maximumLagOnFailover, primaryStartTimeout, pgCtlTimeout,
+                checkTimeline, useSlots, mayBootstrap, nofailover, failoverPriority, nostream, replicatefrom,
+                initialConfig, SyncSettings.OFF);
+    }
+
     /** Settings of this member; what is not named is as with an empty config key. */
     public static HaSettings of(MemberName me, Consumer<Draft> settings) {
         return new Draft(me).changed(settings);
@@ -60,7 +100,6 @@ public record HaSettings(MemberName me, Duration loopWait, Duration ttl, Duratio
         public SlotSettings slots = SlotSettings.NONE;
         public boolean leaderless;
         public HaOptions.Limits limits = HaOptions.Limits.NONE;
-        public int founders;
         public boolean byRole;
         public boolean votes;
         public Duration maxLeaderLease = Duration.ZERO;
@@ -93,7 +132,6 @@ public record HaSettings(MemberName me, Duration loopWait, Duration ttl, Duratio
             slots = known.options.slots();
             leaderless = known.options.leaderless();
             limits = known.options.limits();
-            founders = known.options.founders();
             byRole = known.options.byRole();
             votes = known.options.votes();
             maxLeaderLease = known.options.maxLeaderLease();
@@ -103,7 +141,7 @@ public record HaSettings(MemberName me, Duration loopWait, Duration ttl, Duratio
             change.accept(this);
             return new HaSettings(me, loopWait, ttl, retryTimeout, leaderLease, maximumLagOnFailover, primaryStartTimeout, pgCtlTimeout,
                     checkTimeline, useSlots, mayBootstrap, nofailover, failoverPriority, nostream, replicatefrom, initialConfig, sync,
-                    failsafe, new HaOptions(callbacks, standby, slots, leaderless, limits, founders, byRole, votes, maxLeaderLease));
+                    failsafe, new HaOptions(callbacks, standby, slots, leaderless, limits, byRole, votes, maxLeaderLease));
         }
     }
 }

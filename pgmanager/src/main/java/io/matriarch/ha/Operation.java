@@ -166,6 +166,11 @@ public sealed interface Operation {
      */
     record Reinitialize(Upstream source, boolean sourceIsLeader, boolean baseBackup, boolean ordered) implements Operation {
 
+        /** A reinitialization that no operator has ordered. */
+        public Reinitialize(Upstream source, boolean sourceIsLeader, boolean baseBackup) {
+            this(source, sourceIsLeader, baseBackup, false);
+        }
+
         public Reinitialize(Upstream source, boolean sourceIsLeader) {
             this(source, sourceIsLeader, false, false);
         }

@@ -13,6 +13,45 @@ import java.util.function.Consumer;
 /** What was seen of the local PostgreSQL, in parts. It is made and changed by the names of its facts. */
 public record PostgresStatus(Data data, Server server, Wal wal, Replication replication, Protection protection) {
 
+    /** All facts in one list. {@link #of} is safer: it names them. */
+    public PostgresStatus(DataDirectory dataDirectory, Optional<String> systemIdentifier, PostgresState state, boolean mayWrite, boolean alive,
+                          boolean connectable, PostgresRole role, Timeline timeline, Lsn flushed, Lsn received, Lsn replayed,
+                          Optional<String> replayedTimestamp, boolean replayPaused, Optional<ControlData> control, Optional<Receiver> receiver,
+                          List<Replica> replicas, Optional<String> following, List<String> slots, Optional<String> startTime,
+                          Map<String, List<String>> pendingRestart, int serverVersion, GuardState guard, StandbyNames standbyNames, Revision cutEpoch,
+                          List<SlotState> slotStates, boolean restores, boolean replaysOwnLog, boolean awaitsCheckpoint, boolean refusesAgent) {
+        this(new Data(dataDirectory, systemIdentifier, control),
+                new Server(state, role, mayWrite, alive, connectable, refusesAgent, startTime, serverVersion, pendingRestart),
+                new Wal(timeline, flushed, received, replayed, replayedTimestamp, replayPaused, restores, replaysOwnLog, awaitsCheckpoint, false),
+                new Replication(receiver, following, Optional.empty(), replicas, slots, slotStates), new Protection(guard, standbyNames, cutEpoch));
+    }
+
+    /** A server of whose slots only the names are known. */
+    public PostgresStatus(DataDirectory dataDirectory, Optional<String> systemIdentifier, PostgresState state,
+                          boolean mayWrite, boolean alive, boolean connectable, PostgresRole role, Timeline timeline,
+                          Lsn flushed, Lsn received, Lsn replayed, Optional<String> replayedTimestamp,
+                          boolean replayPaused, Optional<ControlData> control, Optional<Receiver> receiver,
+                          List<Replica> replicas, Optional<String> following, List<String> slots,
+                          Optional<String> startTime, Map<String, List<String>> pendingRestart, int serverVersion,
+                          GuardState guard, StandbyNames standbyNames, Revision cutEpoch) {
+        this(dataDirectory, systemIdentifier, state, mayWrite, alive, connectable, role, timeline, flushed, received,
+                replayed, replayedTimestamp, replayPaused, control, receiver, replicas, following, slots, startTime,
+                pendingRestart, serverVersion, guard, standbyNames, cutEpoch, slots.stream().map(SlotState::physical).toList(), false,
+                false, false, false);
+    }
+
+    /** A server for which no guard is used, without synchronous standbys, that was never cut. */
+    public PostgresStatus(DataDirectory dataDirectory, Optional<String> systemIdentifier, PostgresState state,
+                          boolean mayWrite, boolean alive, boolean connectable, PostgresRole role, Timeline timeline,
+                          Lsn flushed, Lsn received, Lsn replayed, Optional<String> replayedTimestamp,
+                          boolean replayPaused, Optional<ControlData> control, Optional<Receiver> receiver,
+                          List<Replica> replicas, Optional<String> following, List<String> slots,
+                          Optional<String> startTime, Map<String, List<String>> pendingRestart, int serverVersion) {
+        this(dataDirectory, systemIdentifier, state, mayWrite, alive, connectable, role, timeline, flushed, received,
+                replayed, replayedTimestamp, replayPaused, control, receiver, replicas, following, slots, startTime,
+                pendingRestart, serverVersion, GuardState.NONE, StandbyNames.NONE, Revision.ABSENT);
+    }
+
     /** A status with these facts; what is not named is as of an empty data directory. */
     public static PostgresStatus of(Consumer<PostgresFacts> facts) {
         PostgresFacts all = new PostgresFacts();

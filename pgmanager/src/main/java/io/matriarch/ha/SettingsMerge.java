@@ -33,8 +33,7 @@ public final class SettingsMerge {
             settings.votes = config.raft().flatMap(RaftConfig::selfAddr).isPresent();
             settings.maxLeaderLease = config.raft().map(RaftConfig::maxLeaderLease).orElse(Duration.ZERO);
             // an agent that uses the peers of others does not know how many members there are
-            settings.founders = config.raft().filter(raft -> settings.votes).map(raft -> raft.partnerAddrs().size() + 1).orElse(0);
-            settings.limits = limits(dynamic);
+            settings.limits = limits(dynamic).withFounders(config.raft().filter(raft -> settings.votes).map(raft -> raft.partnerAddrs().size() + 1).orElse(0));
             settings.slots = SlotSettings.of(dynamic);
             settings.standby = StandbyCluster.of(dynamic);
             postgresql(config.postgresql(), postgresql(dynamic), settings);

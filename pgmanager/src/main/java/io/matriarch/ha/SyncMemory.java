@@ -34,6 +34,12 @@ public record SyncMemory(Optional<SyncState> known, String names, Optional<Tick>
         ready = Set.copyOf(ready);
     }
 
+    /** The memory of members that stream under their plain names. */
+    public SyncMemory(Optional<SyncState> known, String names, Optional<Tick> since, Lsn mark, Set<MemberName> ready, boolean protects, Round round,
+                      boolean warned, Optional<Tick> foreign, boolean unsure) {
+        this(known, names, since, mark, ready, protects, round, warned, foreign, unsure, Naming.PLAIN);
+    }
+
     /** The same memory while it is changed, by the names of its notes. */
     static final class Draft {
 

@@ -27,6 +27,14 @@ public record NodeStatus(Tick taken, Optional<ClusterView> cluster, Tick cluster
                          LockHold lock, Optional<Tick> promised, PostgresStatus postgres, Optional<LongTaskStatus> task, HaSettings settings,
                          Map<String, Object> tags, Optional<Decision> decision, Tick nextTick, LeaseFit.Fitted lease) {
 
+    /** The status of a member whose lease is that of its settings. */
+    public NodeStatus(Tick taken, Optional<ClusterView> cluster, Tick clusterSeen, Instant dcsLastSeen, LockHold lock, Optional<Tick> promised,
+                      PostgresStatus postgres, Optional<LongTaskStatus> task, HaSettings settings, Map<String, Object> tags, Optional<Decision> decision,
+                      Tick nextTick) {
+        this(taken, cluster, clusterSeen, dcsLastSeen, lock, promised, postgres, task, settings, tags, decision, nextTick,
+                new LeaseFit.Fitted(settings.leaderLease(), settings.leaderLease(), Optional.empty()));
+    }
+
     /** The same with the hold of this moment. */
     NodeStatus with(LockHold now) {
         return new NodeStatus(taken, cluster, clusterSeen, dcsLastSeen, now, promised, postgres, task, settings, tags, decision, nextTick, lease);

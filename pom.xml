@@ -35,6 +35,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <jetcd.version>0.8.6</jetcd.version>
+    <errorprone.version>2.42.0</errorprone.version> <!-- the last one that runs on Java 17 -->
     <junit.version>6.1.3</junit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
@@ -91,4 +92,18 @@
       </plugins>
     </pluginManagement>
   </build>
+
+  <profiles>
+    <!-- .ci/lint asks for these jars: the linter, and what tests are compiled against -->
+    <profile>
+      <id>lint</id>
+      <dependencies>
+        <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
+        <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></dependency>
+        <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
+        <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
+        <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -30,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.Test;
@@ -155,7 +154,7 @@ class SlowAnswersTest {
     @Test
     void aServerThatAnswersDropByDropHoldsNothingUp() throws Exception {
         try (ServerSocket listener = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-             PeerConnections connections = new PeerConnections(Ticker.system(), none())) {
+             PeerConnections connections = new PeerConnections(Ticker.system(), SlowAnswersTest::none)) {
             CompletableFuture<Void> dripping = CompletableFuture.runAsync(() -> drip(listener));
             URI uri = URI.create("http://127.0.0.1:" + listener.getLocalPort());
             assertThrows(SocketTimeoutException.class, () -> connections.exchange(uri, "GET", "/patroni", "", "", Duration.ofMillis(100)));
@@ -203,10 +202,8 @@ class SlowAnswersTest {
         }
     }
 
-    private static Supplier<SSLSocketFactory> none() {
-        return () -> {
-            throw new AssertionError("nobody asks for TLS");
-        };
+    private static SSLSocketFactory none() {
+        throw new AssertionError("nobody asks for TLS");
     }
 
     /** Sends one byte after the other until the client has had enough. */

@@ -75,7 +75,7 @@ class StrangersIT {
             Credentials superuser = config.postgresql().authentication().superuser();
             Credentials replication = config.postgresql().authentication().replication();
             List<String> in = new ArrayList<>();
-            for (String address : addresses().split(",")) {
+            for (String address : addresses().split(",", -1)) {
                 for (String role : List.of(superuser.username(), replication.username())) {
                     for (String password : List.of("", "wrong")) {
                         in.addAll(in(member, address, address, role, password));

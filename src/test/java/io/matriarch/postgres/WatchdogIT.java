@@ -77,7 +77,7 @@ class WatchdogIT {
     }
 
     private int timeout() throws IOException {
-        return Integer.parseInt(Files.readString(directory.resolve("device.watchdog")).strip().split(" ")[2]);
+        return Integer.parseInt(Files.readString(directory.resolve("device.watchdog")).strip().split(" ", -1)[2]);
     }
 
     private String trouble() {

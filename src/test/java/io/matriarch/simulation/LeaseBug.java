@@ -7,6 +7,8 @@ import io.matriarch.dcs.WriteResult;
 import io.matriarch.ha.SyncSettings;
 import io.matriarch.postgres.Postgres;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -45,10 +47,11 @@ enum LeaseBug implements Defect {
 
     private static final Duration LONGEST = Duration.ofSeconds(10);
 
+    @SuppressWarnings("ImmutableEnumChecker") // a copy that cannot be changed
     private final Set<Fault> faults;
 
     LeaseBug(Set<Fault> faults) {
-        this.faults = faults;
+        this.faults = Collections.unmodifiableSet(new LinkedHashSet<>(faults));
     }
 
     @Override

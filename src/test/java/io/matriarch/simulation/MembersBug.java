@@ -13,7 +13,9 @@ import io.matriarch.ha.SyncSettings;
 import io.matriarch.ha.Tick;
 import io.matriarch.postgres.Postgres;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -112,12 +114,14 @@ enum MembersBug implements Defect {
         }
     };
 
+    @SuppressWarnings("ImmutableEnumChecker") // a copy that cannot be changed
     private final Set<Fault> faults;
+    @SuppressWarnings("ImmutableEnumChecker") // the same
     private final Set<Fault> disturbances;
 
     MembersBug(Set<Fault> faults, Set<Fault> disturbances) {
-        this.faults = faults;
-        this.disturbances = disturbances;
+        this.faults = Collections.unmodifiableSet(new LinkedHashSet<>(faults));
+        this.disturbances = Collections.unmodifiableSet(new LinkedHashSet<>(disturbances));
     }
 
     @Override

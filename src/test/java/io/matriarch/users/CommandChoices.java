@@ -37,8 +37,10 @@ final class CommandChoices {
 
     /** Holds an address while its member is primary, as scripts for virtual addresses do. */
     private static void virtualAddress(ClusterPlan plan, Chance chance) {
-        Path script = script(plan, "address.sh", "case $1/$2 in on_stop/*) s=down;; */primary|*/master|*/promoted) s=up;; *) s=down;; esac\n"
-                + "echo \"$s $1 $2 $3\" >> \"$HOME/address\"\n");
+        Path script = script(plan, "address.sh", """
+                case $1/$2 in on_stop/*) s=down;; */primary|*/master|*/promoted) s=up;; *) s=down;; esac
+                echo "$s $1 $2 $3" >> "$HOME/address"
+                """);
         for (String event : List.of("on_start", "on_stop", "on_role_change")) {
             plan.setAll("/bin/sh " + script, "postgresql", "callbacks", event);
         }

@@ -3,23 +3,27 @@ package io.matriarch.users;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /** What happens in anybody's week. */
 final class Deeds {
 
-    private static final Predicate<PlayedCluster> SEVERAL = cluster -> cluster.present().size() > 1;
-    /** Two out of two are no majority without one of them. */
-    private static final Predicate<PlayedCluster> OUTLIVES_ONE = cluster -> cluster.present().size() > 2;
-
     private Deeds() {
+    }
+
+    private static boolean hasSeveral(PlayedCluster cluster) {
+        return cluster.present().size() > 1;
+    }
+
+    /** Two members out of two are no majority without one of them. */
+    static boolean outlivesOne(PlayedCluster cluster) {
+        return cluster.present().size() > 2;
     }
 
     static List<Deed> ofEverybody() {
         return List.of(
-                new Deed("switchover", 20, SEVERAL, Deeds::switchover),
-                new Deed("loss of power", 20, SEVERAL, Deeds::lossOfPower),
-                new Deed("quiet loss of power", 6, OUTLIVES_ONE, Deeds::quietLossOfPower),
+                new Deed("switchover", 20, Deeds::hasSeveral, Deeds::switchover),
+                new Deed("loss of power", 20, Deeds::hasSeveral, Deeds::lossOfPower),
+                new Deed("quiet loss of power", 6, Deeds::outlivesOne, Deeds::quietLossOfPower),
                 Deed.of("killed postmaster", 8, (cluster, chance) -> {
                     cluster.expectLoss();
                     chance.pick(cluster.present()).killPostmaster();
@@ -30,8 +34,8 @@ final class Deeds {
                 }),
                 Deed.of("restart of a service", 12, (cluster, chance) -> restartOfAService(cluster, chance.pick(cluster.present()))),
                 Deed.of("restart of PostgreSQL", 10, (cluster, chance) -> cluster.restart(chance.pick(cluster.present()))),
-                new Deed("frozen machine", 10, SEVERAL, Deeds::frozenMachine),
-                new Deed("reinitialize", 8, SEVERAL, Deeds::reinitialize),
+                new Deed("frozen machine", 10, Deeds::hasSeveral, Deeds::frozenMachine),
+                new Deed("reinitialize", 8, Deeds::hasSeveral, Deeds::reinitialize),
                 Deed.of("pause", 10, Deeds::pause),
                 Deed.of("changed setting", 10, Deeds::changedSetting));
     }
@@ -68,7 +72,7 @@ final class Deeds {
     private static void lossOfPower(PlayedCluster cluster, Chance chance) {
         PlayedMember member = chance.percent(70) ? cluster.primary() : chance.pick(cluster.present());
         boolean led = member == cluster.primary();
-        boolean followed = led && OUTLIVES_ONE.test(cluster) && !cluster.candidates().isEmpty();
+        boolean followed = led && outlivesOne(cluster) && !cluster.candidates().isEmpty();
         Object data = member.dataIdentity();
         cluster.crash(member);
         if (followed) {
@@ -112,14 +116,14 @@ final class Deeds {
     private static void frozenMachine(PlayedCluster cluster, Chance chance) {
         PlayedMember member = chance.pick(cluster.present());
         boolean led = member == cluster.primary();
-        boolean followed = led && OUTLIVES_ONE.test(cluster) && !cluster.candidates().isEmpty();
+        boolean followed = led && outlivesOne(cluster) && !cluster.candidates().isEmpty();
         cluster.expectLoss();
         member.freeze();
         try {
             if (followed) {
                 cluster.awaitOtherPrimary(member);
             }
-            if (!led && OUTLIVES_ONE.test(cluster)) {
+            if (!led && outlivesOne(cluster)) {
                 cluster.awaitWritesWithout();
             }
         } finally {

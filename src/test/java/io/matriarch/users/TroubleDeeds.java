@@ -6,12 +6,10 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 
 /** The rarer part of a week: upgrades, long weekends, disks, and slips of the hand. */
 final class TroubleDeeds {
 
-    private static final Predicate<PlayedCluster> THREE = cluster -> cluster.present().size() > 2;
     /** More than a lease takes to end. */
     private static final int ROWS = 400;
 
@@ -20,13 +18,13 @@ final class TroubleDeeds {
 
     static List<Deed> ofEverybody() {
         return List.of(
-                new Deed("upgrade of packages", 5, THREE, TroubleDeeds::upgradeOfPackages),
-                new Deed("loss of two machines", 5, THREE, TroubleDeeds::lossOfTwo),
-                new Deed("long weekend", 6, THREE, TroubleDeeds::longWeekend),
-                new Deed("second failure", 12, THREE, TroubleDeeds::secondFailure),
-                new Deed("stopped replay", 4, THREE, TroubleDeeds::stoppedReplay),
-                new Deed("lost disk", 5, THREE, TroubleDeeds::lostDisk),
-                new Deed("copied file", 4, THREE, TroubleDeeds::copiedFile),
+                new Deed("upgrade of packages", 5, Deeds::outlivesOne, TroubleDeeds::upgradeOfPackages),
+                new Deed("loss of two machines", 5, Deeds::outlivesOne, TroubleDeeds::lossOfTwo),
+                new Deed("long weekend", 6, Deeds::outlivesOne, TroubleDeeds::longWeekend),
+                new Deed("second failure", 12, Deeds::outlivesOne, TroubleDeeds::secondFailure),
+                new Deed("stopped replay", 4, Deeds::outlivesOne, TroubleDeeds::stoppedReplay),
+                new Deed("lost disk", 5, Deeds::outlivesOne, TroubleDeeds::lostDisk),
+                new Deed("copied file", 4, Deeds::outlivesOne, TroubleDeeds::copiedFile),
                 new Deed("server stopped in a pause", 5, cluster -> true, TroubleDeeds::stoppedInPause));
     }
 

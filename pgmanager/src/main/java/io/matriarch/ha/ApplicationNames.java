@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -195,7 +194,7 @@ public final class ApplicationNames {
     Decision applied(Decision decision) {
         List<Effect> effects = new ArrayList<>();
         decision.effects().forEach(effect -> effects.add(effect instanceof Effect.SetStandbyNames set
-                ? new Effect.SetStandbyNames(StandbyRule.renamed(set.names(), bearer())) : effect));
+                ? new Effect.SetStandbyNames(StandbyRule.renamed(set.names(), this::streamsAs)) : effect));
         boolean goesOn = effects.stream().noneMatch(effect -> effect instanceof Effect.Fence || effect instanceof Effect.Begin
                 || effect instanceof Effect.SetStandbyNames);
         if (counts(now.shared()) && goesOn) { // before the key is written: the store may not answer while commits go on
@@ -208,8 +207,8 @@ public final class ApplicationNames {
         return new Decision(decision.rule(), decision.reason(), effects, decision.memory(), next, notes);
     }
 
-    private UnaryOperator<String> bearer() {
-        return name -> name.endsWith(NOBODY) ? StandbyRule.PLACEHOLDER.value()
+    private String streamsAs(String name) {
+        return name.endsWith(NOBODY) ? StandbyRule.PLACEHOLDER.value()
                 : members.stream().filter(member -> member.value().equals(name)).map(this::name).findFirst().orElse(name);
     }
 

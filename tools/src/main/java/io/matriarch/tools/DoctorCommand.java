@@ -34,7 +34,7 @@ final class DoctorCommand implements Callable<Integer> {
     private OutputFormat format;
 
     @Mixin
-    private HelpOption help;
+    HelpOption help;
 
     DoctorCommand(MatriarchCommand root) {
         this.root = root;

@@ -43,7 +43,7 @@ final class EventsCommand implements Runnable {
     private OutputFormat format;
 
     @Mixin
-    private HelpOption help;
+    HelpOption help;
 
     EventsCommand(MatriarchCommand root) {
         this.root = root;

@@ -42,7 +42,7 @@ final class SetupFiles {
         this.force = force;
     }
 
-    /** @return whether the passwords are those of before */
+    /** Writes the files, and tells whether the passwords are those of before. */
     boolean write(ClusterPlan plan) {
         try {
             boolean again = isMadeBefore();

@@ -149,8 +149,9 @@ class ServerEndIT extends TwoMembers {
     private static List<Connection> busy(TestMember member, int number) throws SQLException {
         List<Connection> connections = new ArrayList<>();
         for (int i = 0; i < number; i++) {
-            Connection connection = member.connect();
-            connections.add(connection);
+            connections.add(member.connect()); // all first: a login among busy backends is slow, and they starve the tests beside this one
+        }
+        for (Connection connection : connections) {
             Thread thread = new Thread(() -> {
                 try (Statement s = connection.createStatement()) {
                     // busy, without memory, and over by itself whatever becomes of the test
@@ -162,6 +163,8 @@ class ServerEndIT extends TwoMembers {
             thread.setDaemon(true);
             thread.start();
         }
+        TestMember.await("all are busy", () -> String.valueOf(number).equals(member.quietly(
+                "SELECT count(*) FROM pg_stat_activity WHERE state = 'active' AND query LIKE '%END LOOP%' AND pid <> pg_backend_pid()")));
         return connections;
     }
 

@@ -15,12 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A recovery may take longer than every limit: what was replayed is not thrown away. */
-@Tag("beside")
 class SlowRecoveryIT {
 
     private static final Duration START = Duration.ofSeconds(30);

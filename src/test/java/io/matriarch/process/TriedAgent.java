@@ -90,7 +90,7 @@ final class TriedAgent implements AutoCloseable {
 
     /** @param drop whether to become the account of the servers */
     TriedAgent start(List<String> words, Map<String, String> environment, boolean drop) throws IOException {
-        List<String> command = new ArrayList<>(drop ? account.prefix() : List.of());
+        List<String> command = new ArrayList<>(drop ? account.agentPrefix() : List.of());
         command.addAll(words);
         command.addAll(List.of("agent", site().configFile().toString()));
         ProcessBuilder builder = new ProcessBuilder(command).directory(Path.of("/").toFile());

@@ -48,7 +48,7 @@ public record ServerAccount(Optional<String> dropTo) {
     }
 
     /** As {@link #prefix} for an agent, which may raise its priority as its unit permits it; only root can grant that. */
-    List<String> agentPrefix() {
+    public List<String> agentPrefix() {
         List<String> prefix = prefix();
         if (!prefix.isEmpty()) {
             prefix.addAll(prefix.size() - 1, List.of("--inh-caps=+sys_nice", "--ambient-caps=+sys_nice"));

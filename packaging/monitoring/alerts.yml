@@ -126,6 +126,13 @@ groups:
         annotations:
           summary: The peer of {{ $labels.name }} in cluster {{ $labels.scope }} is out of touch with the Raft leader
           description: "Which peers reach each other: matriarch raft status"
+      - alert: MatriarchRouterWithoutPrimary
+        expr: matriarch_router_servers{port="primary"} == 0 and on (scope) max by (scope) (patroni_primary) == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: The router of {{ $labels.name }} leads no client to the primary of cluster {{ $labels.scope }}
+          description: "Its log says why: journalctl -u matriarch -g router"
       - alert: MatriarchCertificateEnds
         expr: matriarch_certificate_end_seconds - time() < 14 * 86400
         labels: {severity: warning}

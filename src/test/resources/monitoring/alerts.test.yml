@@ -239,6 +239,22 @@ tests:
             exp_annotations:
               summary: "The peer of node2 in cluster main is out of touch with the Raft leader"
               description: "Which peers reach each other: matriarch raft status"
+  - name: MatriarchRouterWithoutPrimary, but not for replicas, nor in a standby cluster
+    interval: 15s
+    input_series:
+      - {series: 'patroni_primary{scope="main",name="node1",instance="node1:8008",job="matriarch"}', values: 1x20}
+      - {series: 'matriarch_router_servers{scope="main",name="node2",instance="node2:8008",job="matriarch",port="primary"}', values: 0x20}
+      - {series: 'matriarch_router_servers{scope="main",name="node2",instance="node2:8008",job="matriarch",port="replicas"}', values: 0x20}
+      - {series: 'patroni_primary{scope="standby",name="far1",instance="far1:8008",job="matriarch"}', values: 0x20}
+      - {series: 'matriarch_router_servers{scope="standby",name="far1",instance="far1:8008",job="matriarch",port="primary"}', values: 0x20}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: MatriarchRouterWithoutPrimary
+        exp_alerts:
+          - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, port: primary, severity: critical}
+            exp_annotations:
+              summary: "The router of node2 leads no client to the primary of cluster main"
+              description: "Its log says why: journalctl -u matriarch -g router"
   - name: MatriarchCertificateEnds, one of thirteen days and one of a year
     interval: 15s
     input_series:
@@ -346,5 +362,6 @@ tests:
       - {eval_time: 70m, alertname: MatriarchLoopHangs, exp_alerts: []}
       - {eval_time: 70m, alertname: MatriarchMachineStandsStill, exp_alerts: []}
       - {eval_time: 70m, alertname: MatriarchPeerOutOfTouch, exp_alerts: []}
+      - {eval_time: 70m, alertname: MatriarchRouterWithoutPrimary, exp_alerts: []}
       - {eval_time: 70m, alertname: MatriarchCertificateEnds, exp_alerts: []}
       - {eval_time: 70m, alertname: MatriarchFinding, exp_alerts: []}

@@ -81,7 +81,7 @@ final class FakeWorld {
     GroupStatus group = new GroupStatus("/service", GroupStatus.Formation.FORMED, List.of(), "", List.of());
     SortedMap<String, String> objections = new TreeMap<>(Map.of("a:1", "", "b:1", ""));
     Optional<String> scope = Optional.of("batman");
-    private final ReplicatedStore replicated = new MemoryReplicatedStore();
+    final ReplicatedStore replicated = new MemoryReplicatedStore();
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 

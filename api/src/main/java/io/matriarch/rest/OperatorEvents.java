@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Notes in the journal what operators did: who, from which address, and what became of it. */
 final class OperatorEvents {
@@ -20,8 +19,6 @@ final class OperatorEvents {
             "POST reinitialize", "reinitialize", "PATCH config", "config", "PUT config", "config");
     /** What a switchover or a restart may be asked with. */
     private static final List<String> WISHES = List.of("leader", "candidate", "member", "scheduled_at", "schedule", "role", "restart_pending", "force", "from_leader");
-    /** Its text is no secret. */
-    private static final String MODE = "synchronous_mode";
 
     private final RestPorts ports;
 
@@ -63,13 +60,13 @@ final class OperatorEvents {
         String name = action;
         String text;
         if (action.equals("config")) {
-            Map<String, Object> changes = changes(before, asked, request.method().equals("PUT"));
-            if (changes.isEmpty()) {
+            ConfigChange change = ConfigChange.of(before, asked, request.method().equals("PUT"));
+            if (change.changes().isEmpty()) {
                 return;
             }
-            facts.put("changes", changes);
-            name = !changes.containsKey("pause") ? action : DynamicConfig.isOn(asked.get("pause")) ? "pause" : "resume";
-            text = (reply.status() < 300 ? "changed the configuration: " : "could not change the configuration: ") + String.join(", ", changes.keySet());
+            facts.put("changes", change.changes());
+            name = change.action();
+            text = change.text(reply.status() < 300);
         } else {
             Map<String, Object> wishes = new LinkedHashMap<>(asked);
             wishes.keySet().retainAll(WISHES);
@@ -77,39 +74,5 @@ final class OperatorEvents {
             text = action + (reply.isErrorPage() ? ": status " + reply.status() : ": " + reply.body());
         }
         ports.journal().add(new JournalEvent(came, new MemberName(ports.name()), name, text, facts));
-    }
-
-    /** The settings that are no longer what they were. Texts may hold secrets, so only their names are told. */
-    private static Map<String, Object> changes(Map<String, Object> before, Map<String, Object> asked, boolean whole) {
-        Map<String, Object> old = new TreeMap<>();
-        Map<String, Object> fresh = new TreeMap<>();
-        flatten("", before, old);
-        flatten("", asked, fresh);
-        Map<String, Object> changes = new TreeMap<>();
-        fresh.forEach((key, value) -> {
-            boolean removes = value == null && old.keySet().stream().anyMatch(known -> known.equals(key) || known.startsWith(key + "."));
-            boolean sets = value != null && !String.valueOf(value).equals(String.valueOf(old.get(key)));
-            if (removes || sets) {
-                changes.put(key, told(key, value));
-            }
-        });
-        if (whole) {
-            old.keySet().stream().filter(key -> !fresh.containsKey(key)).forEach(key -> changes.put(key, "removed"));
-        }
-        return changes;
-    }
-
-    private static Object told(String key, Object value) {
-        return value == null ? "removed" : value instanceof Number || value instanceof Boolean || key.equals(MODE) ? value : "changed";
-    }
-
-    private static void flatten(String prefix, Map<?, ?> map, Map<String, Object> into) {
-        map.forEach((key, value) -> {
-            if (value instanceof Map<?, ?> section) {
-                flatten(prefix + key + ".", section, into);
-            } else {
-                into.put(prefix + key, value);
-            }
-        });
     }
 }

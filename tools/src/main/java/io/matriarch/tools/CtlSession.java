@@ -2,11 +2,14 @@ package io.matriarch.tools;
 
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.JournalEvent;
 import io.matriarch.config.ClientConfig;
 import io.matriarch.rest.ClusterDocument;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** One run of a command on one cluster: its configuration, its store, its operator. One thread. */
 final class CtlSession implements AutoCloseable {
@@ -57,6 +60,20 @@ final class CtlSession implements AutoCloseable {
     /** As {@link CtlContext#warn}. */
     void warn(String text) {
         root.context().warn(text);
+    }
+
+    Operator operator() {
+        return Operator.of(root.context().environment());
+    }
+
+    /** Notes in the journal what this command has written to the store itself. The change stands also where that fails. */
+    void note(String action, String text, Map<String, Object> facts) {
+        Operator operator = operator();
+        Map<String, Object> all = new TreeMap<>(facts);
+        all.putAll(Map.of("by", operator.user(), "from", operator.host()));
+        if (!CommandJournal.append(store.replicated(), keys(), new JournalEvent(root.context().clock().instant(), CommandJournal.NAME, action, text, all))) {
+            warn("The change is made, and may be missing in the journal: the store has not confirmed the event");
+        }
     }
 
     MemberApi api() {

@@ -3,6 +3,7 @@ package io.matriarch.tools;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.config.DynamicCheck;
 import io.matriarch.dcs.WriteResult;
+import io.matriarch.rest.ConfigChange;
 import io.matriarch.rest.ConfigPlan;
 import java.util.List;
 import java.util.Map;
@@ -115,6 +116,8 @@ final class EditConfigCommand implements Callable<Integer> {
                     + "); look with show-config");
         }
         session.terminal().line("Configuration changed");
+        ConfigChange change = ConfigChange.of(config.document(), changed, true);
+        session.note(change.action(), change.text(true), Map.of("changes", change.changes()));
     }
 
     private Map<String, Object> changed(Terminal terminal, Map<String, Object> document) {

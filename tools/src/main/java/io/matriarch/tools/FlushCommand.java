@@ -96,5 +96,6 @@ final class FlushCommand implements Runnable {
         if (!session.store().clearFailover(pending.get().modified()).isApplied()) {
             throw new CtlError("the scheduled switchover was changed by somebody else meanwhile, or the store did not answer");
         }
+        session.note("cancel switchover", "cancel switchover: removed from the store, since no member answered", Map.of());
     }
 }

@@ -205,6 +205,7 @@ final class LeaderChange {
         if (result instanceof WriteResult.Unknown unknown) {
             throw new CtlError("it is not known whether the request was stored: " + unknown.why());
         }
+        session.note(request.action(), request.action() + ": asked for in the store, since the member did not answer", Map.of("asked", request.body()));
     }
 
     private static String title(String action) {

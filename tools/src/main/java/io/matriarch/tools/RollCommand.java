@@ -7,9 +7,6 @@ import io.matriarch.tools.roll.RollException;
 import io.matriarch.tools.roll.RollMember;
 import io.matriarch.tools.roll.RollOrder;
 import io.matriarch.tools.roll.RollStore;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -154,16 +151,8 @@ final class RollCommand implements Runnable {
         if (session.store().read().members().isEmpty()) {
             throw new CtlError("cluster " + session.cluster() + " has no members. Check its name");
         }
-        store.lock("roll " + kind + " by " + System.getProperty("user.name") + " on " + hostName() + ", process " + ProcessHandle.current().pid()
+        store.lock("roll " + kind + " by " + session.operator().user() + " on " + session.operator().host() + ", process " + ProcessHandle.current().pid()
                 + ", since " + root.context().clock().instant().truncatedTo(ChronoUnit.SECONDS));
-    }
-
-    private static String hostName() {
-        try {
-            return Files.readAllLines(Path.of("/proc/sys/kernel/hostname")).get(0);
-        } catch (IOException e) {
-            return "an unknown host";
-        }
     }
 
     private static long versionNumber(String text) {

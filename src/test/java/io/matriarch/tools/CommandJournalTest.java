@@ -1,0 +1,43 @@
+package io.matriarch.tools;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.matriarch.cluster.ClusterKeys;
+import io.matriarch.cluster.JournalEvent;
+import io.matriarch.dcs.StoreDcs;
+import io.matriarch.dcs.WriteResult;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** What commands that write the store themselves leave in the journal. */
+class CommandJournalTest {
+
+    private final FakeWorld world = new FakeWorld();
+
+    private List<JournalEvent> events() {
+        try (StoreDcs dcs = new StoreDcs(world.replicated, ClusterKeys.of("/service", "batman"))) {
+            return StoppedCluster.events(dcs);
+        }
+    }
+
+    @Test
+    void eachChangeIsNotedWithItsAuthorAndWithoutItsTexts() {
+        assertEquals(0, world.run("", "edit-config", "--force", "-s", "ttl=20", "-p", "archive_command=push --key hunter2"));
+        assertEquals(0, world.run("", "edit-config", "--force", "-s", "pause=true"));
+        List<JournalEvent> events = events();
+        assertEquals(List.of("config changed the configuration: postgresql.parameters.archive_command, ttl", "pause changed the configuration: pause"),
+                events.stream().map(event -> event.name() + " " + event.text()).toList());
+        assertEquals(System.getProperty("user.name"), events.get(0).facts().get("by"));
+        assertEquals(Operator.of(Map.of()).host(), events.get(0).facts().get("from"));
+        assertFalse(events.get(0).line().contains("hunter2"), events.get(0).line());
+    }
+
+    @Test
+    void aChangeThatWasNotMadeIsNotNoted() {
+        world.write = new WriteResult.Rejected("changed");
+        assertEquals(1, world.run("", "edit-config", "--force", "-s", "ttl=20"));
+        assertEquals(List.of(), events());
+    }
+}

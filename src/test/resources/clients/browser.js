@@ -10,6 +10,8 @@ const {chromium} = require('playwright-core');
 const [executablePath, pictures, hosts, both] = process.argv.slice(2);
 const PATIENCE_MS = 60000;
 const SCREENS = [['phone', {width: 375, height: 740}, 'dark'], ['wide', {width: 1280, height: 900}, 'light']];
+/** A zoom of 200 % leaves a wide screen half of its pixels. */
+const ZOOMED = {width: 640, height: 450};
 const problems = [];
 let browser;
 let page;
@@ -46,6 +48,11 @@ const commands = {
 
   async picture(name, ...patterns) {
     await commands.see(...patterns);
+    if (both === 'true') {
+      await page.setViewportSize(ZOOMED);
+      await page.screenshot({path: `${pictures}/${name}-zoomed.png`, caret: 'initial'});
+      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), ZOOMED.width, `${name} scrolls sideways at 200 %`);
+    }
     for (const [screen, size, colorScheme] of both === 'true' ? SCREENS : [SCREENS[taken++ % 2]]) {
       await page.setViewportSize(size);
       await page.emulateMedia({colorScheme});
@@ -79,17 +86,20 @@ const commands = {
 
   transferred: () => page.evaluate(() => performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0)),
 
-  /** Nine loads without the cache, sorted. */
+  /** Nine loads without the cache, each until the frame with the verdict; sorted. */
   async loadTimes() {
     const fresh = await browser.newPage();
     const session = await fresh.context().newCDPSession(fresh);
     const times = [];
+    await fresh.addInitScript(() => {
+      window.verdictShown = new Promise(resolve => new MutationObserver(() => document.querySelector('h1')
+        && requestAnimationFrame(() => setTimeout(() => resolve(Math.round(performance.now()))))).observe(document, {childList: true, subtree: true}));
+    });
     while (times.length < 9) {
       await session.send('Network.clearBrowserCache');
       await fresh.goto(page.url());
+      times.push(await fresh.evaluate(() => window.verdictShown));
       await fresh.locator('#writes canvas').waitFor();
-      times.push(await fresh.evaluate(() => new Promise(resolve => new PerformanceObserver(list => list.getEntriesByName('first-contentful-paint')
-        .forEach(paint => resolve(Math.round(paint.startTime)))).observe({type: 'paint', buffered: true}))));
     }
     await fresh.close();
     return times.sort((a, b) => a - b);

@@ -180,6 +180,27 @@ class ExaminationTest {
     }
 
     @Test
+    void aLostSlotIsTheTroubleOfItsReplicaAndIsToldOnce() {
+        Patient patient = new Patient();
+        patient.plant("a", "server.slots.0.status", "lost");
+        assertEquals(List.of("b"), membersWith(Check.WAL_GONE, patient));
+        patient.stopAt("b", 0x1FFFF00);
+        assertEquals(List.of("b"), membersWith(Check.WAL_GONE, patient));
+    }
+
+    @Test
+    void aCutLinkIsOneFindingForAllItsPorts() {
+        Patient patient = new Patient();
+        List.of("rest", "raft", "postgres").forEach(port -> patient.plant("a", "mesh.links.0." + port, "no connection to b:" + port));
+        assertEquals(List.of("It cannot reach the REST API, the Raft port and PostgreSQL of b, which others reach: no connection to b:rest, b:raft, b:postgres."),
+                patient.examine().stream().map(Finding::meaning).toList());
+    }
+
+    private static List<String> membersWith(Check check, Patient patient) {
+        return patient.examine().stream().filter(finding -> finding.check() == check).map(finding -> finding.member().orElseThrow().value()).toList();
+    }
+
+    @Test
     void whatIsNotKnownIsNoFault() {
         Patient patient = new Patient();
         patient.forget("b");

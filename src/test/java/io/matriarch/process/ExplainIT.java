@@ -1,10 +1,16 @@
 package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
+import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -29,17 +36,28 @@ import org.junit.jupiter.api.io.TempDir;
 class ExplainIT {
 
     private static final int MORE_THAN_ALLOWED = 3_000_000;
+    private static final String NEEDS_ROOT = "needs root, iproute2 and nftables";
 
+    private final NodeDisks disks = new NodeDisks();
+    private LocalNetwork network;
     private RunningCluster running;
 
     @BeforeAll
-    void start(@TempDir Path dir) {
-        running = RunningCluster.start(dir, LocalNetwork.loopback(), Replication.ASYNC);
+    void start(@TempDir Path temp) throws IOException {
+        Path dir = temp.toRealPath();
+        network = ServerAccount.isRoot() && Browser.program("nft").isPresent() && Browser.program("ip").isPresent() ? NamespaceNetwork.create(3) : LocalNetwork.loopback();
+        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
+        running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }), network,
+                Replication.ASYNC, ""), network.canCut() ? disks::mount : agent -> { });
     }
 
     @AfterAll
     void stop() {
-        running.close();
+        try (disks) {
+            if (running != null) {
+                running.close();
+            }
+        }
     }
 
     /** Asks on the node of one agent until the answer has all these words. */
@@ -52,6 +70,9 @@ class ExplainIT {
             });
         } catch (AssertionError e) {
             throw new AssertionError("expected " + exitCode + " and " + Arrays.toString(words) + ", was " + last[0], e);
+        }
+        if (Boolean.getBoolean("matriarch.test.long")) {
+            System.out.println(last[0]);
         }
         return last[0];
     }
@@ -80,10 +101,11 @@ class ExplainIT {
 
     @Test
     @Order(1)
-    void aPausedClusterAndOneWithoutASuccessor() throws IOException {
+    void aPausedClusterAndOneWithoutASuccessor() throws IOException, InterruptedException {
         LocalAgent primary = running.primary();
-        running.changeConfig(Map.of("pause", true));
-        awaitWords(primary, 1, "management is paused", "matriarch resume");
+        Matriarch.run("-c", primary.site().configFile().toString(), "edit-config", "--set", "pause=true", "--force");
+        awaitWords(primary, 1, "management is paused since ", " by " + System.getenv().getOrDefault("SUDO_USER", System.getProperty("user.name")) + " from ",
+                "nobody takes over", "matriarch resume");
         running.changeConfig(Map.of("pause", false));
         awaitWords(primary, 0, "Cluster demo works. " + primary.name() + " is the primary");
         for (LocalAgent replica : replicas()) {
@@ -91,7 +113,7 @@ class ExplainIT {
             Files.writeString(file, Files.readString(file) + "tags: {nofailover: true}\n");
             replica.rest().post("/reload", Map.of());
         }
-        awaitWords(primary, 1, "nobody can take over", "tag nofailover");
+        awaitWords(primary, 1, "nobody can take over", "tag nofailover", "matriarch reload demo ");
         for (LocalAgent replica : replicas()) {
             Path file = replica.site().configFile();
             Files.writeString(file, Files.readString(file).replace("tags: {nofailover: true}\n", ""));
@@ -110,7 +132,7 @@ class ExplainIT {
         String secret = primary.sql().ask("select rolpassword from pg_authid where rolname = 'replicator'").orElseThrow().get(0);
         alter(primary, "another");
         primary.sql().ask("select count(pg_terminate_backend(pid)) from pg_stat_replication");
-        awaitWords(primary, 1, "password authentication failed for user \"replicator\"");
+        awaitWords(primary, 1, "password authentication failed for user \"replicator\"", "No data is lost by that", "give it the passwords of the others");
         alter(primary, secret);
         running.awaitWhole();
     }
@@ -157,6 +179,67 @@ class ExplainIT {
         receivers.forEach(receiver -> signal("CONT", receiver));
         running.awaitWhole();
         running.assertNothingLost();
+    }
+
+    @Test
+    @Order(5)
+    void oneLinkIsCut() {
+        assumeTrue(network instanceof NamespaceNetwork, NEEDS_ROOT);
+        List<LocalAgent> replicas = replicas();
+        NamespaceNetwork links = (NamespaceNetwork) network;
+        links.block(running.cluster().agents().indexOf(replicas.get(0)), running.cluster().agents().indexOf(replicas.get(1)));
+        try {
+            awaitWords(running.primary(), 1, "Cluster demo works.", replicas.get(0).name() + ": It cannot reach the REST API, the Raft port and PostgreSQL of "
+                    + replicas.get(1).name() + ", which others reach", "No data is lost by that", "matriarch setup --check");
+        } finally {
+            links.unblock();
+        }
+        running.awaitWhole();
+    }
+
+    /** The pause keeps the agent from copying the replica anew by itself, which it does after twenty seconds. */
+    @Test
+    @Order(6)
+    void aReplicaThatCannotFollow() throws IOException, InterruptedException {
+        LocalAgent primary = running.primary();
+        LocalAgent replica = running.replica();
+        running.changeConfig(Map.of("pause", true, "postgresql", Map.of("parameters", Map.of("max_slot_wal_keep_size", "32MB", "wal_keep_size", "16MB"))));
+        running.await("the limit counts", () -> primary.sql().ask("show max_slot_wal_keep_size").equals(Optional.of(List.of("32MB"))));
+        String receiver = replica.sql().ask("select pid from pg_stat_wal_receiver").orElseThrow().get(0);
+        signal("STOP", receiver);
+        running.await("its slot is lost", () -> {
+            running.await("the other replica has it all", () -> primary.sql().ask("select count(*) from pg_replication_slots where slot_name <> '" + replica.name()
+                    + "' and pg_current_wal_lsn() - restart_lsn < 100000").equals(Optional.of(List.of("1"))));
+            primary.sql().ask("select pg_logical_emit_message(true, 'test', 'x'), pg_switch_wal()");
+            primary.sql().ask("checkpoint");
+            return primary.sql().ask("select slot_name from pg_replication_slots where wal_status = 'lost'").equals(Optional.of(List.of(replica.name())));
+        });
+        signal("CONT", receiver);
+        awaitWords(primary, 1, primary.name() + " has removed the WAL that follows: it cannot catch up", "No data is lost by that",
+                replica.name() + ": Copy it anew: matriarch reinit demo " + replica.name());
+        running.changeConfig(Map.of("pause", false, "postgresql", Map.of("parameters", Map.of("max_slot_wal_keep_size", "-1", "wal_keep_size", "128MB"))));
+        Matriarch.run("-c", primary.site().configFile().toString(), "reinit", "demo", replica.name(), "--force");
+        running.awaitWhole();
+    }
+
+    @Test
+    @Order(7)
+    void theDiskOfThePrimaryIsFull() throws IOException {
+        assumeTrue(network.canCut(), NEEDS_ROOT);
+        LocalAgent full = running.primary();
+        LocalAgent asked = running.replica();
+        disks.fill(full);
+        String[] words = {full.name() + ": The disk of " + full.site().dataDir() + " (data) has ", "A full disk stops PostgreSQL, and destroys no data",
+            "du -xh --max-depth=2 " + full.site().dataDir()};
+        awaitWords(asked, 1, words);
+        running.await("another member takes over", () -> {
+            full.sql().ask("select pg_logical_emit_message(true, 'test', 'x'), pg_switch_wal()");
+            return running.cluster().primary().filter(primary -> !primary.equals(full)).isPresent();
+        });
+        assertTrue(awaitWords(asked, 1, words).contains("; until then it was " + full.name()));
+        disks.enlarge(full);
+        running.awaitWhole();
+        awaitWords(asked, 0, "Cluster demo works.");
     }
 
     private static void signal(String name, String process) {

@@ -79,6 +79,21 @@ class ExplainCommandTest {
     }
 
     @Test
+    void theHolderOfTheLockIsNoPrimaryBeforeItsPromotion() {
+        world.replies.put("a", FakeWorld.replica(POSITION, POSITION - 700, ""));
+        assertEquals(2, world.run("", "explain"));
+        assertEquals("""
+                Cluster batman has NO PRIMARY. Writes fail.
+                  a  holds the leader lock, and is not promoted yet: 700 bytes of its log are still to be replayed
+                To do:
+                  wait a few seconds, and ask again: matriarch explain
+                """, world.out());
+        world.config.put("standby_cluster", Map.of("host", "far"));
+        world.run("", "explain");
+        assertTrue(world.out().contains("Cluster batman works. a leads this standby cluster."), world.out());
+    }
+
+    @Test
     void aPause() {
         world.config.put("pause", true);
         assertEquals(1, world.run("", "explain"));

@@ -7,6 +7,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.doctor.Finding;
 import io.matriarch.ha.PeerReport;
+import io.matriarch.ha.StandbyCluster;
 import io.matriarch.ha.Succession;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.PeerReports;
@@ -27,7 +28,7 @@ import java.util.TreeMap;
  * @param current  whether the store has a majority; else the view is what one peer had last
  * @param reports  of the members that answer
  * @param events   of all members, oldest first
- * @param findings of the doctor, who is asked when something is wrong; empty before that
+ * @param findings of the doctor; empty when that was not asked
  * @param zone     of the operator
  * @param dated    whether moments are told as {@code 2026-12-22T03:04:10Z}, for a program that shows them in the zone of its reader
  */
@@ -70,9 +71,10 @@ public record Evidence(String cluster, ClusterView view, boolean current, Map<Me
         return view.leader().map(LeaderLock::holder);
     }
 
-    /** Whether somebody leads and answers. Without a majority the lock in the view proves nothing, and the role has to. */
+    /** Whether the holder of the lock is the primary. A standby leader is known by its lock alone, which proves nothing without a majority. */
     public boolean works() {
-        return leader().map(reports::get).filter(report -> report.running() && (current || report.role() == PostgresRole.PRIMARY)).isPresent();
+        return leader().map(reports::get).filter(PeerReport::running).filter(report -> report.role() == PostgresRole.PRIMARY
+                || (current && (report.role() == PostgresRole.STANDBY_LEADER || StandbyCluster.of(view.config().document()).isPresent()))).isPresent();
     }
 
     public Succession.Outlook outlook() {

@@ -13,12 +13,10 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -31,9 +29,19 @@ public record Explanation(List<String> lines, int exitCode) {
 
     private static final double MILLIS = 1000.0;
     private static final Duration RECENT = Duration.ofDays(1);
-    /** What the doctor finds that stops a member now; all else is said by the doctor alone. */
-    private static final Set<Check> CAUSES = EnumSet.of(Check.DISK_DATA, Check.DATA_UNUSABLE, Check.RAFT_SPACE, Check.HBA_MESH, Check.NET_PARTIAL,
-            Check.WAL_GONE, Check.STANDBY_PARAMS, Check.POSTGRES_TWICE, Check.POSTMASTER_SILENT);
+    /** The causes are what the doctor finds that stops a member now, each with what it costs; all else is said by the doctor alone. */
+    private static final Map<Check, String> CAUSES = Map.of(
+            Check.DISK_DATA, "A full disk stops PostgreSQL, and destroys no data.",
+            Check.DATA_UNUSABLE, "This copy of the data may be lost; those of the others are not.",
+            Check.RAFT_SPACE, "That costs a vote, and no data.",
+            Check.HBA_MESH, "No data is lost by that, but a replica that may not log in falls behind.",
+            Check.NET_PARTIAL, "No data is lost by that, but neither can replicate from the other.",
+            Check.WAL_GONE, "No data is lost by that, but this replica is of no use.",
+            Check.STANDBY_PARAMS, "No data is lost by that, but this replica falls behind.",
+            Check.POSTGRES_TWICE, "A server that no agent manages may take writes, which a failover loses.",
+            Check.POSTMASTER_SILENT, "No data is lost by that, but new clients get no answer.",
+            Check.SYNC_MISSING, "No acknowledged commit is lost by that.");
+    private static final String WAIT = "wait a few seconds, and ask again: matriarch explain";
     private static final String WRONG_PASSWORD = "password authentication failed";
 
     public static Explanation of(Evidence seen) {
@@ -126,14 +134,15 @@ public record Explanation(List<String> lines, int exitCode) {
             }
             String problem = member.record().extra().get("problem") instanceof String text ? ": " + text : "";
             if (!report.running()) {
-                toDo(member.name(), "look at the log of " + member.name() + ", whose PostgreSQL does not run" + problem);
+                if (!hasCause(member.name())) {
+                    toDo(member.name(), "look at the log of " + member.name() + ", whose PostgreSQL does not run" + problem);
+                }
                 return member.record().state() + problem;
             }
             long behind = Math.max(0, primary.position().value() - report.position().value());
             String state = member.record().replicationState().orElse(member.record().state());
             boolean streams = state.equals("streaming");
-            boolean explained = causes().stream().anyMatch(finding -> finding.check() != Check.WAL_GONE && finding.member().equals(Optional.of(member.name())));
-            if (!streams && behind > 0 && !explained) {
+            if (!streams && behind > 0 && !hasCause(member.name())) {
                 Optional<String> why = lastOf(member.name(), "REPLACE_LEFT_BEHIND", "CUT_OFF", "FOLLOW_AGAIN", "FOLLOW").map(event -> " (" + event.text() + ")");
                 toDo(member.name(), "if " + member.name() + " does not catch up" + why.orElse("") + ", copy it anew from the primary, which loses nothing: matriarch reinit "
                         + cluster + " " + member.name());
@@ -151,6 +160,12 @@ public record Explanation(List<String> lines, int exitCode) {
                 withoutMajority(silent);
                 return;
             }
+            if (seen.leader().map(reports::get).filter(PeerReport::running).isPresent()) {
+                lines.add("  " + seen.leader().orElseThrow() + "  holds the leader lock, and is not promoted yet: " + reports.get(seen.leader().orElseThrow()).unreplayed()
+                        + " bytes of its log are still to be replayed");
+                deeds.put(WAIT, Optional.empty());
+                return;
+            }
             seen.leader().ifPresent(name -> lines.add("  " + name + "  holds the leader lock, and " + (reports.containsKey(name)
                     ? "its PostgreSQL is not ready: " + seen.view().member(name).map(member -> member.record().state()).orElse("unknown")
                     + lastOf(name, "START_PRIMARY").map(event -> ". It ended by itself at " + seen.time(event.at())).orElse("")
@@ -159,7 +174,7 @@ public record Explanation(List<String> lines, int exitCode) {
             outlook.successors().forEach(name -> lines.add("  " + name + "  can lead, and does so as soon as the lock is free"));
             obstacles(outlook);
             if (!outlook.successors().isEmpty()) {
-                deeds.put("wait a few seconds, and ask again: matriarch explain", Optional.empty());
+                deeds.put(WAIT, Optional.empty());
                 return;
             }
             silent.forEach(name -> toDo(name, "start " + name + ", which loses nothing: systemctl start matriarch" + host(name)));
@@ -201,17 +216,31 @@ public record Explanation(List<String> lines, int exitCode) {
         }
 
         private void findings() {
-            for (Finding finding : causes()) {
-                String where = finding.member().map(name -> name + ": ").orElse("");
-                lines.add("  " + where + finding.meaning());
+            if (!causes().isEmpty()) {
+                lines.add("What is wrong:");
+            }
+            causes().stream().collect(Collectors.groupingBy(Finding::check, LinkedHashMap::new, Collectors.toList())).forEach((check, found) -> {
+                found.forEach(this::cause);
+                lines.add("  " + CAUSES.get(check));
+            });
+        }
+
+        private void cause(Finding finding) {
+            String where = finding.member().map(name -> name + ": ").orElse("");
+            lines.add("  " + where + finding.meaning());
+            if (finding.check() != Check.SYNC_MISSING || deeds.isEmpty()) { // what is to be done about the replicas has been said
                 deeds.put(where + (finding.meaning().contains(WRONG_PASSWORD)
                         ? "give it the passwords of the others, under postgresql.authentication in its configuration file, then: matriarch reload " + cluster
                         : finding.remedy()), finding.member());
             }
         }
 
+        private boolean hasCause(MemberName member) {
+            return causes().stream().anyMatch(finding -> finding.member().equals(Optional.of(member)));
+        }
+
         private List<Finding> causes() {
-            return seen.findings().stream().filter(finding -> finding.severity() == Severity.CRITICAL && CAUSES.contains(finding.check())).toList();
+            return seen.findings().stream().filter(finding -> finding.severity() == Severity.CRITICAL && CAUSES.containsKey(finding.check())).toList();
         }
 
         private String pausedSince() {

@@ -34,7 +34,8 @@ final class DiskChecks {
                     "The Raft log has " + Words.bytes(volume.free()) + " left, and the peer stops when that is used up.", "Make room there: df -h "
                     + Words.shell(volume.path())));
             disks.syncMillis().filter(millis -> millis > SLOW_MILLIS).ifPresent(millis -> slow(name, disks, millis, found));
-            if (!disks.unwritable().isEmpty()) {
+            boolean full = disks.volume(DiskFacts.DATA).filter(volume -> volume.free() < Words.MIB).isPresent(); // disk-data has said why
+            if (!disks.unwritable().isEmpty() && !full) {
                 found.add(Check.DATA_UNUSABLE, Severity.CRITICAL, name, "Nothing can be written to the data directory: " + disks.unwritable() + ".",
                         "See the disk and its errors: findmnt -T " + disks.volume(DiskFacts.DATA).map(volume -> Words.shell(volume.path()))
                         .orElse("DIRECTORY") + "; dmesg | tail");

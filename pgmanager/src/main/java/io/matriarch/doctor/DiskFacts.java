@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param oldestSegment name of the oldest file of WAL; empty when there is none
  * @param unwritable    why nothing can be written to the data directory; empty when that can be done
- * @param syncMillis    what it takes to make a small write beside the Raft log durable, the median of a few; absent without a peer
+ * @param syncMillis    what it takes to make a small write beside the Raft log durable, the median of a few; absent without a peer, or when the write fails
  */
 public record DiskFacts(List<Volume> volumes, String oldestSegment, String unwritable, Optional<Long> syncMillis) {
 

@@ -5,6 +5,8 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.doctor.MeshFacts.Link;
 import io.matriarch.ha.PeerReport;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Whether the members reach each other. Who answers nobody is no matter of the network. */
@@ -39,15 +41,14 @@ final class MeshChecks {
     }
 
     private static void ports(MemberName name, Link link, boolean runs, Findings found) {
-        closed(name, link, "REST API", link.rest(), found);
-        closed(name, link, "Raft port", link.raft(), found);
-        closed(name, link, "PostgreSQL", runs ? link.postgres() : "", found);
-    }
-
-    private static void closed(MemberName name, Link link, String what, String problem, Findings found) {
-        if (!problem.isEmpty()) {
-            found.add(Check.NET_PARTIAL, Severity.CRITICAL, name, "It cannot reach the " + what + " of " + link.member() + ", which others reach: "
-                    + problem + ".",
+        Map<String, String> closed = new LinkedHashMap<>();
+        closed.put("the REST API", link.rest());
+        closed.put("the Raft port", link.raft());
+        closed.put("PostgreSQL", runs ? link.postgres() : "");
+        closed.values().removeIf(String::isEmpty);
+        if (!closed.isEmpty()) {
+            found.add(Check.NET_PARTIAL, Severity.CRITICAL, name, "It cannot reach " + String.join(", ", closed.keySet()).replaceFirst(", ([^,]+)$", " and $1") + " of "
+                    + link.member() + ", which others reach: " + String.join("; ", closed.values()).replace("; no connection to ", ", ") + ".",
                     "See what is in between, from " + name + ": matriarch setup --check; then open the port in the firewall");
         }
     }

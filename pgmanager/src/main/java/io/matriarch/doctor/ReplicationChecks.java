@@ -98,7 +98,7 @@ final class ReplicationChecks {
 
     private static void few(MemberName leader, String setting, long is, String why, long better, Findings found) {
         found.add(Check.SENDERS_FEW, Severity.WARNING, leader, setting + " is " + is + ", and " + why + ".",
-                "matriarch edit-config -p " + setting + "=" + better + ", then restart the members");
+                "matriarch edit-config -p " + setting + "=" + better + ", then: matriarch roll restart");
     }
 
     private static void logical(ClusterFacts cluster, MemberName leader, ServerFacts primary, Findings found) {
@@ -114,7 +114,7 @@ final class ReplicationChecks {
     private static void rewind(ClusterFacts cluster, MemberName name, ServerFacts server, Findings found) {
         if ("off".equals(server.settings().get("data_checksums")) && "off".equals(server.settings().get("wal_log_hints"))) {
             found.add(Check.REWIND_IMPOSSIBLE, Severity.WARNING, name, "After a failover it has to be copied anew, since pg_rewind needs data checksums or wal_log_hints.",
-                    "matriarch edit-config -p wal_log_hints=on, then: matriarch restart " + Words.shell(cluster.cluster()) + " " + Words.shell(name));
+                    "matriarch edit-config -p wal_log_hints=on, then: matriarch roll restart " + Words.shell(cluster.cluster()));
         }
     }
 

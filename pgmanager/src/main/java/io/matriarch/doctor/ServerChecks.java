@@ -57,8 +57,7 @@ final class ServerChecks {
         String running = server.version() / MAJOR + "." + server.version() % MAJOR;
         if (server.programs().matches("\\d+[.]\\d+") && !server.programs().equals(running)) {
             found.add(Check.PG_BINARY_NEWER, Severity.WARNING, name, "PostgreSQL " + running + " runs, and its programs on disk are "
-                    + server.programs() + ".",
-                    "matriarch restart " + Words.shell(cluster.cluster()) + " " + Words.shell(name));
+                    + server.programs() + ".", "matriarch roll postgres " + Words.shell(cluster.cluster()));
         }
     }
 

@@ -34,7 +34,7 @@ final class SettingsChecks {
             if (member.record().extra().get("pending_restart_reason") instanceof Map<?, ?> reasons) {
                 found.add(Check.RESTART_PENDING, Severity.HINT, name, "Settings wait for a restart of its PostgreSQL: "
                         + String.join(", ", reasons.keySet().stream().map(String::valueOf).toList()) + ".",
-                        "matriarch restart " + Words.shell(cluster.cluster()) + " " + Words.shell(name));
+                        "matriarch roll restart " + Words.shell(cluster.cluster()));
             }
         });
     }

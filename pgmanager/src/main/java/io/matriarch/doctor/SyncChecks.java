@@ -37,7 +37,7 @@ final class SyncChecks {
             boolean strict = DynamicConfig.isOn(cluster.dynamic().get("synchronous_mode_strict"));
             found.add(Check.SYNC_MISSING, strict ? Severity.CRITICAL : Severity.WARNING, "Replication is to be synchronous, and no replica is: "
                     + (strict ? "commits wait for ever." : "commits are acknowledged that only the primary has."),
-                    "See what keeps the replicas from streaming: matriarch explain");
+                    "See what keeps each replica from being synchronous: matriarch explain MEMBER");
         }
     }
 }

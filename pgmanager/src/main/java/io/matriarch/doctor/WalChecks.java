@@ -29,19 +29,25 @@ final class WalChecks {
     static void look(ClusterFacts cluster, Findings found) {
         cluster.servers((name, server) -> {
             Optional<Volume> disk = cluster.members().get(name).disks().flatMap(disks -> disks.volume(DiskFacts.WAL));
-            server.slots().forEach(slot -> slot(cluster.cluster(), name, slot, disk, found));
+            server.slots().forEach(slot -> slot(cluster, name, slot, disk, found));
             unbounded(cluster, name, server, found);
             server.archiver().filter(Archiver::fails).ifPresent(archiver -> archiving(name, archiver, found));
         });
         cluster.leader().ifPresent(leader -> gone(cluster, leader, found));
     }
 
-    private static void slot(String cluster, MemberName member, Slot slot, Optional<Volume> disk, Findings found) {
+    private static void slot(ClusterFacts cluster, MemberName member, Slot slot, Optional<Volume> disk, Findings found) {
         String drop = "When nobody needs it: SELECT pg_drop_replication_slot(" + Words.literal(slot.name()) + ")";
-        if (slot.status().equals("lost")) {
+        Optional<MemberName> user = cluster.view().members().keySet().stream().filter(name -> !slot.logical() && SlotName.of(name).equals(slot.name())).findFirst();
+        if (slot.status().equals("lost") && user.isPresent()) {
+            if (cluster.leader().equals(Optional.of(member)) && !isStranded(cluster, user.get())) { // else that is said, with its position
+                found.add(Check.WAL_GONE, Severity.CRITICAL, user.get(), member + " has removed the WAL that the slot " + slot.name()
+                        + " kept for it: it cannot catch up.", reinit(cluster, user.get()));
+            }
+        } else if (slot.status().equals("lost")) {
             found.add(Check.WAL_GONE, Severity.CRITICAL, member, "The WAL that the slot " + slot.name()
                     + " needs has been removed: who uses it cannot go on.",
-                    slot.logical() ? drop : "Make the replica anew that uses it: matriarch reinit " + Words.shell(cluster) + " MEMBER");
+                    slot.logical() ? drop : "Make the replica anew that uses it. " + drop);
         } else if (slot.retained() > MUCH) {
             Optional<Duration> full = disk.flatMap(Volume::secondsToFull).map(Duration::ofSeconds).filter(left -> left.compareTo(SOON) < 0);
             boolean tight = disk.filter(volume -> volume.free() < slot.retained()).isPresent();
@@ -74,26 +80,29 @@ final class WalChecks {
                 + ", and WAL is kept until it succeeds.", "See why in PostgreSQL's log, and try by hand what this says: SHOW archive_command");
     }
 
-    /** A replica that does not stream, and whose next segment the primary has no more. */
     private static void gone(ClusterFacts cluster, MemberName leader, Findings found) {
-        Optional<MemberFacts> primary = Optional.ofNullable(cluster.members().get(leader));
+        cluster.view().members().keySet().stream().filter(name -> isStranded(cluster, name)).forEach(name -> found.add(Check.WAL_GONE, Severity.CRITICAL, name,
+                "It stopped at " + cluster.reports().get(name).position() + ", and " + leader + " has removed the WAL that follows: it cannot catch up.",
+                reinit(cluster, name)));
+    }
+
+    private static String reinit(ClusterFacts cluster, MemberName replica) {
+        return "Copy it anew: matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(replica);
+    }
+
+    /** Whether a replica does not stream, and the primary has its next segment no more. */
+    private static boolean isStranded(ClusterFacts cluster, MemberName name) {
+        Optional<MemberFacts> primary = cluster.leader().filter(leader -> !leader.equals(name)).map(cluster.members()::get);
         long segment = primary.flatMap(MemberFacts::server).flatMap(server -> server.number("wal_segment_size")).orElse(0L);
         String oldest = primary.flatMap(MemberFacts::disks).map(DiskFacts::oldestSegment).orElse("");
         if (segment == 0 || oldest.length() != NAME) {
-            return;
+            return false;
         }
         long first = (Long.parseLong(oldest.substring(UPPER_HALF, NUMBER), HEX) << Integer.SIZE)
                 + Long.parseLong(oldest.substring(NUMBER), HEX) * segment;
-        cluster.view().members().forEach((name, member) -> {
-            PeerReport report = cluster.reports().get(name);
-            boolean streams = member.record().replicationState().filter("streaming"::equals).isPresent();
-            boolean restores = Optional.ofNullable(cluster.members().get(name)).flatMap(MemberFacts::server).filter(server -> server.isOn("restores"))
-                    .isPresent();
-            if (report != null && report.running() && !name.equals(leader) && !streams && !restores && report.position().value() < first) {
-                found.add(Check.WAL_GONE, Severity.CRITICAL, name, "It stopped at " + report.position() + ", and " + leader
-                        + " has removed the WAL that follows: it cannot catch up.",
-                        "matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(name));
-            }
-        });
+        PeerReport report = cluster.reports().get(name);
+        boolean streams = cluster.view().member(name).flatMap(member -> member.record().replicationState()).filter("streaming"::equals).isPresent();
+        boolean restores = Optional.ofNullable(cluster.members().get(name)).flatMap(MemberFacts::server).filter(server -> server.isOn("restores")).isPresent();
+        return report != null && report.running() && !streams && !restores && report.position().value() < first;
     }
 }

@@ -88,6 +88,14 @@ class LooksTest {
     }
 
     @Test
+    void aTrialWriteThatFailsLeavesTheVolumesKnown() throws Exception {
+        file("raft/doctor.tmp/in-the-way", "");
+        DiskFacts facts = new DiskLook(() -> new Tick(0)).look(config("listen: 127.0.0.1:8008"));
+        assertEquals(List.of(DiskFacts.RAFT), facts.volumes().stream().map(DiskFacts.Volume::holds).toList());
+        assertEquals(Optional.empty(), facts.syncMillis());
+    }
+
+    @Test
     void theDisksAndTheOldestSegment() throws Exception {
         file("data/PG_VERSION", "15\n");
         for (String segment : List.of("000000030000000000000004", "000000020000000000000005", "0000000200000001000000FF", "00000002.history")) {

@@ -41,7 +41,7 @@ final class ExplainCommand implements Callable<Integer> {
     private List<String> about = List.of();
 
     @Mixin
-    private HelpOption help;
+    HelpOption help;
 
     ExplainCommand(MatriarchCommand root) {
         this.root = root;
@@ -101,21 +101,20 @@ final class ExplainCommand implements Callable<Integer> {
         ClusterView view = known.view();
         MemberApi api = session.api();
         MemberAnswers status = new MemberAnswers(view, api, "patroni");
+        // a full disk or a cut link shows in no status
+        Optional<MemberAnswers> facts = failover.isPresent() ? Optional.empty() : Optional.of(new MemberAnswers(view, api, "doctor"));
         List<JournalEvent> events = EventsOfMembers.read(session, view, api, Optional.empty());
         Map<MemberName, String> documents = status.within(STATUS);
         Instant now = root.context().clock().instant();
         Evidence seen = Evidence.of(session.cluster(), view, known.current(), documents, events, now, root.context().clock().getZone());
-        Explanation explanation = Explanation.of(seen);
         if (failover.isPresent()) {
             ExplanationOfPast.failover(seen, failover.get()).forEach(session.terminal()::line);
             return 0;
         }
-        if (explanation.exitCode() != 0 && !documents.isEmpty()) {
-            Map<MemberName, String> facts = new MemberAnswers(view, api, "doctor").within(DoctorCommand.FACTS);
-            seen = seen.with(Diagnosis.of(session.cluster(), view, documents, facts, now).findings());
-            explanation = Explanation.of(seen);
+        if (!documents.isEmpty()) {
+            seen = seen.with(Diagnosis.of(session.cluster(), view, documents, facts.orElseThrow().within(DoctorCommand.FACTS), now).findings());
         }
-        Explanation told = member.isPresent() ? ExplanationOfPast.member(seen, member.get()) : explanation;
+        Explanation told = member.isPresent() ? ExplanationOfPast.member(seen, member.get()) : Explanation.of(seen);
         told.lines().forEach(session.terminal()::line);
         session.store().remark().ifPresent(session.terminal()::line);
         return told.exitCode();

@@ -18,10 +18,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Measures the disks of a member, and writes a small file that is gone at once. */
 final class DiskLook {
 
+    private static final Logger LOG = LoggerFactory.getLogger(DiskLook.class);
     /** Base backups leave out files of this name. */
     private static final String TEMPORARY = "pgsql_tmp.matriarch-doctor";
     private static final int SYNCS = 5;
@@ -53,8 +56,7 @@ final class DiskLook {
         if (raft.isPresent()) {
             volumes.add(volume(DiskFacts.RAFT, raft.get()));
         }
-        return new DiskFacts(volumes, founded ? oldest(data.resolve("pg_wal")) : "", "", raft.isPresent() ? Optional.of(syncMillis(raft.get()))
-                : Optional.empty());
+        return new DiskFacts(volumes, founded ? oldest(data.resolve("pg_wal")) : "", "", raft.isPresent() ? syncMillis(raft.get()) : Optional.empty());
     }
 
     private Volume volume(String holds, Path directory) throws IOException {
@@ -77,13 +79,19 @@ final class DiskLook {
         return oldest;
     }
 
-    private static long syncMillis(Path directory) throws IOException {
+    /** Empty when the trial write fails: on a full disk the volumes are wanted most. */
+    private static Optional<Long> syncMillis(Path directory) {
         List<Long> times = new ArrayList<>();
-        for (int i = 0; i < SYNCS; i++) {
-            times.add(syncNanos(directory.resolve("doctor.tmp")));
+        try {
+            for (int i = 0; i < SYNCS; i++) {
+                times.add(syncNanos(directory.resolve("doctor.tmp")));
+            }
+        } catch (IOException e) {
+            LOG.debug("The disk of {} cannot be timed", directory, e);
+            return Optional.empty();
         }
         Collections.sort(times);
-        return Duration.ofNanos(times.get(SYNCS / 2)).toMillis();
+        return Optional.of(Duration.ofNanos(times.get(SYNCS / 2)).toMillis());
     }
 
     /** What it takes to write a new file so that it outlasts a power cut. */

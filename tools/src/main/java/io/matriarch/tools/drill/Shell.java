@@ -24,7 +24,7 @@ public final class Shell {
     }
 
     /** @throws DrillException when it fails, with what it said */
-    static void must(List<String> command) {
+    public static void must(List<String> command) {
         Ended ended = run(command);
         if (ended.code() != 0) {
             throw new DrillException(String.join(" ", command) + " failed: " + ended.output().strip());

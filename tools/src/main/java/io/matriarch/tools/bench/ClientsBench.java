@@ -37,7 +37,10 @@ public final class ClientsBench {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     /** Until HAProxy's checks have failed twice at the former primary. */
     private static final Duration HAPROXY_CHECKS = Duration.ofSeconds(2);
-    /** Java compiles the driver meanwhile, and sessions are not new any more. */
+    /** The quiet times show what a login costs anyway. Java compiles the driver meanwhile, which would take a processor from the cluster. */
+    private static final int QUIET_TIMES = 8;
+    private static final Duration QUIET = Duration.ofSeconds(5);
+    /** After the warm-up the sessions are not new any more. */
     private static final Duration WARM_UP = Duration.ofSeconds(3);
 
     private final Path home;
@@ -65,7 +68,9 @@ public final class ClientsBench {
             cluster.startAll();
             awaitWhole(cluster);
             List<String> routers = RoutedCluster.routers(cluster, RoutedCluster.PRIMARY_PORT);
-            all(new Way(tls ? "routers, TLS" : "routers", cluster, routers, Habit.RECONNECTING, tls));
+            Way way = new Way(tls ? "routers, TLS" : "routers", cluster, routers, Habit.RECONNECTING, tls);
+            measure(way, "5 s without work", QUIET_TIMES, () -> Wait.pause(QUIET));
+            all(way);
             if (!tls) {
                 measure(new Way("routers, kept connections", cluster, routers, Habit.PERSISTENT, false), "switchover", switchovers, () -> switchOver(cluster));
                 haproxy(cluster);

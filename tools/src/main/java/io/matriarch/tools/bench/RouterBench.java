@@ -34,6 +34,8 @@ public final class RouterBench {
 
     private static final int IDLE = 5000;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** Thousands of backends that end at once take the processors from the agent for longer than its lease. */
+    private static final Duration BETWEEN_ENDS = Duration.ofMillis(3);
     private static final int WARM_UP_SECONDS = 5;
     private static final Pattern RATE = Pattern.compile("(?s)actually processed: (\\d+).*tps = ([0-9.]+)");
     /** The first message of a client that wants TLS; the server answers with one byte. */
@@ -149,6 +151,7 @@ public final class RouterBench {
         } finally {
             for (Socket socket : sockets) {
                 socket.close();
+                Wait.pause(BETWEEN_ENDS);
             }
             Wait.until(() -> node.processes().size() < 100, Duration.ofMillis(500), PATIENCE);
         }

@@ -125,7 +125,7 @@ const BODY = {
         <p class="note"><b>Plan: ${run.plan.summary}</b><br>${run.plan.outcome}</p>
         <ol class="steps">${run.plan.steps.map(step => html`<li>${sentence(step)}</li>`)}</ol>`
       : html`<p class="note down"><b>This would be refused:</b> ${run.plan.refusal}</p>`}
-      ${run.fields.patch ? html`<pre tabindex="0">${JSON.stringify(run.fields.patch, null, 2)}</pre>` : nothing}
+      ${run.fields.patch ? html`<pre>${JSON.stringify(run.fields.patch, null, 2)}</pre>` : nothing}
       ${run.plan.remarks.map(remark => html`<p>${sentence(remark)}</p>`)}
     </div>
     ${run.plan.possible ? command(run.plan.command) : nothing}

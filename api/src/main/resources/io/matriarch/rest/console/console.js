@@ -2,9 +2,6 @@
 import {html, render, nothing} from './lit-html.js';
 import {clock, duration, time} from './format.js';
 import * as sections from './sections.js';
-import {members} from './members.js';
-import {history, outageDialog} from './history.js';
-import {actionButton, actionDialog} from './actions.js';
 
 /** The agent sends an event every second. */
 const STALE_MS = 2700;
@@ -15,7 +12,9 @@ let stream;
 let heard = 0;
 let connected = 0;
 let staleTimer;
-let curves;
+let loading;
+/** The modules of all that is below the verdict: they are fetched after its first frame, which they would delay by half. */
+let parts;
 
 function hear(agentTime) {
   heard = Date.now();
@@ -43,6 +42,17 @@ function toggleUtc() {
   draw();
 }
 
+const details = button => html`
+  ${parts.members(state, button)}
+  <div class="pair">${sections.quorum(state)}${sections.leftBehind(state)}</div>
+  ${parts.history(state, heard + clock.offset)}
+  <div class="pair">
+    <section class="card"><h2>Replay lag <small>up to an hour back</small></h2><div id="lag" class="chart"></div></section>
+    <section class="card"><h2>Write rate <small>WAL per second</small></h2><div id="writes" class="chart"></div></section>
+  </div>
+  ${sections.findings(state)}
+  ${sections.journal(state)}`;
+
 const page = (stale, button) => html`
   <header>
     <p class="brand"><img src="console/icon.svg" alt="" width="28" height="28"><span>Matriarch</span><b>${state.cluster}</b></p>
@@ -56,18 +66,10 @@ const page = (stale, button) => html`
     ${sections.banners(state, button)}
     ${sections.verdict(state, stale)}
     ${sections.leadership(state)}
-    ${members(state, button)}
-    <div class="pair">${sections.quorum(state)}${sections.leftBehind(state)}</div>
-    ${history(state, heard + clock.offset)}
-    <div class="pair">
-      <section class="card"><h2>Replay lag <small>up to an hour back</small></h2><div id="lag" class="chart"></div></section>
-      <section class="card"><h2>Write rate <small>WAL per second</small></h2><div id="writes" class="chart"></div></section>
-    </div>
-    ${sections.findings(state)}
-    ${sections.journal(state)}
+    ${parts ? details(button) : nothing}
   </main>
   <footer>Matriarch ${state.version} · times in ${clock.utc ? 'UTC' : 'your zone'} · <a href="console/licences.txt">licences</a></footer>
-  ${actionDialog(state, stale)}${outageDialog()}`;
+  ${parts?.actionDialog(state, stale)}${parts?.outageDialog()}`;
 
 function draw() {
   if (!state) {
@@ -76,9 +78,14 @@ function draw() {
   }
   const stale = document.hidden || Date.now() - heard > STALE_MS;
   document.title = `${stale ? '' : `${sections.headline(state)} · `}${state.cluster} · Matriarch`;
-  render(page(stale, actionButton(state, stale)), document.body);
-  curves ??= import('./curves.js'); // the largest part comes after the verdict
-  curves.then(module => module.update(state, stale));
+  render(page(stale, parts?.actionButton(state, stale) ?? (() => nothing)), document.body);
+  parts?.update(state, stale);
+  loading ??= requestAnimationFrame(() => setTimeout(loadParts));
+}
+
+async function loadParts() {
+  parts = Object.assign({}, ...await Promise.all(['./members.js', './history.js', './actions.js', './curves.js'].map(name => import(name))));
+  draw();
 }
 
 addEventListener('redraw', draw);

@@ -24,7 +24,7 @@ export const outageDialog = () => html`
   <dialog id="outage" aria-labelledby="outage-title">${opened ? html`<div class="stack">
     <h2 id="outage-title">${title(opened.outage)}</h2>
     <p>${time(opened.outage.began)}: ${sentence(opened.outage.cause)}. Writes stopped for ${duration(opened.outage.seconds)}. ${opened.outage.loss}</p>
-    ${opened.text ? html`<pre tabindex="0">${opened.text}</pre>` : nothing}
+    ${opened.text ? html`<pre>${opened.text}</pre>` : nothing}
     <div class="buttons"><button @click=${event => event.target.closest('dialog').close()}>Close</button></div></div>` : nothing}
   </dialog>`;
 

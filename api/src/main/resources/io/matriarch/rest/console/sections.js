@@ -1,7 +1,6 @@
 // The sections of the page that are text: each turns a part of the state into a template.
 import {html, nothing} from './lit-html.js';
 import {age, command, duration, sentence, time} from './format.js';
-import {explain} from './history.js';
 
 const ICONS = {fine: 'M7 12.5l3.5 3.5L17 9', degraded: 'M12 6.5v7m0 3.9v.1', down: 'M8 8l8 8m0-8l-8 8', stale: 'M7 12h10'};
 const SEVERITIES = {critical: 'down', warning: 'degraded'};
@@ -48,7 +47,7 @@ export const leadership = ({leader, next, outages: [last]}) => !leader ? nothing
       <h2>Who leads, and why</h2>
       <p class="figure">${leader.name} ${leader.since ? html`<small>since ${time(leader.since)}</small>` : nothing}</p>
       <p>${leader.why ? html`Because ${sentence(leader.why)}. Writes stopped for ${duration(last.seconds)}.
-        <button class="link" @click=${() => explain(last)}>What happened</button>` : 'The journal knows no other leader before it.'}</p>
+        <button class="link" @click=${async () => (await import('./history.js')).explain(last)}>What happened</button>` : 'The journal knows no other leader before it.'}</p>
     </section>
     <section class="card">
       <h2>If ${leader.name} is lost now</h2>

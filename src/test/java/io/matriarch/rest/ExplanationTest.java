@@ -214,7 +214,9 @@ class ExplanationTest {
                   node1  holds the leader lock, and its PostgreSQL is not ready: stopped. No acknowledged commit is lost once it runs again
                   node2  cannot lead: does not answer
                   node3  cannot lead: does not answer
+                What is wrong:
                   node1: The disk of /data (data) has 0 bytes of 93 GB left.
+                  A full disk stops PostgreSQL, and destroys no data.
                 To do:
                   start node2, which loses nothing: systemctl start matriarch (on node2)
                   start node3, which loses nothing: systemctl start matriarch (on node3)
@@ -233,7 +235,9 @@ class ExplanationTest {
                   node2  streaming, 0 bytes behind
                   node3  does not follow, in archive recovery, 5000 bytes behind
                 If node1 is lost now, node2 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
+                What is wrong:
                   node3: Its replication user may not log in to node1, which it needs after a failover: password authentication failed for user 'replicator'.
+                  No data is lost by that, but a replica that may not log in falls behind.
                 To do:
                   node3: give it the passwords of the others, under postgresql.authentication in its configuration file, then: matriarch reload main
                 """);
@@ -282,7 +286,9 @@ class ExplanationTest {
                   node2  streaming, 0 bytes behind
                   node3  does not follow, in archive recovery, 5000 bytes behind
                 If node1 is lost now, node2 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
-                  node3: It cannot reach the PostgreSQL of node1, which others reach: no answer within 1 s.
+                What is wrong:
+                  node3: It cannot reach PostgreSQL of node1, which others reach: no answer within 1 s.
+                  No data is lost by that, but neither can replicate from the other.
                 To do:
                   node3: See what is in between, from node3: matriarch setup --check; then open the port in the firewall
                 """);

@@ -4,6 +4,7 @@ import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.ha.Drained;
+import io.matriarch.ha.Rule;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -134,6 +135,9 @@ public record Outage(Optional<MemberName> from, MemberName to, Instant began, In
 
     /** Why another member did not take over. */
     String whyNot(MemberName other) {
+        if (events.stream().anyMatch(event -> event.name().startsWith(Rule.HAND_OVER.name()))) {
+            return "the lock was handed to " + to + ", without a race";
+        }
         Optional<JournalEvent> own = events.stream().filter(event -> event.member().equals(other) && event.name().startsWith("RACE_NOT")).findFirst();
         if (own.isPresent()) {
             return own.get().facts().get("notes") instanceof List<?> notes && !notes.isEmpty() ? String.valueOf(notes.get(0)) : own.get().text();

@@ -4,6 +4,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.doctor.AgentFacts.Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.regex.Pattern;
 
 /** The agents' own configuration: who gets in, what is protected, what is not read. */
 final class AgentChecks {
@@ -11,6 +12,7 @@ final class AgentChecks {
     private static final Duration WEEK = Duration.ofDays(7);
     private static final Duration MONTH = Duration.ofDays(30);
     private static final long OLD_BACKUP = Duration.ofDays(2).toSeconds();
+    private static final Pattern LOOPBACK = Pattern.compile("://(localhost|127(\\.\\d+){3}|\\[::1])[:/]");
 
     private AgentChecks() {
     }
@@ -38,7 +40,7 @@ final class AgentChecks {
             }
             agent.certificates().forEach(certificate -> end(cluster.now(), name, certificate, found));
         });
-        cluster.leader().map(cluster.members()::get).flatMap(MemberFacts::backups).ifPresent(backups -> backups(backups, found));
+        cluster.leader().map(cluster.members()::get).flatMap(MemberFacts::backups).ifPresent(backups -> backups(backups, isTrial(cluster), found));
     }
 
     private static void guard(String cluster, MemberName name, AgentFacts agent, Findings found) {
@@ -62,7 +64,16 @@ final class AgentChecks {
         }
     }
 
-    private static void backups(BackupFacts backups, Findings found) {
+    /** A cluster with all its members on loopback, as that of the demo, lives and dies with one machine: nobody keeps data there. */
+    private static boolean isTrial(ClusterFacts cluster) {
+        return cluster.view().members().size() > 1
+                && cluster.view().members().values().stream().allMatch(member -> member.record().connUrl().filter(LOOPBACK.asPredicate()).isPresent());
+    }
+
+    private static void backups(BackupFacts backups, boolean trial, Findings found) {
+        if (trial && backups.tool().isEmpty()) {
+            return;
+        }
         String see = "See what the tool says on the primary: " + (backups.tool().equals("wal-g") ? "wal-g backup-list" : "pgbackrest info");
         if (backups.tool().isEmpty()) {
             found.add(Check.BACKUP_OLD, Severity.HINT, "No backup tool is known here: replicas repeat a DROP TABLE at once, and only a backup undoes it.",

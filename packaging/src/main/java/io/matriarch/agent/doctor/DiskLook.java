@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -81,26 +80,26 @@ final class DiskLook {
 
     /** Empty when the trial write fails: on a full disk the volumes are wanted most. */
     private static Optional<Long> syncMillis(Path directory) {
-        List<Long> times = new ArrayList<>();
         try {
-            for (int i = 0; i < SYNCS; i++) {
-                times.add(syncNanos(directory.resolve("doctor.tmp")));
-            }
+            return Optional.of(syncNanos(directory.resolve("doctor.tmp"), 1 + SYNCS).stream().skip(1).sorted().toList().get(SYNCS / 2))
+                    .map(nanos -> Duration.ofNanos(nanos).toMillis());
         } catch (IOException e) {
             LOG.debug("The disk of {} cannot be timed", directory, e);
             return Optional.empty();
         }
-        Collections.sort(times);
-        return Optional.of(Duration.ofNanos(times.get(SYNCS / 2)).toMillis());
     }
 
-    /** What it takes to write a new file so that it outlasts a power cut. */
-    private static long syncNanos(Path file) throws IOException {
-        long begun = System.nanoTime();
+    /** What each of some durable writes of one block takes. The first makes the file; the others are as those to the Raft log, whose room is there. */
+    private static List<Long> syncNanos(Path file, int writes) throws IOException {
+        List<Long> times = new ArrayList<>();
         try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            out.write(ByteBuffer.allocate(BLOCK));
-            out.force(true);
-            return System.nanoTime() - begun;
+            while (times.size() < writes) {
+                long begun = System.nanoTime();
+                out.write(ByteBuffer.allocate(BLOCK), 0);
+                out.force(false);
+                times.add(System.nanoTime() - begun);
+            }
+            return times;
         } finally {
             Files.deleteIfExists(file);
         }
@@ -118,7 +117,7 @@ final class DiskLook {
         }
         try {
             if (running) {
-                syncNanos(data.resolve(TEMPORARY));
+                syncNanos(data.resolve(TEMPORARY), 1);
             } else {
                 FileChannel.open(known, StandardOpenOption.WRITE).close();
             }

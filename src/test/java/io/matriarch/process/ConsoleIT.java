@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -198,12 +197,7 @@ class ConsoleIT {
     @Order(6)
     void aPartitionIsNotTakenForALostPrimary() throws IOException {
         LocalAgent primary = running.primary();
-        running.await("a replica is the Raft leader", () -> {
-            Optional<LocalAgent> leader = running.cluster().raftLeader();
-            leader.filter(primary::equals).ifPresent(same -> running.cluster().handRaftLeadershipOn());
-            return leader.isPresent() && !leader.get().equals(primary);
-        });
-        LocalAgent third = running.cluster().raftLeader().orElseThrow();
+        LocalAgent third = running.raftLeaderAmongReplicas();
         LocalAgent cut = others(primary, third).get(0);
         open(third);
         browser.run("picture", "overview", "ALL IS WELL", "Written");

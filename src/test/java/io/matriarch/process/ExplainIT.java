@@ -185,12 +185,14 @@ class ExplainIT {
     @Order(5)
     void oneLinkIsCut() {
         assumeTrue(network instanceof NamespaceNetwork, NEEDS_ROOT);
-        List<LocalAgent> replicas = replicas();
+        LocalAgent primary = running.primary();
+        LocalAgent third = running.raftLeaderAmongReplicas();
+        LocalAgent cut = replicas().stream().filter(agent -> !agent.equals(third)).findFirst().orElseThrow();
         NamespaceNetwork links = (NamespaceNetwork) network;
-        links.block(running.cluster().agents().indexOf(replicas.get(0)), running.cluster().agents().indexOf(replicas.get(1)));
+        links.block(running.cluster().agents().indexOf(primary), running.cluster().agents().indexOf(cut));
         try {
-            awaitWords(running.primary(), 1, "Cluster demo works.", replicas.get(0).name() + ": It cannot reach the REST API, the Raft port and PostgreSQL of "
-                    + replicas.get(1).name() + ", which others reach", "No data is lost by that", "matriarch setup --check");
+            awaitWords(third, 1, "Cluster demo works.", cut.name() + ": It cannot reach the REST API, the Raft port and PostgreSQL of "
+                    + primary.name() + ", which others reach", "No data is lost by that", "matriarch setup --check");
         } finally {
             links.unblock();
         }
@@ -205,8 +207,10 @@ class ExplainIT {
         LocalAgent replica = running.replica();
         running.changeConfig(Map.of("pause", true, "postgresql", Map.of("parameters", Map.of("max_slot_wal_keep_size", "32MB", "wal_keep_size", "16MB"))));
         running.await("the limit counts", () -> primary.sql().ask("show max_slot_wal_keep_size").equals(Optional.of(List.of("32MB"))));
-        String receiver = replica.sql().ask("select pid from pg_stat_wal_receiver").orElseThrow().get(0);
-        signal("STOP", receiver);
+        String startup = replica.sql().ask("select pid from pg_stat_activity where backend_type = 'startup'").orElseThrow().get(0);
+        signal("STOP", startup); // it is what starts the next WAL receiver
+        running.await("it streams no more", () -> primary.sql().ask("select count(pg_terminate_backend(pid)) from pg_stat_replication where application_name = '"
+                + replica.name() + "'").equals(Optional.of(List.of("0"))));
         running.await("its slot is lost", () -> {
             running.await("the other replica has it all", () -> primary.sql().ask("select count(*) from pg_replication_slots where slot_name <> '" + replica.name()
                     + "' and pg_current_wal_lsn() - restart_lsn < 100000").equals(Optional.of(List.of("1"))));
@@ -214,7 +218,7 @@ class ExplainIT {
             primary.sql().ask("checkpoint");
             return primary.sql().ask("select slot_name from pg_replication_slots where wal_status = 'lost'").equals(Optional.of(List.of(replica.name())));
         });
-        signal("CONT", receiver);
+        signal("CONT", startup);
         awaitWords(primary, 1, primary.name() + " has removed the WAL that follows: it cannot catch up", "No data is lost by that",
                 replica.name() + ": Copy it anew: matriarch reinit demo " + replica.name());
         running.changeConfig(Map.of("pause", false, "postgresql", Map.of("parameters", Map.of("max_slot_wal_keep_size", "-1", "wal_keep_size", "128MB"))));

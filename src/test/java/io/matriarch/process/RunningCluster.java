@@ -85,6 +85,17 @@ final class RunningCluster implements AutoCloseable {
         return cluster.agents().stream().filter(a -> a != primary && a.isAlive()).findFirst().orElseThrow();
     }
 
+    /** Moves the Raft leadership to a replica, unless it is there: the link between the two other nodes can then be cut without a loss of the store. */
+    LocalAgent raftLeaderAmongReplicas() {
+        LocalAgent primary = primary();
+        await("a replica is the Raft leader", () -> {
+            Optional<LocalAgent> leader = cluster.raftLeader();
+            leader.filter(primary::equals).ifPresent(same -> cluster.handRaftLeadershipOn());
+            return leader.isPresent() && !leader.get().equals(primary);
+        });
+        return cluster.raftLeader().orElseThrow();
+    }
+
     /** Waits until a write is acknowledged that began from now on. */
     void awaitWrites() {
         long now = System.nanoTime();

@@ -244,6 +244,24 @@ class ExplanationTest {
     }
 
     @Test
+    void aPeerWithoutAMemberKeyIsSilent() {
+        facts.put(new MemberName("node2"), """
+                {"facts": {"program": "0.1.0", "peer": {"leads": true, "voters": [{"address": "node1:2380", "answers": true},
+                {"address": "node2:2380", "answers": true}, {"address": "witness:2380", "answers": false}]}}}""");
+        assertExplained(1, """
+                Cluster main works. node1 is the primary.
+                  node2  streaming, 0 bytes behind
+                  node3  streaming, 0 bytes behind
+                If node1 is lost now, node2 or node3 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
+                What is wrong:
+                  No further peer may fail: 2 of 3 answer, 2 are needed, and witness:2380 is silent.
+                  No data is lost by that, but with the next peer the cluster loses its primary.
+                To do:
+                  Open the way from the Raft leader to witness:2380 or, if no agent runs there: systemctl start matriarch
+                """);
+    }
+
+    @Test
     void aReplicaCannotFollow() {
         replication.put("node3", "in archive recovery");
         replica("node3", END - 5000, "");

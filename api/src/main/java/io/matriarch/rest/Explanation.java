@@ -30,17 +30,18 @@ public record Explanation(List<String> lines, int exitCode) {
     private static final double MILLIS = 1000.0;
     private static final Duration RECENT = Duration.ofDays(1);
     /** The causes are what the doctor finds that stops a member now, each with what it costs; all else is said by the doctor alone. */
-    private static final Map<Check, String> CAUSES = Map.of(
-            Check.DISK_DATA, "A full disk stops PostgreSQL, and destroys no data.",
-            Check.DATA_UNUSABLE, "This copy of the data may be lost; those of the others are not.",
-            Check.RAFT_SPACE, "That costs a vote, and no data.",
-            Check.HBA_MESH, "No data is lost by that, but a replica that may not log in falls behind.",
-            Check.NET_PARTIAL, "No data is lost by that, but neither can replicate from the other.",
-            Check.WAL_GONE, "No data is lost by that, but this replica is of no use.",
-            Check.STANDBY_PARAMS, "No data is lost by that, but this replica falls behind.",
-            Check.POSTGRES_TWICE, "A server that no agent manages may take writes, which a failover loses.",
-            Check.POSTMASTER_SILENT, "No data is lost by that, but new clients get no answer.",
-            Check.SYNC_MISSING, "No acknowledged commit is lost by that.");
+    private static final Map<Check, String> CAUSES = Map.ofEntries(
+            Map.entry(Check.DISK_DATA, "A full disk stops PostgreSQL, and destroys no data."),
+            Map.entry(Check.DATA_UNUSABLE, "This copy of the data may be lost; those of the others are not."),
+            Map.entry(Check.RAFT_SPACE, "That costs a vote, and no data."),
+            Map.entry(Check.HBA_MESH, "No data is lost by that, but a replica that may not log in falls behind."),
+            Map.entry(Check.NET_PARTIAL, "No data is lost by that, but neither can replicate from the other."),
+            Map.entry(Check.WAL_GONE, "No data is lost by that, but this replica is of no use."),
+            Map.entry(Check.STANDBY_PARAMS, "No data is lost by that, but this replica falls behind."),
+            Map.entry(Check.POSTGRES_TWICE, "A server that no agent manages may take writes, which a failover loses."),
+            Map.entry(Check.POSTMASTER_SILENT, "No data is lost by that, but new clients get no answer."),
+            Map.entry(Check.QUORUM_MARGIN, "No data is lost by that, but with the next peer the cluster loses its primary."),
+            Map.entry(Check.SYNC_MISSING, "No acknowledged commit is lost by that."));
     private static final String WAIT = "wait a few seconds, and ask again: matriarch explain";
     private static final String WRONG_PASSWORD = "password authentication failed";
 
@@ -240,7 +241,11 @@ public record Explanation(List<String> lines, int exitCode) {
         }
 
         private List<Finding> causes() {
-            return seen.findings().stream().filter(finding -> finding.severity() == Severity.CRITICAL && CAUSES.containsKey(finding.check())).toList();
+            // a silent peer is news only when no member key tells of it: it is a witness, or has been away for longer than ttl
+            boolean told = !reports.keySet().containsAll(seen.view().members().keySet())
+                    || seen.findings().stream().anyMatch(finding -> finding.check() == Check.NET_PARTIAL);
+            return seen.findings().stream().filter(finding -> finding.severity() == Severity.CRITICAL && CAUSES.containsKey(finding.check()))
+                    .filter(finding -> finding.check() != Check.QUORUM_MARGIN || !told).toList();
         }
 
         private String pausedSince() {

@@ -46,7 +46,7 @@ final class QuorumChecks {
             String names = silent.stream().map(Voter::address).collect(Collectors.joining(", "));
             found.add(Check.QUORUM_MARGIN, Severity.CRITICAL, "No further peer may fail: " + (voters - silent.size()) + " of " + voters
                     + " answer, " + needed + " are needed, and " + names + (silent.size() == 1 ? " is" : " are") + " silent.",
-                    "On the machine of " + silent.get(0).address() + ": systemctl start matriarch");
+                    "Open the way from the Raft leader to " + silent.get(0).address() + " or, if no agent runs there: systemctl start matriarch");
         }
     }
 

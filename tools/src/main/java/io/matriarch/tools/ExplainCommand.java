@@ -2,6 +2,7 @@ package io.matriarch.tools;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.rest.Diagnosis;
 import io.matriarch.rest.Evidence;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,8 @@ final class ExplainCommand implements Callable<Integer> {
 
     /** A member that takes longer is no successor now. */
     private static final Duration STATUS = Duration.ofSeconds(2);
+    /** The holder of a lock that is renewed is alive: on a busy machine, to call it silent would be a false alarm. */
+    private static final Duration STATUS_OF_THE_PRIMARY = Duration.ofSeconds(6);
     private static final Logger LOG = LoggerFactory.getLogger(ExplainCommand.class);
     private static final String FAILOVER = "failover";
 
@@ -101,18 +105,19 @@ final class ExplainCommand implements Callable<Integer> {
         ClusterView view = known.view();
         MemberApi api = session.api();
         MemberAnswers status = new MemberAnswers(view, api, "patroni");
-        // a full disk or a cut link shows in no status
-        Optional<MemberAnswers> facts = failover.isPresent() ? Optional.empty() : Optional.of(new MemberAnswers(view, api, "doctor"));
         List<JournalEvent> events = EventsOfMembers.read(session, view, api, Optional.empty());
-        Map<MemberName, String> documents = status.within(STATUS);
+        Map<MemberName, String> documents = new TreeMap<>(status.within(STATUS));
+        view.leader().map(LeaderLock::holder).filter(holder -> known.current() && !documents.containsKey(holder))
+                .ifPresent(holder -> status.of(holder, STATUS_OF_THE_PRIMARY).ifPresent(late -> documents.put(holder, late)));
         Instant now = root.context().clock().instant();
         Evidence seen = Evidence.of(session.cluster(), view, known.current(), documents, events, now, root.context().clock().getZone());
         if (failover.isPresent()) {
             ExplanationOfPast.failover(seen, failover.get()).forEach(session.terminal()::line);
             return 0;
         }
-        if (!documents.isEmpty()) {
-            seen = seen.with(Diagnosis.of(session.cluster(), view, documents, facts.orElseThrow().within(DoctorCommand.FACTS), now).findings());
+        if (!documents.isEmpty()) { // a full disk or a cut link shows in no status. Asked afterwards, since its looks would delay that
+            Map<MemberName, String> facts = new MemberAnswers(view, api, "doctor").within(DoctorCommand.FACTS);
+            seen = seen.with(Diagnosis.of(session.cluster(), view, documents, facts, now).findings());
         }
         Explanation told = member.isPresent() ? ExplanationOfPast.member(seen, member.get()) : Explanation.of(seen);
         told.lines().forEach(session.terminal()::line);

@@ -36,6 +36,11 @@ final class MemberAnswers {
         return answers;
     }
 
+    /** The answer of one member, at most so long after the question. */
+    Optional<String> of(MemberName member, Duration patience) {
+        return Optional.ofNullable(asked.get(member)).flatMap(answer -> await(answer, begun + patience.toNanos()));
+    }
+
     private static void onThreadOfItsOwn(Runnable question) {
         Thread thread = new Thread(question, "question");
         thread.setDaemon(true);

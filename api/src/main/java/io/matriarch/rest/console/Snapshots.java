@@ -35,6 +35,7 @@ final class Snapshots {
                     Snapshot.Server server) {
         List<Finding> findings = new ArrayList<>();
         answers.values().forEach(answer -> answer.findings().forEach(finding -> finding(finding).ifPresent(findings::add)));
+        findings.removeIf(finding -> finding.check() == Check.QUORUM_MARGIN); // up to a minute old, where the part on the group is of now
         Evidence seen = Evidence.of(found.cluster(), found.view(), found.current(), texts(answers), events, now, ZoneOffset.UTC).with(findings).asDated();
         return new Snapshot(seen, answers, lags, found.asOf(), server);
     }

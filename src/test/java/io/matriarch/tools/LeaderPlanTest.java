@@ -134,6 +134,14 @@ class LeaderPlanTest {
         assertTrue(plan.contains("\nThe time is the median of 3 earlier ones here, by the journals of the members.\n"), plan);
     }
 
+    @Test
+    void aFailoverRightAfterASwitchoverIsNotTakenForIt() {
+        world.journals.put("a", events("a", "06:00:00.000", "SWITCHOVER_STOPS", "07:00:00.000", "SWITCHOVER_STOPS"));
+        world.journals.put("b", events("b", "06:00:00.600", "SYNC_STEP", "06:00:00.900", "LEADING", "07:00:04.000", "ACQUIRE", "07:00:04.500", "LEADING"));
+        String plan = plan("switchover", "--plan");
+        assertTrue(plan.contains("No writes for about 0.6 s."), plan);
+    }
+
     private static MemberApi.Reply events(String member, String... timesAndNames) {
         List<String> events = new ArrayList<>();
         for (int i = 0; i < timesAndNames.length; i += 2) {

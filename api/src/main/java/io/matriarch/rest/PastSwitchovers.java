@@ -28,12 +28,21 @@ record PastSwitchovers(List<Duration> times) {
         for (int i = 0; i < sorted.size(); i++) {
             JournalEvent stop = sorted.get(i);
             if (stop.name().equals(Rule.SWITCHOVER_STOPS.name())) {
-                sorted.subList(i, sorted.size()).stream().filter(event -> event.name().equals(Rule.LEADING.name())).findFirst()
-                        .filter(next -> !next.member().equals(stop.member())).map(next -> gap(sorted, stop, next))
+                sorted.subList(i, sorted.size()).stream().filter(event -> ends(stop, event)).findFirst()
+                        .filter(next -> !next.member().equals(stop.member()) && !next.name().equals(Rule.ACQUIRE.name())).map(next -> gap(sorted, stop, next))
                         .filter(time -> time.compareTo(LONGEST) < 0).ifPresent(times::add);
             }
         }
         return new PastSwitchovers(times.subList(Math.max(0, times.size() - COUNTED), times.size()));
+    }
+
+    /**
+     * A new primary that sets its synchronous standbys takes writes a tick before its journal says so. A race for the lock means that the
+     * successor was lost, and what follows is a failover.
+     */
+    private static boolean ends(JournalEvent stop, JournalEvent event) {
+        return event.name().equals(Rule.LEADING.name()) || event.name().equals(Rule.ACQUIRE.name())
+                || (event.name().equals(Rule.SYNC_STEP.name()) && !event.member().equals(stop.member()));
     }
 
     private static Duration gap(List<JournalEvent> events, JournalEvent stop, JournalEvent next) {

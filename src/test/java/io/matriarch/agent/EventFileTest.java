@@ -6,13 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.loop.EventJournal;
-import io.matriarch.tools.drill.Wait;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -31,32 +30,50 @@ class EventFileTest {
         return new JournalEvent(AT.plusSeconds(number), new MemberName("a"), "ACQUIRE", "number " + number, Map.of());
     }
 
+    /** Writes at once: a write that comes after the test would race with the removal of the directory. */
+    private EventFile file() {
+        return new EventFile(directory, Runnable::run);
+    }
+
     private List<JournalEvent> events() {
-        return new EventFile(directory).read();
+        return file().read();
     }
 
     @Test
     void theNextAgentGoesOn() {
         EventJournal first = new EventJournal();
-        new EventFile(directory).keep(first);
+        file().keep(first);
         first.add(event(1));
         first.add(event(2));
-        assertTrue(Wait.until(() -> events().size() == 2, Duration.ofSeconds(20)), "both are written");
+        assertEquals(List.of(event(1), event(2)), events());
         EventJournal next = new EventJournal();
-        new EventFile(directory).keep(next);
+        file().keep(next);
         next.add(event(3));
         assertEquals(List.of(event(1), event(2), event(3)), next.events());
-        assertTrue(Wait.until(() -> events().size() == 3, Duration.ofSeconds(20)), "the third is written");
+        assertEquals(next.events(), events());
+    }
+
+    @Test
+    void theEndWritesWhatTheWriterHasNotGotTo() {
+        List<Runnable> later = new ArrayList<>();
+        EventFile file = new EventFile(directory, later::add);
+        file.write(event(1));
+        assertEquals(List.of(), events());
+
+        file.append();
+        assertEquals(List.of(event(1)), events());
+        later.forEach(Runnable::run);
+        assertEquals(List.of(event(1)), events());
     }
 
     @Test
     void theFileStaysSmall() throws IOException {
         EventJournal journal = new EventJournal();
         Files.writeString(directory.resolve("events"), String.join("\n", IntStream.range(0, 2 * EventJournal.KEPT).mapToObj(i -> event(i).line()).toList()) + "\n");
-        new EventFile(directory).keep(journal);
+        file().keep(journal);
         assertEquals(EventJournal.KEPT, journal.events().size());
         journal.add(event(5000));
-        assertTrue(Wait.until(() -> events().size() == EventJournal.KEPT, Duration.ofSeconds(20)), "it is shortened");
+        assertEquals(EventJournal.KEPT, events().size());
         assertEquals(event(5000), events().get(EventJournal.KEPT - 1));
         assertEquals(journal.events(), events());
     }
@@ -71,7 +88,7 @@ class EventFileTest {
     void aDirectoryThatCannotBeWrittenLeavesTheJournalInMemory() throws IOException {
         Files.createDirectory(directory.resolve("events"));
         EventJournal journal = new EventJournal();
-        EventFile file = new EventFile(directory);
+        EventFile file = file();
         file.keep(journal);
         journal.add(event(1));
         assertEquals(List.of(event(1)), journal.events());

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -74,6 +75,7 @@ final class Agent {
     private final MemberDoctor doctor;
     private final LiveConsole console;
     private final Routing routing;
+    private final Optional<EventFile> eventFile;
     private final Path dataDirectory;
     private volatile boolean admitted;
 
@@ -116,7 +118,8 @@ final class Agent {
                 () -> new LeaseId(1 + chance.nextLong(Long.MAX_VALUE - 1)), board), keeper, seen -> postgres.explained(Decider.decide(seen)));
         store.localState().ifPresent(loop::seeRenewals);
         EventJournal events = loop.journal().events();
-        config.raft().filter(raft -> raft.selfAddr().isPresent()).ifPresent(raft -> new EventFile(raft.dataDir()).keep(events));
+        eventFile = config.raft().filter(raft -> raft.selfAddr().isPresent()).map(raft -> new EventFile(raft.dataDir(), ForkJoinPool.commonPool()));
+        eventFile.ifPresent(kept -> kept.keep(events));
         SharedJournal.share(events, dcs, new MemberName(config.name()));
         if (postgres.server().filter(LocalPostgres::isLeftInPause).isPresent()) {
             LOG.info("PostgreSQL runs, and its cluster was paused when an agent last looked: it is left alone until the store is read");
@@ -342,5 +345,6 @@ final class Agent {
         postgres.close();
         dcs.close();
         store.close();
+        eventFile.ifPresent(EventFile::append);
     }
 }

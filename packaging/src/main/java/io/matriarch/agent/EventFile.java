@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,11 +30,14 @@ final class EventFile {
     private static final int LINES = 2 * EventJournal.KEPT;
 
     private final Path file;
+    private final Executor writer;
     private final Queue<JournalEvent> unwritten = new ConcurrentLinkedQueue<>();
     private int lines;
 
-    EventFile(Path raftDirectory) {
-        file = raftDirectory.resolve("events");
+    /** @param writer writes for the loop, which must not wait for the disk */
+    EventFile(Path raftDirectory, Executor writer) {
+        this.file = raftDirectory.resolve("events");
+        this.writer = writer;
     }
 
     /** Begins the journal with what the file has, and writes every event from then on. */
@@ -63,10 +67,11 @@ final class EventFile {
     /** Writes in the background. */
     void write(JournalEvent event) {
         unwritten.add(event);
-        Background.run(LOG, "write " + file, CompletableFuture.runAsync(this::append));
+        Background.run(LOG, "write " + file, CompletableFuture.runAsync(this::append, writer));
     }
 
-    private synchronized void append() {
+    /** Writes what has come since the last time; at the end of the agent too, whose last events tell of the hand-over. */
+    synchronized void append() {
         StringBuilder text = new StringBuilder();
         int more = 0;
         for (JournalEvent event = unwritten.poll(); event != null; event = unwritten.poll()) {

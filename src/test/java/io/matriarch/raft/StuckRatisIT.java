@@ -10,6 +10,7 @@ import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -79,6 +80,18 @@ class StuckRatisIT {
             assertFalse(threads.get(0).isAlive());
             TestPeers.await("something is committed", () -> peers.get(leader).store().propose(new Command.Put(Bytes.of("k"), Bytes.of("2"), 0, false),
                     Duration.ofSeconds(5)).join() instanceof ReplicatedStore.Outcome.Done);
+        }
+    }
+
+    /** With Ratis' own signal an entry can wait a tenth of a second to be applied. */
+    @Test
+    void theThreadThatAppliesEntriesWaitsForASignalThatIsNeverLost() throws Exception {
+        try (TestPeers peers = new TestPeers(root, 1).startAll()) {
+            TestPeers.put(peers.get(0).store(), "k", "1");
+            String own = peers.get(0).server().id() + "@";
+            TestPeers.await("it waits there", () -> Thread.getAllStackTraces().entrySet().stream()
+                    .filter(thread -> thread.getKey().getName().startsWith(own)).flatMap(thread -> Arrays.stream(thread.getValue()))
+                    .anyMatch(frame -> frame.getClassName().equals(UpdaterSignal.class.getName())));
         }
     }
 

@@ -13,9 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -23,7 +25,6 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
@@ -55,6 +56,8 @@ final class EmbeddedServer implements AutoCloseable {
     private final Timeouts timeouts;
     private final JointEntries joint;
     private final GroupOrders orders;
+    /** The group that was given an {@link UpdaterSignal} last. */
+    private final AtomicReference<RaftServer.Division> signalled = new AtomicReference<>();
     private volatile RaftServer.Division opened;
     private volatile Runnable whenSlow = () -> { };
 
@@ -191,6 +194,9 @@ final class EmbeddedServer implements AutoCloseable {
             RaftServer.Division division = server.getDivision(groupId);
             // throws until the log and the thread that applies it are there
             division.getInfo().getLastAppliedIndex();
+            if (!division.equals(signalled.getAndSet(division))) {
+                UpdaterSignal.install(division);
+            }
             opened = division;
             return Optional.of(division);
         } catch (IOException | IllegalStateException e) {

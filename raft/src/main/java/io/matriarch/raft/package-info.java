@@ -12,7 +12,7 @@
  * <li>Group commit (of what comes at the same time): {@link Together}, {@link Batches}, {@link BatchCodec},
  * {@link JointEntries}, {@link LastBatches}, {@link AppendOrder}, {@link CommitSpread}, {@link FollowerFeed}
  * <li>Applying the log: {@link StoreMachine}, {@link LoggedCalls}, {@link RecentCalls}, {@link AppliedState},
- * {@link PeerState}, {@link SnapshotFile}
+ * {@link PeerState}, {@link SnapshotFile}, {@link UpdaterSignal}
  * <li>Reads (that are proven to be current): {@link CurrentReads}, {@link LeaderReads}, {@link RemoteReads}, {@link Barriers},
  * {@link TermProof}, {@link Age}, {@link Contact}
  * <li>Watches: {@link WatchHub}, {@link WatchBatch}, {@link RemoteWatch}

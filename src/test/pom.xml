@@ -4,6 +4,10 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.matriarch</groupId><artifactId>matriarch</artifactId><version>0.1.0</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>tests</artifactId>
+  <properties>
+    <!-- .ci/run names "seeds" here, and runs the tests of that tag beside the others -->
+    <matriarch.test.apart>nothing</matriarch.test.apart>
+  </properties>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>packaging</artifactId></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
@@ -28,7 +32,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludedGroups>processors</excludedGroups>
+              <excludedGroups>processors,${matriarch.test.apart}</excludedGroups>
               <forkCount>2</forkCount>
             </configuration>
           </execution>
@@ -39,6 +43,7 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <groups>processors</groups>
+              <excludedGroups>${matriarch.test.apart}</excludedGroups>
             </configuration>
           </execution>
         </executions>

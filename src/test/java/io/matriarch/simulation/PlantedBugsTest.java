@@ -11,12 +11,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation can fail: it finds each planted defect within a few seeds, and finds nothing there without it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("seeds")
 class PlantedBugsTest {
 
     private static final int MOST_SEEDS = 60;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dmatriarch.sim.from=N} begins elsewhere, {@code -Dmatriarch.sim.seed=N} plays one and prints all of it.
  */
 @Tag("processors")
+@Tag("seeds")
 class SimulationTest {
 
     private static final int MOST_REPORTS = 5;

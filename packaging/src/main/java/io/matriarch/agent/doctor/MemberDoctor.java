@@ -45,6 +45,8 @@ public final class MemberDoctor implements AutoCloseable {
     /** Of the member key. */
     private static final String FIELD = "findings";
     private static final Duration ROUND = Duration.ofMinutes(1);
+    /** The configuration file is parsed for a round no more often, since that is the dearest part of it. */
+    private static final Duration FILE_AGAIN = Duration.ofMinutes(10);
     private static final Duration PATIENCE = Duration.ofMillis(3500);
     /** Whoever asks within it gets the same answer. */
     private static final Duration SAME = Duration.ofSeconds(1);
@@ -59,6 +61,7 @@ public final class MemberDoctor implements AutoCloseable {
     private volatile List<Finding> findings = List.of();
     /** Of the rounds alone. */
     private List<Finding> lastRound = List.of();
+    private volatile Optional<Remarked> remarked = Optional.empty();
     private volatile Optional<Tick> pausedSince = Optional.empty();
     private Optional<Background.Repetition> rounds = Optional.empty();
     private Map<String, Object> last = Map.of();
@@ -78,11 +81,14 @@ public final class MemberDoctor implements AutoCloseable {
                         Supplier<Optional<GroupStatus>> group, PeerProbe peers, Function<AgentConfig, ConfigurationRemarks> remarks) {
     }
 
+    private record Remarked(Tick at, ConfigurationRemarks found) {
+    }
+
     public MemberDoctor(AgentConfig config, Means means) {
         this.config = config;
         this.means = means;
         this.disks = new DiskLook(means.ticker());
-        this.agent = new AgentLook(means.file(), means.remarks());
+        this.agent = new AgentLook(means.file(), this::remarksOn);
         this.mesh = new MeshLook(looks, means.peers());
     }
 
@@ -93,6 +99,7 @@ public final class MemberDoctor implements AutoCloseable {
 
     public void reconfigure(AgentConfig read) {
         config = read;
+        remarked = Optional.empty();
     }
 
     /** What the last two rounds found; of the cluster as a whole only on the member that leads. */
@@ -117,6 +124,7 @@ public final class MemberDoctor implements AutoCloseable {
     public synchronized Map<String, Object> document() {
         Tick now = means.ticker().now();
         if (lastAt.filter(at -> now.since(at).compareTo(SAME) < 0).isEmpty()) {
+            remarked = Optional.empty();
             last = Map.of("facts", FactsDocument.write(facts(true)));
             lastAt = Optional.of(means.ticker().now());
         }
@@ -135,6 +143,13 @@ public final class MemberDoctor implements AutoCloseable {
             findings = Examination.lasting(lastRound, found);
             lastRound = found;
         }
+    }
+
+    private ConfigurationRemarks remarksOn(AgentConfig running) {
+        Tick now = means.ticker().now();
+        Remarked known = remarked.filter(old -> now.since(old.at).compareTo(FILE_AGAIN) < 0).orElseGet(() -> new Remarked(now, means.remarks().apply(running)));
+        remarked = Optional.of(known);
+        return known.found;
     }
 
     private Map<MemberName, PeerReport> reports(ClusterView view) {

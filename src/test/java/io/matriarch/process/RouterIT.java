@@ -179,7 +179,7 @@ class RouterIT {
     @Test
     void clientsThatReconnectSeeNoErrorInARestartOrAtTheStopOfThePrimarysAgent() throws SQLException {
         LocalAgent former = primary();
-        try (ClientCrowd crowd = new ClientCrowd(cluster, List.of(aloneAddress), 2, Habit.RECONNECTING, true); Connection open = connect(aloneAddress, "")) {
+        try (ClientCrowd crowd = new ClientCrowd(cluster, List.of(aloneAddress), 2, Habit.RECONNECTING, Duration.ofMillis(100), true); Connection open = connect(aloneAddress, "")) {
             assertEquals("done", answer(open, "begin"));
             assertEquals(List.of(), crowd.during(() -> assertTrue(type("restart", LocalCluster.SCOPE, former.name(), "--force").contains("Success"))).errors());
             assertFalse(open.isValid(30), "a transaction that outlasts the drain");

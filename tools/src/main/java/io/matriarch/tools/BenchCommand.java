@@ -22,6 +22,7 @@ import io.matriarch.tools.drill.RoutedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +71,14 @@ final class BenchCommand implements Callable<Integer> {
 
     @Option(names = "--switchovers", paramLabel = "N", defaultValue = "20", description = "clients: for each line of the table; 20 by default.")
     private int switchovers;
+
+    @Option(names = "--think-time", paramLabel = "MS", defaultValue = "100",
+            description = "clients: milliseconds between two connections of a client; 100 by default.")
+    private int thinkTime;
+
+    @Option(names = "--apart", description = "router: half of the processors for PostgreSQL and its agent, the others for the clients and the proxies,"
+            + " as on two hosts.")
+    private boolean apart;
 
     @Option(names = "--kills", paramLabel = "N", description = {"store: how often a Raft leader is killed; 20 by default.",
         "load: how often the primary's node is killed at the end, when nothing else goes on; 0 by default."})
@@ -144,16 +153,19 @@ final class BenchCommand implements Callable<Integer> {
 
     /** Prints the table also of a run that fails half-way. */
     private int router(Narrator narrator) {
-        RouterBench bench = new RouterBench(rounds, seconds.orElse(3), narrator::step);
+        if (apart && Runtime.getRuntime().availableProcessors() < 2) {
+            throw new UsageError("--apart needs two processors or more.");
+        }
+        RouterBench bench = new RouterBench(rounds, seconds.orElse(3), apart, narrator::step);
         return onGround(narrator, ground -> narrator.text(bench.run(ground.cluster(1, NamespaceNetwork.create(1), Replication.ASYNC, bench::create))));
     }
 
     private int clients(Narrator narrator) {
-        if (switchovers < 1) {
-            throw new UsageError("--switchovers is at least 1.");
+        if (switchovers < 1 || thinkTime < 0) {
+            throw new UsageError("--switchovers is at least 1, --think-time at least 0.");
         }
         return onGround(narrator, ground -> {
-            ClientsBench bench = new ClientsBench(home(), ground.place(), switchovers, narrator::step);
+            ClientsBench bench = new ClientsBench(home(), ground.place(), switchovers, Duration.ofMillis(thinkTime), narrator::step);
             report(narrator, () -> Stream.of(false, true).forEach(tls -> bench.run(ground.cluster(ClientsBench.MEMBERS,
                     NamespaceNetwork.create(ClientsBench.MEMBERS), mode, plan -> RoutedCluster.create(plan, tls)), tls)), bench::table);
         });

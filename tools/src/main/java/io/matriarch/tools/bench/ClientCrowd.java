@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ClientCrowd implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final Duration BETWEEN_ROWS = Duration.ofMillis(100);
+    private static final Duration BETWEEN_TRANSACTIONS = Duration.ofMillis(10);
     private static final int BATCH = 5000;
 
     /** How clients use their connections. */
@@ -39,6 +39,7 @@ public final class ClientCrowd implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final Habit habit;
+    private final Duration thinkTime;
     private final Properties login;
     private final List<Client> clients = new ArrayList<>();
     private final List<Background> threads = new ArrayList<>();
@@ -55,10 +56,15 @@ public final class ClientCrowd implements AutoCloseable {
     public record Seen(List<String> errors, int mostOfOne, Duration longest) {
     }
 
-    /** Starts so many clients, spread over the addresses, and returns when each has written. */
-    public ClientCrowd(LocalCluster cluster, List<String> addresses, int size, Habit habit, boolean tls) {
+    /**
+     * Starts so many clients, spread over the addresses, and returns when each has written.
+     *
+     * @param thinkTime from the end of a client's connection to its next one
+     */
+    public ClientCrowd(LocalCluster cluster, List<String> addresses, int size, Habit habit, Duration thinkTime, boolean tls) {
         this.cluster = cluster;
         this.habit = habit;
+        this.thinkTime = thinkTime;
         this.login = cluster.login();
         login.putAll(Map.of("sslmode", tls ? "require" : "disable", "channelBinding", tls ? "require" : "disable", "gssEncMode", "disable",
                 "connectTimeout", "30", "socketTimeout", "30", "sslResponseTimeout", "30000", "assumeMinServerVersion", "13"));
@@ -129,12 +135,12 @@ public final class ClientCrowd implements AutoCloseable {
         }
 
         void run(Background self) throws InterruptedException {
-            while (!self.isOverWithin(BETWEEN_ROWS.toNanos())) {
+            while (!self.isOverWithin(thinkTime.toNanos())) {
                 long begun = begin();
                 try (Connection connection = DriverManager.getConnection(url, login)) {
                     connection.setAutoCommit(false);
                     insert(connection, begun);
-                    while (habit == Habit.PERSISTENT && !self.isOverWithin(BETWEEN_ROWS.toNanos() / 10)) {
+                    while (habit == Habit.PERSISTENT && !self.isOverWithin(BETWEEN_TRANSACTIONS.toNanos())) {
                         insert(connection, begin());
                     }
                 } catch (SQLException e) {

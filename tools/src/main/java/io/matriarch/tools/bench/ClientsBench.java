@@ -46,19 +46,22 @@ public final class ClientsBench {
     private final Path home;
     private final Path dir;
     private final int switchovers;
+    private final Duration thinkTime;
     private final Consumer<String> progress;
     private final List<List<String>> rows = new ArrayList<>();
 
     /**
      * Nothing runs yet.
      *
-     * @param home of the installation
-     * @param dir  for logs and HAProxy's files
+     * @param home      of the installation
+     * @param dir       for logs and HAProxy's files
+     * @param thinkTime between two connections of a client
      */
-    public ClientsBench(Path home, Path dir, int switchovers, Consumer<String> progress) {
+    public ClientsBench(Path home, Path dir, int switchovers, Duration thinkTime, Consumer<String> progress) {
         this.home = home;
         this.dir = dir;
         this.switchovers = switchovers;
+        this.thinkTime = thinkTime;
         this.progress = progress;
     }
 
@@ -130,7 +133,7 @@ public final class ClientsBench {
 
     private void measure(Way way, String what, int times, Runnable work) {
         progress.accept(way.name + ": " + times + " x " + what);
-        try (ClientCrowd crowd = new ClientCrowd(way.cluster, way.addresses, CLIENTS, way.habit, way.tls)) {
+        try (ClientCrowd crowd = new ClientCrowd(way.cluster, way.addresses, CLIENTS, way.habit, thinkTime, way.tls)) {
             Wait.pause(WARM_UP);
             List<Seen> seen = new ArrayList<>();
             for (int i = 0; i < times; i++) {

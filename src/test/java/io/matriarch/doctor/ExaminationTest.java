@@ -189,6 +189,31 @@ class ExaminationTest {
     }
 
     @Test
+    void aReplicaWithAnArchiveIsNotGivenUpForItsLostSlot() {
+        Patient patient = new Patient();
+        patient.plant("a", "server.slots.0.status", "lost");
+        patient.plant("b", "server.settings.restores", "on");
+        patient.stopAt("b", 0x1FFFF00);
+
+        Finding found = patient.examine().stream().filter(finding -> finding.check() == Check.WAL_GONE).findFirst().orElseThrow();
+
+        assertEquals(WARNING, found.severity());
+        assertEquals("a has removed the WAL that the slot b kept for it: it catches up only if its restore_command finds that WAL.", found.meaning());
+    }
+
+    @Test
+    void aClusterOnLoopbackAloneIsNotToldToMakeBackups() {
+        Patient patient = new Patient();
+        patient.plant("a", "backups", "{\"tool\": \"\"}");
+        patient.moveTo("a", "127.0.0.1:5432");
+        patient.moveTo("b", "[::1]:5433");
+        assertEquals(List.of(Check.BACKUP_OLD), patient.examine().stream().map(Finding::check).toList());
+
+        patient.moveTo("c", "localhost:5434");
+        assertEquals(List.of(), patient.examine());
+    }
+
+    @Test
     void aCutLinkIsOneFindingForAllItsPorts() {
         Patient patient = new Patient();
         List.of("rest", "raft", "postgres").forEach(port -> patient.plant("a", "mesh.links.0." + port, "no connection to b:" + port));

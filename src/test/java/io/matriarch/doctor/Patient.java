@@ -136,6 +136,12 @@ final class Patient {
                 Optional.of(replicationState).filter(state -> !state.isEmpty()), r.timeline(), false, tags, extra));
     }
 
+    /** Has the PostgreSQL of a member be at another address. */
+    void moveTo(String member, String address) {
+        records.compute(new MemberName(member), (name, r) -> new MemberRecord(Optional.of("postgres://" + address + "/postgres"), r.apiUrl(), r.state(),
+                r.role(), r.version(), r.xlogLocation(), r.receiveLsn(), r.replayLsn(), r.replicationState(), r.timeline(), false, r.tags(), r.extra()));
+    }
+
     List<Finding> examine() {
         return Examination.of(facts());
     }

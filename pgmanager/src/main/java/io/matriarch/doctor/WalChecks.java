@@ -17,6 +17,7 @@ final class WalChecks {
     /** A slot that keeps less is no trouble. */
     private static final long MUCH = Words.GIB;
     private static final Duration SOON = Duration.ofDays(1);
+    private static final String COPY = "Copy it anew: ";
     private static final int HEX = 16;
     /** A segment is named by its timeline, the upper half of its position, and its number in that half; all in hexadecimal. */
     private static final int UPPER_HALF = 8;
@@ -41,8 +42,7 @@ final class WalChecks {
         Optional<MemberName> user = cluster.view().members().keySet().stream().filter(name -> !slot.logical() && SlotName.of(name).equals(slot.name())).findFirst();
         if (slot.status().equals("lost") && user.isPresent()) {
             if (cluster.leader().equals(Optional.of(member)) && !isStranded(cluster, user.get())) { // else that is said, with its position
-                found.add(Check.WAL_GONE, Severity.CRITICAL, user.get(), member + " has removed the WAL that the slot " + slot.name()
-                        + " kept for it: it cannot catch up.", reinit(cluster, user.get()));
+                lost(cluster, user.get(), member + " has removed the WAL that the slot " + slot.name() + " kept for it: ", found);
             }
         } else if (slot.status().equals("lost")) {
             found.add(Check.WAL_GONE, Severity.CRITICAL, member, "The WAL that the slot " + slot.name()
@@ -60,6 +60,20 @@ final class WalChecks {
                 found.add(Check.SLOT_RETAINS, Severity.WARNING, member, keeps + ".", drop);
             }
         }
+    }
+
+    /** A replica with a {@code restore_command} may get from the archive what its slot has lost. */
+    private static void lost(ClusterFacts cluster, MemberName replica, String removed, Findings found) {
+        if (restores(cluster, replica)) {
+            found.add(Check.WAL_GONE, Severity.WARNING, replica, removed + "it catches up only if its restore_command finds that WAL.",
+                    "Watch its lag in matriarch list. Where that does not shrink: " + reinit(cluster, replica));
+        } else {
+            found.add(Check.WAL_GONE, Severity.CRITICAL, replica, removed + "it cannot catch up.", COPY + reinit(cluster, replica));
+        }
+    }
+
+    private static boolean restores(ClusterFacts cluster, MemberName name) {
+        return Optional.ofNullable(cluster.members().get(name)).flatMap(MemberFacts::server).filter(server -> server.isOn("restores")).isPresent();
     }
 
     /** The slots of members are removed when the member stays away, those of others are not. */
@@ -83,11 +97,11 @@ final class WalChecks {
     private static void gone(ClusterFacts cluster, MemberName leader, Findings found) {
         cluster.view().members().keySet().stream().filter(name -> isStranded(cluster, name)).forEach(name -> found.add(Check.WAL_GONE, Severity.CRITICAL, name,
                 "It stopped at " + cluster.reports().get(name).position() + ", and " + leader + " has removed the WAL that follows: it cannot catch up.",
-                reinit(cluster, name)));
+                COPY + reinit(cluster, name)));
     }
 
     private static String reinit(ClusterFacts cluster, MemberName replica) {
-        return "Copy it anew: matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(replica);
+        return "matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(replica);
     }
 
     /** Whether a replica does not stream, and the primary has its next segment no more. */
@@ -102,7 +116,6 @@ final class WalChecks {
                 + Long.parseLong(oldest.substring(NUMBER), HEX) * segment;
         PeerReport report = cluster.reports().get(name);
         boolean streams = cluster.view().member(name).flatMap(member -> member.record().replicationState()).filter("streaming"::equals).isPresent();
-        boolean restores = Optional.ofNullable(cluster.members().get(name)).flatMap(MemberFacts::server).filter(server -> server.isOn("restores")).isPresent();
-        return report != null && report.running() && !streams && !restores && report.position().value() < first;
+        return report != null && report.running() && !streams && !restores(cluster, name) && report.position().value() < first;
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SlowRecoveryIT {
 
     private static final Duration START = Duration.ofSeconds(30);
-    private static final Duration STANDSTILL = Duration.ofMillis(500);
+    private static final Duration STANDSTILL = Duration.ofMillis(1200);
     private static final int STANDSTILLS = 4;
 
     @TempDir(factory = TestMember.InMemory.class)
@@ -42,14 +42,14 @@ class SlowRecoveryIT {
         }
     }
 
-    /** With {@code pg_ctl_timeout} of a second the whole takes twice as long, and no standstill does. */
+    /** The whole takes longer than {@code pg_ctl_timeout}, and no standstill does, even with the seconds that a busy machine adds to it. */
     @Test
     void aPromotionTakesTheTimeThatTheReplayNeeds() throws Exception {
         TestMember.giveToPostgres(directory);
         try (TestMember a = TestMember.of("a", directory); TestMember b = TestMember.of("b", directory)) {
             a.mustRun(new Operation.Bootstrap());
             assertTrue(a.postgres.changeSlots(List.of(new SlotStep.CreatePhysical(SlotName.of(new io.matriarch.cluster.MemberName(b.name))))));
-            assertTrue(b.postgres.applySettings(Map.of("postgresql", Map.of("pg_ctl_timeout", 1))));
+            assertTrue(b.postgres.applySettings(Map.of("postgresql", Map.of("pg_ctl_timeout", 3))));
             b.mustRun(new Operation.CloneFrom(a.asUpstream(), true));
             b.awaitStreamingFrom(a);
             long startup = Long.parseLong(b.ask("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'"));

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -164,9 +165,9 @@ class ExternalEtcdIT {
     @Test
     @Order(3)
     void aPauseOfPatronictlIsSeenByAll() throws Exception {
-        assertTrue(ctl("pause", "--wait").contains("Success: cluster management is paused"));
+        pause(true);
         assertTrue(ctl("list").contains("Maintenance mode: on"));
-        assertTrue(ctl("resume", "--wait").contains("Success: cluster management is resumed"));
+        pause(false);
         ctl("edit-config", "--force", "-q", "-s", "maximum_lag_on_failover=2097152");
         assertTrue(ctl("show-config").contains("maximum_lag_on_failover: 2097152"));
     }
@@ -177,14 +178,23 @@ class ExternalEtcdIT {
     void theAgentOfThePrimaryIsReplacedWhilePostgresqlRuns() throws Exception {
         LocalAgent primary = cluster.primary().orElseThrow();
         long postmaster = primary.postmaster().orElseThrow();
-        ctl("pause", "--wait");
+        pause(true);
         replaceAgent(primary);
-        String resumed = ctl("resume", "--wait");
-        assertTrue(resumed.contains("Success"), resumed);
+        pause(false);
         replaceAgent(primary);
         awaitPrimary(primary);
         assertEquals(postmaster, primary.postmaster().orElseThrow());
         assertEquals(primary.name(), leader());
+    }
+
+    /** Waits for what {@code --wait} would look at: patronictl gives the members no more than {@code loop_wait}, which is a second here. */
+    private void pause(boolean paused) throws Exception {
+        String said = ctl(paused ? "pause" : "resume");
+        assertTrue(said.contains("Success: cluster management is " + (paused ? "paused" : "resumed")), said);
+        await("all member keys tell of it", () -> {
+            List<String> keys = values("--prefix", "/service/demo/members/").lines().toList();
+            return keys.size() == 3 && keys.stream().allMatch(key -> key.matches(".*\"pause\": ?true.*") == paused);
+        });
     }
 
     private void replaceAgent(LocalAgent agent) {
@@ -238,8 +248,12 @@ class ExternalEtcdIT {
     }
 
     private String leader() {
+        return values("--prefix=false", "/service/demo/leader");
+    }
+
+    private String values(String option, String key) {
         try {
-            return etcd.etcdctl("get", "--print-value-only", "/service/demo/leader");
+            return etcd.etcdctl("get", "--print-value-only", option, key);
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

@@ -150,7 +150,7 @@ final class Patient {
         return Examination.toldBy(new MemberName(member), facts()).stream().map(Finding::check).toList();
     }
 
-    private ClusterFacts facts() {
+    ClusterFacts facts() {
         TreeMap<MemberName, Member> members = new TreeMap<>();
         records.forEach((name, record) -> members.put(name, new Member(name, new Revision(3), record)));
         ClusterView view = new ClusterView(new Revision(7), Optional.of("42"),

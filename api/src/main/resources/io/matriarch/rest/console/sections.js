@@ -88,7 +88,7 @@ function remedy(text) {
 
 export const findings = state => html`
   <section class="card" id="doctor">
-    <h2>Doctor <small>what two checks in a row found, a minute apart</small></h2>
+    <h2>Doctor <small>what two checks in a row found</small></h2>
     ${state.findings.length ? html`<ul class="rows findings">${state.findings.map(finding => html`
       <li><span class="pill ${SEVERITIES[finding.severity] ?? ''}">${finding.severity}</span>
         <div><p><b>${finding.id}</b>${finding.member ? ` on ${finding.member}` : ''}: ${sentence(finding.meaning)}</p>${remedy(finding.remedy)}</div></li>`)}</ul>`

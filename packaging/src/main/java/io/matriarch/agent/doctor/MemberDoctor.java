@@ -13,6 +13,7 @@ import io.matriarch.doctor.FactsDocument;
 import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.MemberFacts;
 import io.matriarch.doctor.MeshFacts;
+import io.matriarch.doctor.RoundPace;
 import io.matriarch.doctor.ServerFacts;
 import io.matriarch.doctor.Severity;
 import io.matriarch.ha.PeerReport;
@@ -37,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Examines this member: everything when somebody asks, and what is cheap once a minute, beside the loop. Threads: any.
+ * Examines this member: everything when somebody asks, and what is cheap in rounds, beside the loop. Threads: any.
  */
 public final class MemberDoctor implements AutoCloseable {
 
@@ -45,8 +46,6 @@ public final class MemberDoctor implements AutoCloseable {
     /** Of the member key. */
     private static final String FIELD = "findings";
     private static final Duration ROUND = Duration.ofMinutes(1);
-    /** The configuration file is parsed for a round no more often, since that is the dearest part of it. */
-    private static final Duration FILE_AGAIN = Duration.ofMinutes(10);
     private static final Duration PATIENCE = Duration.ofMillis(3500);
     /** Whoever asks within it gets the same answer. */
     private static final Duration SAME = Duration.ofSeconds(1);
@@ -54,6 +53,7 @@ public final class MemberDoctor implements AutoCloseable {
     private final Means means;
     private final Looks looks = new Looks();
     private final DiskLook disks;
+    private final RoundPace pace = new RoundPace();
     private final HostLook host = new HostLook(Path.of("/"));
     private final AgentLook agent;
     private final MeshLook mesh;
@@ -61,7 +61,6 @@ public final class MemberDoctor implements AutoCloseable {
     private volatile List<Finding> findings = List.of();
     /** Of the rounds alone. */
     private List<Finding> lastRound = List.of();
-    private volatile Optional<Remarked> remarked = Optional.empty();
     private volatile Optional<Tick> pausedSince = Optional.empty();
     private Optional<Background.Repetition> rounds = Optional.empty();
     private Map<String, Object> last = Map.of();
@@ -81,14 +80,11 @@ public final class MemberDoctor implements AutoCloseable {
                         Supplier<Optional<GroupStatus>> group, PeerProbe peers, Function<AgentConfig, ConfigurationRemarks> remarks) {
     }
 
-    private record Remarked(Tick at, ConfigurationRemarks found) {
-    }
-
     public MemberDoctor(AgentConfig config, Means means) {
         this.config = config;
         this.means = means;
         this.disks = new DiskLook(means.ticker());
-        this.agent = new AgentLook(means.file(), this::remarksOn);
+        this.agent = new AgentLook(means.file(), means.remarks());
         this.mesh = new MeshLook(looks, means.peers());
     }
 
@@ -99,7 +95,6 @@ public final class MemberDoctor implements AutoCloseable {
 
     public void reconfigure(AgentConfig read) {
         config = read;
-        remarked = Optional.empty();
     }
 
     /** What the last two rounds found; of the cluster as a whole only on the member that leads. */
@@ -124,7 +119,6 @@ public final class MemberDoctor implements AutoCloseable {
     public synchronized Map<String, Object> document() {
         Tick now = means.ticker().now();
         if (lastAt.filter(at -> now.since(at).compareTo(SAME) < 0).isEmpty()) {
-            remarked = Optional.empty();
             last = Map.of("facts", FactsDocument.write(facts(true)));
             lastAt = Optional.of(means.ticker().now());
         }
@@ -136,20 +130,14 @@ public final class MemberDoctor implements AutoCloseable {
         Optional<ClusterView> view = status.flatMap(s -> s.freshCluster(means.ticker().now()));
         boolean paused = view.filter(ClusterView::isPaused).isPresent();
         pausedSince = paused ? pausedSince.or(() -> Optional.of(means.ticker().now())) : Optional.empty();
-        if (view.isPresent()) {
+        if (view.isPresent() && pace.isDue(view.get(), means.ticker().now())) {
             MemberName me = status.get().settings().me();
             Map<MemberName, PeerReport> reports = status.get().isLeaderAt(means.ticker().now()) ? reports(view.get()) : Map.of();
             List<Finding> found = Examination.toldBy(me, new ClusterFacts(config.scope(), view.get(), reports, Map.of(me, facts(false)), Instant.now()));
             findings = Examination.lasting(lastRound, found);
             lastRound = found;
+            pace.found(found, view.get(), means.ticker().now());
         }
-    }
-
-    private ConfigurationRemarks remarksOn(AgentConfig running) {
-        Tick now = means.ticker().now();
-        Remarked known = remarked.filter(old -> now.since(old.at).compareTo(FILE_AGAIN) < 0).orElseGet(() -> new Remarked(now, means.remarks().apply(running)));
-        remarked = Optional.of(known);
-        return known.found;
     }
 
     private Map<MemberName, PeerReport> reports(ClusterView view) {

@@ -76,10 +76,6 @@ final class BenchCommand implements Callable<Integer> {
             description = "clients: milliseconds between two connections of a client; 100 by default.")
     private int thinkTime;
 
-    @Option(names = "--apart", description = "router: half of the processors for PostgreSQL and its agent, the others for the clients and the proxies,"
-            + " as on two hosts.")
-    private boolean apart;
-
     @Option(names = "--kills", paramLabel = "N", description = {"store: how often a Raft leader is killed; 20 by default.",
         "load: how often the primary's node is killed at the end, when nothing else goes on; 0 by default."})
     private Optional<Integer> kills = Optional.empty();
@@ -153,10 +149,7 @@ final class BenchCommand implements Callable<Integer> {
 
     /** Prints the table also of a run that fails half-way. */
     private int router(Narrator narrator) {
-        if (apart && Runtime.getRuntime().availableProcessors() < 2) {
-            throw new UsageError("--apart needs two processors or more.");
-        }
-        RouterBench bench = new RouterBench(rounds, seconds.orElse(3), apart, narrator::step);
+        RouterBench bench = new RouterBench(rounds, seconds.orElse(3), narrator::step);
         return onGround(narrator, ground -> narrator.text(bench.run(ground.cluster(1, NamespaceNetwork.create(1), Replication.ASYNC, bench::create))));
     }
 

@@ -44,7 +44,6 @@ public final class RouterBench {
 
     private final int rounds;
     private final int seconds;
-    private final boolean apart;
     private final Consumer<String> progress;
     private final Map<Proxy, List<Run>> runs = new LinkedHashMap<>();
     private final Map<Proxy, Long> idleKib = new HashMap<>();
@@ -54,15 +53,9 @@ public final class RouterBench {
     private record Run(double rate, double user, double kernel, double median, double p99) {
     }
 
-    /**
-     * Nothing runs yet.
-     *
-     * @param apart whether clients and proxies have other processors than the server; idle connections are not measured then
-     */
-    public RouterBench(int rounds, int seconds, boolean apart, Consumer<String> progress) {
+    public RouterBench(int rounds, int seconds, Consumer<String> progress) {
         this.rounds = rounds;
         this.seconds = seconds;
-        this.apart = apart;
         this.progress = progress;
     }
 
@@ -83,14 +76,9 @@ public final class RouterBench {
         Pgbench pgbench = new Pgbench(cluster, plan.binDir());
         pgbench.fill();
         Proxy direct = new Proxy("direct", site.postgresPort(), 0, false);
-        List<Long> server = cluster.agent(0).processes();
         try (Proxies proxies = new Proxies(plan, cluster)) {
             List<Proxy> ways = new ArrayList<>(List.of(direct));
             ways.addAll(proxies.start(progress));
-            if (apart) {
-                CpuAffinity.split(server, Stream.concat(Stream.of(ProcessHandle.current().pid()), // which pgbench inherits it from
-                        ways.stream().map(Proxy::pid).filter(pid -> pid != 0 && !server.contains(pid))).toList());
-            }
             for (Proxy way : ways) {
                 runs.put(way, new ArrayList<>());
                 pgbench.select(site.host(), way.port(), crowd(way.own() ? WARM_UP_SECONDS : 1));
@@ -102,7 +90,7 @@ public final class RouterBench {
                 }
                 Collections.rotate(ways, 1);
             }
-            for (Proxy way : ways.stream().filter(way -> way.own() && !apart).toList()) {
+            for (Proxy way : ways.stream().filter(Proxy::own).toList()) {
                 progress.accept(IDLE + " idle connections: " + way.name());
                 idleKib.put(way, idle(cluster.agent(0), way));
             }

@@ -22,6 +22,8 @@ final class Rehearsal {
     private static final String RECORDING = "MATRIARCH_RECORD_CLASSES";
     private static final List<String> LOADED = List.of("io/matriarch/", "org/postgresql/core/", "org/postgresql/jdbc/",
             "org/postgresql/util/", "org/postgresql/Driver", "org/postgresql/PG");
+    /** The commands are left out: no failover needs them, and each recorded class is memory of every agent. */
+    private static final String COMMANDS = "io/matriarch/tools/";
     private static final String CLASS = ".class";
 
     private Rehearsal() {
@@ -43,7 +45,7 @@ final class Rehearsal {
     private static long load(Path jar) {
         try (JarFile file = new JarFile(jar.toFile())) {
             return file.stream().map(java.util.zip.ZipEntry::getName)
-                    .filter(name -> name.endsWith(CLASS) && LOADED.stream().anyMatch(name::startsWith))
+                    .filter(name -> name.endsWith(CLASS) && LOADED.stream().anyMatch(name::startsWith) && !name.startsWith(COMMANDS))
                     .filter(name -> load(name.substring(0, name.length() - CLASS.length()).replace('/', '.'))).count();
         } catch (IOException e) {
             LOG.warn("{} cannot be read: {}", jar, e.toString());

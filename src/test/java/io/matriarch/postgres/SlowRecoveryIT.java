@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SlowRecoveryIT {
 
     private static final Duration START = Duration.ofSeconds(30);
-    private static final Duration STANDSTILL = Duration.ofMillis(1200);
+    private static final Duration STANDSTILL = Duration.ofMillis(1500);
     private static final int STANDSTILLS = 4;
 
     @TempDir(factory = TestMember.InMemory.class)
@@ -42,7 +42,7 @@ class SlowRecoveryIT {
         }
     }
 
-    /** The whole takes longer than {@code pg_ctl_timeout}, and no standstill does, even with the seconds that a busy machine adds to it. */
+    /** The whole takes twice as long as {@code pg_ctl_timeout}, and a standstill half as long. */
     @Test
     void aPromotionTakesTheTimeThatTheReplayNeeds() throws Exception {
         TestMember.giveToPostgres(directory);

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -165,9 +164,9 @@ class ExternalEtcdIT {
     @Test
     @Order(3)
     void aPauseOfPatronictlIsSeenByAll() throws Exception {
-        pause(true);
+        assertTrue(ctl("pause", "--wait").contains("Success: cluster management is paused"));
         assertTrue(ctl("list").contains("Maintenance mode: on"));
-        pause(false);
+        assertTrue(ctl("resume", "--wait").contains("Success: cluster management is resumed"));
         ctl("edit-config", "--force", "-q", "-s", "maximum_lag_on_failover=2097152");
         assertTrue(ctl("show-config").contains("maximum_lag_on_failover: 2097152"));
     }
@@ -178,31 +177,25 @@ class ExternalEtcdIT {
     void theAgentOfThePrimaryIsReplacedWhilePostgresqlRuns() throws Exception {
         LocalAgent primary = cluster.primary().orElseThrow();
         long postmaster = primary.postmaster().orElseThrow();
-        pause(true);
+        ctl("pause", "--wait");
         replaceAgent(primary);
-        pause(false);
+        String resumed = ctl("resume", "--wait");
+        assertTrue(resumed.contains("Success"), resumed);
         replaceAgent(primary);
         awaitPrimary(primary);
         assertEquals(postmaster, primary.postmaster().orElseThrow());
         assertEquals(primary.name(), leader());
     }
 
-    /** Waits for what {@code --wait} would look at: patronictl gives the members no more than {@code loop_wait}, which is a second here. */
-    private void pause(boolean paused) throws Exception {
-        String said = ctl(paused ? "pause" : "resume");
-        assertTrue(said.contains("Success: cluster management is " + (paused ? "paused" : "resumed")), said);
-        await("all member keys tell of it", () -> {
-            List<String> keys = values("--prefix", "/service/demo/members/").lines().toList();
-            return keys.size() == 3 && keys.stream().allMatch(key -> key.matches(".*\"pause\": ?true.*") == paused);
-        });
-    }
-
     private void replaceAgent(LocalAgent agent) {
         agent.leave();
         assertTrue(agent.awaitExit(10_000), agent::lastWords);
+        int before = log(agent).length();
         agent.start();
         // what answers health checks meanwhile knows no configuration
         await("the next agent is there", () -> agent.rest().get("/config").filter(r -> r.status() == 200).isPresent());
+        // patronictl gives a member no more than loop_wait, a second here: too little for one that is still starting
+        await("its loop has settled", () -> log(agent).substring(before).lines().filter(line -> line.endsWith("the leader with the lock")).count() >= 2);
     }
 
     /**
@@ -248,12 +241,8 @@ class ExternalEtcdIT {
     }
 
     private String leader() {
-        return values("--prefix=false", "/service/demo/leader");
-    }
-
-    private String values(String option, String key) {
         try {
-            return etcd.etcdctl("get", "--print-value-only", option, key);
+            return etcd.etcdctl("get", "--print-value-only", "/service/demo/leader");
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

@@ -338,6 +338,7 @@ final class Agent {
         driver.close();
         routing.close();
         rest.close();
+        eventFile.ifPresent(EventFile::append); // before the store, whose closing may outlast the process
         console.close();
         doctor.close();
         peers.close();
@@ -345,6 +346,5 @@ final class Agent {
         postgres.close();
         dcs.close();
         store.close();
-        eventFile.ifPresent(EventFile::append);
     }
 }

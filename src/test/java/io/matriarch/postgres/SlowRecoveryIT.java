@@ -10,7 +10,11 @@ import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.SlotName;
 import io.matriarch.ha.SlotStep;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,36 +46,51 @@ class SlowRecoveryIT {
         }
     }
 
-    /** The whole takes twice as long as {@code pg_ctl_timeout}, and a standstill half as long. */
+    /**
+     * The whole takes twice as long as {@code pg_ctl_timeout}, and a standstill half as long. Readers hold the replay up with their
+     * locks: a startup process that a signal stops may hold a lock of the server, and then nobody can log in.
+     */
     @Test
     void aPromotionTakesTheTimeThatTheReplayNeeds() throws Exception {
         TestMember.giveToPostgres(directory);
         try (TestMember a = TestMember.of("a", directory); TestMember b = TestMember.of("b", directory)) {
             a.mustRun(new Operation.Bootstrap());
+            for (int i = 0; i < STANDSTILLS; i++) {
+                a.sql("CREATE TABLE t" + i + " (i int)");
+            }
             assertTrue(a.postgres.changeSlots(List.of(new SlotStep.CreatePhysical(SlotName.of(new io.matriarch.cluster.MemberName(b.name))))));
-            assertTrue(b.postgres.applySettings(Map.of("postgresql", Map.of("pg_ctl_timeout", 3))));
+            assertTrue(b.postgres.applySettings(Map.of("postgresql", Map.of("pg_ctl_timeout", 3,
+                    "parameters", Map.of("max_standby_streaming_delay", -1, "max_standby_archive_delay", -1)))));
             b.mustRun(new Operation.CloneFrom(a.asUpstream(), true));
             b.awaitStreamingFrom(a);
-            long startup = Long.parseLong(b.ask("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'"));
-            TestMember.signal("STOP", startup);
-            a.sql("CREATE TABLE t AS SELECT generate_series(1, 2000000) AS i");
+            List<Connection> readers = new ArrayList<>();
+            for (int i = 0; i < STANDSTILLS; i++) {
+                readers.add(reading(b, "t" + i));
+                a.sql("TRUNCATE t" + i + "; INSERT INTO t" + i + " VALUES (" + i + ")");
+            }
             String end = a.ask("SELECT pg_current_wal_flush_lsn()");
             TestMember.await("b has received it", () -> "t".equals(b.quietly("SELECT pg_last_wal_receive_lsn() >= '" + end + "'")));
             a.mustRun(new Operation.Stop(Operation.StopMode.IMMEDIATE, false, START));
 
             CompletableFuture<LongTaskStatus.Outcome> promotion = CompletableFuture.supplyAsync(() -> b.run(new Operation.Promote(), () -> true));
-            for (int i = 0; i < STANDSTILLS; i++) {
-                assertFalse(promotion.isDone(), () -> "after a standstill: " + promotion.join());
-                String before = b.ask("SELECT pg_last_wal_replay_lsn()");
-                TestMember.signal("CONT", startup);
-                TestMember.await("it replays", () -> !before.equals(b.quietly("SELECT pg_last_wal_replay_lsn()")));
-                TestMember.signal("STOP", startup);
+            for (Connection reader : readers) {
                 long since = System.nanoTime();
                 TestMember.await("a standstill", () -> System.nanoTime() - since > STANDSTILL.toNanos());
+                assertFalse(promotion.isDone(), () -> "after a standstill: " + promotion.join());
+                reader.close();
             }
-            TestMember.signal("CONT", startup);
             assertTrue(promotion.get(START.toSeconds(), TimeUnit.SECONDS).success(), () -> promotion.join().message());
-            assertEquals("2000000", b.ask("SELECT count(*) FROM t"));
+            assertEquals("1", b.ask("SELECT count(*) FROM t" + (STANDSTILLS - 1)));
         }
+    }
+
+    /** A session whose open transaction has read a table. */
+    private static Connection reading(TestMember member, String table) throws SQLException {
+        Connection connection = member.connect();
+        connection.setAutoCommit(false);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("SELECT FROM " + table);
+        }
+        return connection;
     }
 }

@@ -32,17 +32,19 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludedGroups>processors,${matriarch.test.apart}</excludedGroups>
+              <excludedGroups>processors,seeds</excludedGroups>
               <forkCount>2</forkCount>
+              <!-- each is over before the second compiler would have paid for itself -->
+              <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
             </configuration>
           </execution>
-          <!-- what uses all processors by itself -->
+          <!-- what uses all processors by itself, or computes for long -->
           <execution>
             <id>processors</id>
             <phase>test</phase>
             <goals><goal>test</goal></goals>
             <configuration>
-              <groups>processors</groups>
+              <groups>processors,seeds</groups>
               <excludedGroups>${matriarch.test.apart}</excludedGroups>
             </configuration>
           </execution>

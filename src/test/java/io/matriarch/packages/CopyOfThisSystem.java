@@ -31,6 +31,7 @@ final class CopyOfThisSystem implements AutoCloseable {
             mount -t tmpfs tmpfs "$1/root/run"
             mount -t tmpfs -o mode=1777 tmpfs "$1/root/tmp"
             if [ -d "$1/root/usr/lib/jvm" ]; then mount -t tmpfs tmpfs "$1/root/usr/lib/jvm"; fi
+            rm -f "$1/root/var/lib/man-db/auto-update" # or each installation would index all manual pages of the system
             ip link set lo up
             hostname stranger
             mkdir "$1/root/run/packages"

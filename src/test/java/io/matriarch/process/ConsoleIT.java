@@ -60,6 +60,7 @@ class ConsoleIT {
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
         running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }), network, Replication.QUORUM,
                 "  before_stop: sh -c 'while test -e " + delay + "; do sleep 0.05; done'\nconsole:\n  actions: true\n"), agent -> { });
+        running.writeSlowly();
         browser = new Browser(dir.resolve("browser"), Path.of("target/console"), List.of("127.0.0.1", network.host(0), network.host(1), network.host(2)));
     }
 

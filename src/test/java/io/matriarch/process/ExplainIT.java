@@ -49,6 +49,7 @@ class ExplainIT {
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
         running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }), network,
                 Replication.ASYNC, ""), network.canCut() ? disks::mount : agent -> { });
+        running.writeSlowly();
     }
 
     @AfterAll

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.tls.TestCertificates;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.NamespaceNetwork;
@@ -79,6 +80,25 @@ class PartitionIT {
         assertEquals(primary, running.primary(), "the loss of a replica changes nothing");
         running.cluster().heal(replica);
         running.awaitWhole();
+    }
+
+    /** Nobody can be elected, and so the same PostgreSQL goes on when the network is back before the guard's deadline of 10 s. */
+    @Test
+    void everybodyIsolatedForAWhile() throws Exception {
+        running.awaitWhole();
+        LocalAgent primary = running.primary();
+        long postmaster = primary.postmaster().orElseThrow();
+        running.cluster().agents().forEach(running.cluster()::cut);
+        Thread.sleep(4_000); // longer than the lease
+        List<String> probe = new ArrayList<>(network.prefix(running.cluster().agents().indexOf(primary)));
+        probe.addAll(List.of("curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", primary.site().restUrl() + "/primary"));
+        assertEquals("503", TestCertificates.run(probe.toArray(String[]::new)), "nobody is led here meanwhile");
+        running.cluster().agents().forEach(running.cluster()::heal);
+        running.awaitWrites();
+        assertEquals(primary, running.primary());
+        assertEquals(postmaster, primary.postmaster().orElseThrow(), "the lapse costs no restart");
+        running.awaitWhole();
+        running.assertNothingLost();
     }
 
     /** Files that a copy has from its original, and what its owner changed in the configuration. */

@@ -24,6 +24,7 @@ import java.util.function.BooleanSupplier;
 final class RunningCluster implements AutoCloseable {
 
     static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration SLOW_PACE = Duration.ofMillis(50);
 
     /** Files of an agent that are changed before its first start. */
     interface Preparation {
@@ -94,6 +95,17 @@ final class RunningCluster implements AutoCloseable {
             return leader.isPresent() && !leader.get().equals(primary);
         });
         return cluster.raftLeader().orElseThrow();
+    }
+
+    /** Slows the writer down, while no commit has to be under way at the moment of a fault: at full pace it takes a fifth of a processor. */
+    void writeSlowly() {
+        writer.pauseBetweenRows(SLOW_PACE);
+    }
+
+    /** Brings the writer back to its full pace, and waits until it has it. */
+    void writeFast() {
+        writer.pauseBetweenRows(SteadyWriter.PACE);
+        awaitWrites();
     }
 
     /** Waits until a write is acknowledged that began from now on. */

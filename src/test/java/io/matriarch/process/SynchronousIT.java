@@ -2,19 +2,14 @@ package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.matriarch.tls.TestCertificates;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
-import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.Replication;
-import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -112,41 +107,5 @@ class SynchronousIT {
         assertEquals(primary, running.primary());
         replica.start();
         running.awaitWhole();
-    }
-
-    @Test
-    void aNetworkThatFailsForAWhile() throws Exception {
-        assumeTrue(ServerAccount.isRoot() && Files.isExecutable(Path.of("/usr/sbin/nft")), "network namespaces need root");
-        try (NamespaceNetwork network = NamespaceNetwork.create(3);
-             RunningCluster running = RunningCluster.start(dir, network, Replication.QUORUM)) {
-            everybodyIsolatedForAWhile(running, network);
-            LocalAgent cut = running.primary();
-            running.cluster().cut(cut);
-            running.await("another member is primary",
-                    () -> running.cluster().primary().filter(p -> p != cut).isPresent());
-            running.awaitWrites();
-            running.assertNothingLost();
-            running.cluster().heal(cut);
-            running.awaitWhole();
-            assertNotEquals(cut, running.primary());
-            running.assertNothingLost();
-        }
-    }
-
-    /** Nobody can be elected, and so the same PostgreSQL goes on when the network is back before the guard's deadline of 10 s. */
-    private static void everybodyIsolatedForAWhile(RunningCluster running, NamespaceNetwork network) throws Exception {
-        LocalAgent primary = running.primary();
-        long postmaster = primary.postmaster().orElseThrow();
-        running.cluster().agents().forEach(running.cluster()::cut);
-        Thread.sleep(4_000); // longer than the lease
-        List<String> probe = new ArrayList<>(network.prefix(running.cluster().agents().indexOf(primary)));
-        probe.addAll(List.of("curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", primary.site().restUrl() + "/primary"));
-        assertEquals("503", TestCertificates.run(probe.toArray(String[]::new)), "nobody is led here meanwhile");
-        running.cluster().agents().forEach(running.cluster()::heal);
-        running.awaitWrites();
-        assertEquals(primary, running.primary());
-        assertEquals(postmaster, primary.postmaster().orElseThrow(), "the lapse costs no restart");
-        running.awaitWhole();
-        running.assertNothingLost();
     }
 }

@@ -3,9 +3,13 @@ package io.matriarch.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.config.HostPort;
+import io.matriarch.etcdapi.CheapLogin;
+import io.matriarch.raft.RemoteStore;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +44,7 @@ class TranscriptIT {
             cluster.startAll();
             cluster.awaitStreaming(2, PATIENCE);
             cluster.awaitSettled(3, PATIENCE);
+            cheapenLogins(cluster, clients);
             String said = run(clients);
             if (Boolean.getBoolean("matriarch.transcript.write")) {
                 Files.writeString(EXPECTED, said);
@@ -49,6 +54,14 @@ class TranscriptIT {
             assertEquals(expected, said);
         } finally {
             cluster.close();
+        }
+    }
+
+    private static void cheapenLogins(LocalCluster cluster, Path clients) throws IOException {
+        String password = Files.readString(clients.resolve("etcdctl.env")).replaceFirst("(?s).*ETCDCTL_USER=root:", "").strip();
+        List<HostPort> peers = cluster.agents().stream().map(agent -> new HostPort(agent.site().host(), agent.site().raftPort())).toList();
+        try (RemoteStore store = RemoteStore.connect(peers, "/service")) {
+            CheapLogin.ofRoot(store, password);
         }
     }
 

@@ -22,7 +22,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class SteadyWriter implements AutoCloseable {
 
-    private static final Duration PACE = Duration.ofMillis(2);
+    /** The pause between two rows, unless another is set. */
+    public static final Duration PACE = Duration.ofMillis(2);
     private static final Duration RETRY = Duration.ofMillis(50);
     /** A server that is busy may need more than one try. */
     private static final Duration TO_READ = Duration.ofSeconds(10);
@@ -46,6 +47,7 @@ public final class SteadyWriter implements AutoCloseable {
     private volatile long writtenInSession;
     private volatile long lastSent;
     private volatile boolean patient;
+    private volatile Duration pace = PACE;
     private volatile NodeSql server;
     private volatile Connection writing;
     private volatile long pendingSince;
@@ -72,6 +74,11 @@ public final class SteadyWriter implements AutoCloseable {
      */
     public void waitForSlowCommits() {
         patient = true;
+    }
+
+    /** Sets the pause between two rows. A longer one leaves the processors to others, and measures a gap less exactly. */
+    public void pauseBetweenRows(Duration pause) {
+        pace = pause;
     }
 
     /** Begins to write. */
@@ -180,7 +187,7 @@ public final class SteadyWriter implements AutoCloseable {
                     acknowledged.set(number - 1);
                 }
                 writtenInSession++;
-                Thread.sleep(PACE.toMillis());
+                Thread.sleep(pace.toMillis());
             }
         } catch (SQLException e) {
             // The server went away or turned read-only: look for another one.

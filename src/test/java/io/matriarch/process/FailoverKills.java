@@ -3,24 +3,17 @@ package io.matriarch.process;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalNetwork;
-import io.matriarch.tools.drill.Replication;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Something else is killed while a failover is under way: an agent, a PostgreSQL or both, of the member that is being
  * elected or of a voter, a little later each time, so that every step of the cut is hit. No acknowledged row is lost,
  * and nobody stays cut.
  */
-@Tag("beside")
-class FailoverKillsIT {
+final class FailoverKills {
 
     private static final int ROUNDS = Integer.getInteger("matriarch.test.kills", 4);
     /** From shortly before the lease of the lost holder ends until the successor is surely promoted. */
@@ -28,7 +21,7 @@ class FailoverKillsIT {
     private static final int LATEST_MILLIS = 3_100;
 
     private enum Blow {
-        AGENT(LocalAgent::kill9), POSTMASTER(FailoverKillsIT::killPostmaster), BOTH(LocalAgent::killNode);
+        AGENT(LocalAgent::kill9), POSTMASTER(FailoverKills::killPostmaster), BOTH(LocalAgent::killNode);
 
         private final Consumer<LocalAgent> strike;
 
@@ -37,15 +30,12 @@ class FailoverKillsIT {
         }
     }
 
-    @TempDir
-    Path dir;
+    private FailoverKills() {
+    }
 
-    @Test
-    void killedAtEveryStepOfAFailover() throws Exception {
-        try (RunningCluster running = RunningCluster.start(dir, LocalNetwork.loopback(), Replication.QUORUM)) {
-            for (int round = 0; round < ROUNDS; round++) {
-                strike(running, round);
-            }
+    static void play(RunningCluster running) throws Exception {
+        for (int round = 0; round < ROUNDS; round++) {
+            strike(running, round);
         }
     }
 
@@ -56,8 +46,9 @@ class FailoverKillsIT {
         Blow blow = Blow.values()[round % Blow.values().length];
         LocalAgent struck = others.get(round / Blow.values().length % others.size());
         int after = EARLIEST_MILLIS + (LATEST_MILLIS - EARLIEST_MILLIS) * spread(round) / ROUNDS;
-        System.out.printf("FailoverKillsIT: round %d: node of %s killed, after %d ms %s of %s%n", round + 1, lost.name(), after,
+        System.out.printf("FailoverKills: round %d: node of %s killed, after %d ms %s of %s%n", round + 1, lost.name(), after,
                 blow, struck.name());
+        running.writeFast();
         lost.killNode();
         TimeUnit.MILLISECONDS.sleep(after);
         blow.strike.accept(struck);
@@ -67,6 +58,7 @@ class FailoverKillsIT {
         running.await("a member is primary", () -> running.cluster().primary().isPresent());
         running.awaitWrites();
         running.assertNothingLost();
+        running.writeSlowly();
         lost.start();
         running.awaitWhole();
         assertNotEquals(lost, running.primary());

@@ -5,49 +5,42 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalNetwork;
-import io.matriarch.tools.drill.Replication;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A primary whose postmaster was killed, and whose crash recovery then takes longer than anybody wants to wait. */
-@Tag("beside")
-class SlowStartIT {
+final class SlowStart {
 
-    @TempDir
-    Path dir;
+    private SlowStart() {
+    }
 
     /**
      * With every commit on a member that stands ready, the slow start is given up; where {@code primary_start_timeout}
      * is set, not before that time is over.
      */
-    @Test
-    void aSlowStartIsGivenUpForAMemberWithEveryCommit() throws Exception {
-        try (RunningCluster running = RunningCluster.start(dir, LocalNetwork.loopback(), Replication.QUORUM)) {
-            failOverByRecoveryThatHangs(running);
+    static void play(RunningCluster running) throws Exception {
+        failOverByRecoveryThatHangs(running);
 
-            running.changeConfig(Map.of("primary_start_timeout", 9));
-            long millis = failOverByRecoveryThatHangs(running);
-            assertTrue(millis >= 9_000, "primary_start_timeout of 9 s was not honoured: failover after " + millis + " ms");
-        }
+        running.changeConfig(Map.of("primary_start_timeout", 9));
+        long millis = failOverByRecoveryThatHangs(running);
+        assertTrue(millis >= 9_000, "primary_start_timeout of 9 s was not honoured: failover after " + millis + " ms");
     }
 
     /** @return the time from the kill until another member was primary, in milliseconds */
     private static long failOverByRecoveryThatHangs(RunningCluster running) throws Exception {
         LocalAgent slow = running.primary();
         Path hang = recoveryHangs(slow);
+        running.writeFast();
         long killed = System.nanoTime();
         slow.killPostmaster();
         running.await("another member is primary", () -> running.cluster().primary().filter(p -> p != slow).isPresent());
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed);
         running.awaitWrites();
         running.assertNothingLost();
+        running.writeSlowly();
         Files.delete(hang);
         running.awaitWhole();
         assertNotEquals(slow, running.primary());

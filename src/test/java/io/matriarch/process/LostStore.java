@@ -4,45 +4,43 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Every node has lost its part of the store; the data directories of PostgreSQL are there. */
-@Tag("beside")
-class LostStoreIT {
+final class LostStore {
 
-    @Test
-    void theGroupFormsAnewAndTheMemberWithTheMostDataLeads(@TempDir Path dir) throws Exception {
-        try (RunningCluster running = RunningCluster.start(dir, LocalNetwork.loopback())) {
-            running.awaitWrites();
-            LocalAgent behind = running.replica();
-            behind.killNode();
-            running.awaitWrites();
-            running.await("some more is written", () -> !behind.isAlive());
-            running.awaitWrites();
-            running.cluster().agents().stream().filter(a -> a != behind).forEach(LocalAgent::killNode);
-            for (LocalAgent agent : running.cluster().agents()) {
-                forget(agent.site().dir().resolve("raft"));
-            }
-            behind.start();
-            running.cluster().agents().stream().filter(a -> a != behind).forEach(LocalAgent::start);
-            running.awaitWhole();
-            assertNotEquals(behind, running.primary());
-            running.assertNothingLost();
-            whoComesBackAloneCanBeReadFrom(running, running.primary());
+    private LostStore() {
+    }
+
+    static void play(RunningCluster running) throws Exception {
+        running.writeFast();
+        LocalAgent behind = running.replica();
+        behind.killNode();
+        running.awaitWrites();
+        running.await("some more is written", () -> !behind.isAlive());
+        running.awaitWrites();
+        running.cluster().agents().stream().filter(a -> a != behind).forEach(LocalAgent::killNode);
+        running.writeSlowly();
+        for (LocalAgent agent : running.cluster().agents()) {
+            forget(agent.site().dir().resolve("raft"));
         }
+        behind.start();
+        running.cluster().agents().stream().filter(a -> a != behind).forEach(LocalAgent::start);
+        running.awaitWhole();
+        assertNotEquals(behind, running.primary());
+        running.assertNothingLost();
+        whoComesBackAloneCanBeReadFrom(running, running.primary());
     }
 
     /** All machines have lost their power, and one has it again. */
     private static void whoComesBackAloneCanBeReadFrom(RunningCluster running, LocalAgent alone) {
+        running.writeFast();
         running.cluster().agents().forEach(LocalAgent::killNode);
+        running.writeSlowly();
         running.await("all are gone", () -> running.cluster().agents().stream().noneMatch(LocalAgent::isAlive));
         alone.start();
         running.await("it can be read from", () -> alone.rest().get("/replica").filter(reply -> reply.status() == 200).isPresent());

@@ -13,6 +13,8 @@ import io.matriarch.tools.bench.RouterBench;
 import io.matriarch.tools.bench.StoreBench;
 import io.matriarch.tools.bench.TickBench;
 import io.matriarch.tools.bench.Trouble;
+import io.matriarch.tools.bench.VersionBench;
+import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.DrillException;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
@@ -43,6 +45,7 @@ import picocli.CommandLine.Parameters;
             "store: three members of etcd and three of this store in turn; a ratio above 1 is more than etcd's.",
             "tick: the loops of nine agents with 30 permanent slots, under a writer.",
             "probe: 500 health checks a second at a primary whose PostgreSQL works, then hangs.",
+            "version: processor time, memory and health checks of idle agents, beside those of another installation.",
             "failover: what a switchover, a killed postmaster and a killed node cost a writer, here and with Patroni.",
             "console: processor time and health checks of agents with 0, 1 and 20 open pages.",
             "load: three agents, and three nodes of Patroni with etcd beside them, while the machine is in trouble.",
@@ -59,10 +62,10 @@ final class BenchCommand implements Callable<Integer> {
 
     private final MatriarchCommand root;
 
-    @Parameters(paramLabel = "WHAT", description = "What to measure: store, tick, probe, console, failover, load, router, clients or plan.")
+    @Parameters(paramLabel = "WHAT", description = "What to measure: store, tick, probe, version, console, failover, load, router, clients or plan.")
     private String what;
 
-    @Option(names = "--seconds", paramLabel = "N", description = "Length of a run. Default: 3 for the store and the router, 300 for each phase of the load, 60 for the others.")
+    @Option(names = "--seconds", paramLabel = "N", description = "Length of a run. Default: 3 for the store and the router, 300 for the version and each phase of the load, 60 for the others.")
     private Optional<Integer> seconds = Optional.empty();
 
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = {"store, router: runs of each load on each; 5 by default.",
@@ -88,6 +91,9 @@ final class BenchCommand implements Callable<Integer> {
 
     @Option(names = "--against", paramLabel = "PRODUCT", description = "failover, load: who is measured beside these agents: patroni. Default: nobody.")
     private Optional<Rival> against = Optional.empty();
+
+    @Option(names = "--beside", paramLabel = "DIR", description = "version: the other installation, the directory with bin/matriarch.")
+    private Optional<Path> beside = Optional.empty();
 
     @Option(names = "--patroni", paramLabel = "FILE", defaultValue = "/usr/bin/patroni",
             description = "failover, load: the program patroni; /usr/bin/patroni by default.")
@@ -122,13 +128,14 @@ final class BenchCommand implements Callable<Integer> {
             case "store" -> store(narrator);
             case "tick" -> onCluster(narrator, TickBench.MEMBERS, cluster -> new TickBench(cluster, narrator::say).run(seconds.orElse(60)));
             case "probe" -> onCluster(narrator, ProbeBench.MEMBERS, cluster -> new ProbeBench(cluster, narrator::say).run(seconds.orElse(60)));
+            case "version" -> version(narrator);
             case "failover" -> failover(narrator);
             case "console" -> onCluster(narrator, ConsoleBench.MEMBERS, cluster -> new ConsoleBench(cluster, narrator::say).run(seconds.orElse(60)));
             case "load" -> load(narrator);
             case "router" -> router(narrator);
             case "clients" -> clients(narrator);
             case "plan" -> onCluster(narrator, PlanBench.MEMBERS, cluster -> new PlanBench(cluster, new Foresight(), narrator::text).run(PLANS));
-            default -> throw new UsageError("'" + what + "' cannot be measured; what can is: store, tick, probe, console, failover, load, router, clients, plan.");
+            default -> throw new UsageError("'" + what + "' cannot be measured; what can is: store, tick, probe, version, console, failover, load, router, clients, plan.");
         };
     }
 
@@ -140,6 +147,21 @@ final class BenchCommand implements Callable<Integer> {
         });
     }
 
+    private int version(Narrator narrator) {
+        Path launcher = beside.orElseThrow(() -> new UsageError("bench version needs --beside DIR, the installation of the other version."))
+                .toAbsolutePath().resolve("bin/matriarch");
+        if (!Files.isExecutable(launcher)) {
+            throw new UsageError("--beside: there is no program " + launcher + ". In built sources the directory is packaging/target/matriarch.");
+        }
+        return onGround(narrator, ground -> {
+            LocalCluster ours = ground.cluster(VersionBench.MEMBERS, LocalNetwork.loopback(), Replication.QUORUM);
+            LocalCluster other = ground.cluster(VersionBench.MEMBERS, LocalNetwork.loopback(), Replication.QUORUM,
+                    plan -> LocalCluster.create(new LocalCluster.Plan(plan.size(), plan.dir(), plan.binDir(), plan.account(),
+                            AgentLaunch.launcher(launcher), plan.network(), plan.replication(), plan.extra())));
+            new VersionBench(ours, other, narrator::say).run(seconds.orElse(300));
+        });
+    }
+
     private int failover(Narrator narrator) {
         return besideRival(narrator, (ground, clusters) -> {
             FailoverBench bench = new FailoverBench(clusters, narrator::step);
@@ -147,7 +169,6 @@ final class BenchCommand implements Callable<Integer> {
         });
     }
 
-    /** Prints the table also of a run that fails half-way. */
     private int router(Narrator narrator) {
         RouterBench bench = new RouterBench(rounds, seconds.orElse(3), narrator::step);
         return onGround(narrator, ground -> narrator.text(bench.run(ground.cluster(1, NamespaceNetwork.create(1), Replication.ASYNC, bench::create))));
@@ -164,6 +185,7 @@ final class BenchCommand implements Callable<Integer> {
         });
     }
 
+    /** Prints the table also of a run that fails half-way. */
     private void report(Narrator narrator, Runnable run, Supplier<String> table) {
         try {
             run.run();

@@ -99,7 +99,7 @@ public final class ConsoleBench {
         figures.computeIfAbsent("%2d pages: %s".formatted(pages, what), key -> new ArrayList<>()).add(value);
     }
 
-    private static long processorMillis(LocalAgent agent) {
+    static long processorMillis(LocalAgent agent) {
         return ProcessHandle.of(agent.pid()).flatMap(process -> process.info().totalCpuDuration())
                 .orElseThrow(() -> new BenchException("the processor time of " + agent.name() + " cannot be read")).toMillis();
     }

@@ -51,9 +51,7 @@ public final class ProbeBench {
     public void run(int seconds) {
         cluster.startAll();
         LocalAgent primary = cluster.awaitStreaming(MEMBERS - 1, PATIENCE);
-        if (primary.rest().patchConfig(Map.of("pause", true)).map(RestDoor.Reply::status).orElse(0) != 200) {
-            throw new BenchException(primary.name() + " does not take the pause");
-        }
+        pause(primary);
         InetSocketAddress door = new InetSocketAddress(primary.site().host(), primary.site().restPort());
         load(door, WARM_SECONDS, new ConcurrentHashMap<>());
         if (!preferred) {
@@ -70,6 +68,13 @@ public final class ProbeBench {
             measure("PostgreSQL hangs", door, seconds);
         } finally {
             primary.thaw();
+        }
+    }
+
+    /** Pauses the cluster, so that nobody ends a PostgreSQL that hangs. */
+    static void pause(LocalAgent primary) {
+        if (primary.rest().patchConfig(Map.of("pause", true)).map(RestDoor.Reply::status).orElse(0) != 200) {
+            throw new BenchException(primary.name() + " does not take the pause");
         }
     }
 

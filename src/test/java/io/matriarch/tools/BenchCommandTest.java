@@ -1,0 +1,27 @@
+package io.matriarch.tools;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Wrong usage of {@code bench} is refused before a cluster is started. */
+class BenchCommandTest {
+
+    private final FakeWorld world = new FakeWorld();
+
+    @Test
+    void aComparisonOfVersionsNeedsTheOtherInstallation() {
+        assertEquals(2, world.run("", "bench", "version"));
+        assertTrue(world.err().contains("bench version needs --beside DIR"), world::err);
+    }
+
+    @Test
+    void aDirectoryWithoutTheLauncherIsNamed(@TempDir Path empty) {
+        assertEquals(2, world.run("", "bench", "version", "--beside", empty.toString()));
+        assertTrue(world.err().contains("--beside: there is no program " + empty.resolve("bin/matriarch")), world::err);
+        assertEquals("", world.out());
+    }
+}

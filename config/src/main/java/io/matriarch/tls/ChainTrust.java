@@ -1,10 +1,13 @@
 package io.matriarch.tls;
 
 import java.net.Socket;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Believes a server by its certificate, whatever the name of its host. */
@@ -24,6 +27,17 @@ public class ChainTrust extends X509ExtendedTrustManager {
      */
     public static SSLContext lenient(TlsIdentity identity, boolean certified) {
         return identity.context(certified ? new ChainTrust(identity.trust()) : new AnyTrust());
+    }
+
+    /** As {@link #lenient} for who has no files. It reads no authorities: those that Java knows would take a megabyte, and never be asked. */
+    public static SSLContext anonymous() {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(new KeyManager[0], new TrustManager[] {new AnyTrust()}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java has TLS", e);
+        }
     }
 
     @Override

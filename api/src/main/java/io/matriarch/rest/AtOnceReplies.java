@@ -7,7 +7,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -46,8 +48,21 @@ final class AtOnceReplies extends Handler.Wrapper {
     /** Answers, unless the request may take its time. */
     boolean answer(Request request, Response response, Callback callback) {
         Optional<Reply> reply = answers.apply(read(request));
-        reply.ifPresent(r -> send(r, response, callback));
+        reply.ifPresent(r -> send(r, response, closing(request, callback)));
         return reply.isPresent();
+    }
+
+    /**
+     * The callback that also closes a connection which ends with its reply. Jetty would read once more and close it by two exceptions,
+     * a fifth of all that a health check allocates; and the slowest checks are those that meet a collection.
+     */
+    private static Callback closing(Request request, Callback callback) {
+        ConnectionMetaData connection = request.getConnectionMetaData();
+        boolean bodiless = request.getLength() <= 0 && !request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
+        if (connection.isPersistent() || connection.isSecure() || !bodiless) {
+            return callback;
+        }
+        return Callback.from(callback, () -> connection.getConnection().getEndPoint().close());
     }
 
     /** Without what only slow requests are asked for. */

@@ -1,9 +1,13 @@
 package io.matriarch.rest;
 
 import java.io.Closeable;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SelectorManager;
+import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
@@ -32,6 +36,21 @@ final class PromptConnector extends ServerConnector {
         if (isRunning() || isStarting()) {
             getScheduler().schedule(this::beat, BEAT_SECONDS, TimeUnit.SECONDS);
         }
+    }
+
+    @Override
+    protected SocketChannelEndPoint newEndPoint(SocketChannel channel, ManagedSelector selector, SelectionKey key) {
+        SocketChannelEndPoint endPoint = new SocketChannelEndPoint(channel, selector, key, getScheduler()) {
+            /** The key of a connection that was served and closed at once is cancelled: Jetty would learn that by an exception. */
+            @Override
+            public void updateKey() {
+                if (isOpen()) {
+                    super.updateKey();
+                }
+            }
+        };
+        endPoint.setIdleTimeout(getIdleTimeout());
+        return endPoint;
     }
 
     @Override

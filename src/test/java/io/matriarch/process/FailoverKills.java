@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.matriarch.tools.drill.LocalAgent;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -21,12 +20,14 @@ final class FailoverKills {
     private static final int LATEST_MILLIS = 3_100;
 
     private enum Blow {
-        AGENT(LocalAgent::kill9), POSTMASTER(FailoverKills::killPostmaster), BOTH(LocalAgent::killNode);
+        AGENT, POSTMASTER, BOTH;
 
-        private final Consumer<LocalAgent> strike;
-
-        Blow(Consumer<LocalAgent> strike) {
-            this.strike = strike;
+        void strike(LocalAgent agent) {
+            switch (this) {
+                case AGENT -> agent.kill9();
+                case POSTMASTER -> killPostmaster(agent);
+                case BOTH -> agent.killNode();
+            }
         }
     }
 
@@ -51,7 +52,7 @@ final class FailoverKills {
         running.writeFast();
         lost.killNode();
         TimeUnit.MILLISECONDS.sleep(after);
-        blow.strike.accept(struck);
+        blow.strike(struck);
         if (!struck.isAlive()) {
             struck.start();
         }

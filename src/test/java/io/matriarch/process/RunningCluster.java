@@ -97,7 +97,7 @@ final class RunningCluster implements AutoCloseable {
         return cluster.raftLeader().orElseThrow();
     }
 
-    /** Slows the writer down, while no commit has to be under way at the moment of a fault: at full pace it takes a fifth of a processor. */
+    /** Slows the writer down, while no commit has to be under way at the moment of a fault: the tests beside it need the processors. */
     void writeSlowly() {
         writer.pauseBetweenRows(SLOW_PACE);
     }

@@ -13,6 +13,7 @@ import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -21,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -173,7 +175,7 @@ class ConsoleIT {
         }
         open(running.primary());
         browser.run("press", "Edit configuration");
-        browser.run("edit", "\"use_slots\"", "\"basebackup\": {\"max-rate\": \"3M\"}, \"use_slots\"");
+        browser.run("edit", "\"use_slots\"", "\"basebackup\": {\"max-rate\": \"8M\"}, \"use_slots\"");
         browser.run("press", "Show the plan");
         browser.run("login", "operator", password());
         browser.run("picture", "config-plan", "max-rate");
@@ -182,8 +184,15 @@ class ConsoleIT {
         browser.run("picture", "lag", replica.name() + " has a backlog of WAL", "\\d\\d MB · [\\d.]+ (s|min)");
         browser.run("press", "Reinitialize " + replica.name());
         browser.run("see", "deletes the data of " + replica.name() + " \\(replica\\) in cluster demo");
-        browser.run("type", replica.name());
-        browser.run("picture", "clone", replica.name() + " is being cloned", "about .* left");
+        List<Path> files = prolongClones(running.primary());
+        try {
+            browser.run("type", replica.name());
+            browser.run("picture", "clone", replica.name() + " is being cloned", "about .* left");
+        } finally {
+            for (Path file : files) {
+                Files.delete(file);
+            }
+        }
         finish();
         assertFalse(Files.exists(mark));
         browser.run("press", "Restart " + replica.name());
@@ -192,6 +201,18 @@ class ConsoleIT {
         finish();
         assertNotEquals(postmaster, replica.postmaster().orElseThrow());
         running.awaitWhole();
+    }
+
+    /** Sparse files in the data directory of a source, which a throttled clone copies for minutes. It ends when they are deleted, since it skips what is gone. */
+    private static List<Path> prolongClones(LocalAgent source) throws IOException {
+        List<Path> files = IntStream.range(0, 1000).mapToObj(i -> source.site().dataDir().resolve("sparse-" + i)).toList();
+        for (Path file : files) {
+            try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+                sparse.setLength(2 << 20);
+            }
+            Files.setOwner(file, Files.getOwner(source.site().dataDir()));
+        }
+        return files;
     }
 
     @Test

@@ -55,6 +55,8 @@
         <configuration>
           <workingDirectory>${project.basedir}/../..</workingDirectory>
           <trimStackTrace>false</trimStackTrace>
+          <!-- they wait more than they count: compiling for speed would take the processors from the servers that they start -->
+          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <systemPropertyVariables>
             <matriarch.home>${project.basedir}/../../packaging/target/matriarch</matriarch.home>
           </systemPropertyVariables>
@@ -72,8 +74,6 @@
             <configuration>
               <groups>beside</groups>
               <forkCount>3</forkCount>
-              <!-- they wait more than they count: compiling for speed would take the processors from the servers that they start -->
-              <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
             </configuration>
           </execution>
           <execution>

@@ -31,9 +31,9 @@ final class Standing {
     enum Verdict {
         /** One of them leads, in a term that is not older, and does not count this peer. */
         REMOVED,
-        /** They are a majority together with this peer, and none of them leads; said twice, since an election may be under way. */
+        /** They are a majority together with this peer, and none of them leads or hears a leader; said twice, since an election may be under way. */
         LEADERLESS,
-        /** One of them leads, or too few of them answer. */
+        /** One of them leads or hears a leader, or too few of them answer. */
         UNDECIDED
     }
 
@@ -71,18 +71,25 @@ final class Standing {
         if (answers.stream().anyMatch(this::isExcludedBy)) {
             return Verdict.REMOVED;
         }
-        boolean leaderless = isLeaderless(answers.stream().flatMap(answer -> self(answer).stream()).toList());
+        boolean leaderless = isLeaderless(server.id().toString(), server.peers().stream().map(p -> p.getId().toString()).toList(), answers);
         boolean again = leaderless && leaderlessBefore;
         leaderlessBefore = leaderless && !again;
         return again ? Verdict.LEADERLESS : Verdict.UNDECIDED;
     }
 
-    private boolean isLeaderless(List<GroupStatus.PeerStatus> present) {
-        List<String> voters = server.peers().stream().map(p -> p.getId().toString()).toList();
-        long running = voters.stream().filter(id -> id.equals(server.id().toString())
-                || present.stream().anyMatch(p -> p.id().equals(id))).count();
-        return 2 * running > voters.size() && present.stream().noneMatch(p -> p.role() == GroupStatus.Role.LEADER
-                && p.contactMillis().orElse(LEADERLESS_MILLIS) < LEADERLESS_MILLIS);
+    /** Whether those who answer are a majority together with the peer {@code me}, and know of no leader. */
+    static boolean isLeaderless(String me, List<String> voters, List<GroupStatus> answers) {
+        List<GroupStatus.PeerStatus> present = answers.stream().flatMap(answer -> self(answer).stream()).toList();
+        long running = voters.stream().filter(id -> id.equals(me) || present.stream().anyMatch(p -> p.id().equals(id))).count();
+        return 2 * running > voters.size() && answers.stream().noneMatch(answer -> hasLeaderOtherThan(me, answer));
+    }
+
+    /** A follower vouches for a leader that the peer {@code me} may not reach. If that is the leader itself, it knows better that it is stuck. */
+    private static boolean hasLeaderOtherThan(String me, GroupStatus answer) {
+        return self(answer).filter(p -> p.contactMillis().orElse(LEADERLESS_MILLIS) < LEADERLESS_MILLIS)
+                .filter(p -> p.role() == GroupStatus.Role.LEADER
+                        || p.role() == GroupStatus.Role.FOLLOWER && answer.peers().stream().anyMatch(other -> other.raftLeader() && !other.id().equals(me)))
+                .isPresent();
     }
 
     /** What a peer says of itself. */

@@ -189,6 +189,12 @@ class SurfaceIT {
         }
     }
 
+    @Test
+    @Order(1)
+    void aQueryMayTakeLongerThanALogin() throws Exception {
+        assertEquals("0\na\n1", ours("", "query", "-U", "postgres", "-d", "postgres", "-c", "select 1 as a from pg_sleep(6)"));
+    }
+
     /** As a shell does for everything that runs on its terminal. */
     @Test
     @Order(2)

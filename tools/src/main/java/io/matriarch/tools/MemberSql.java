@@ -1,6 +1,7 @@
 package io.matriarch.tools;
 
 import java.math.BigDecimal;
+import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -58,10 +59,11 @@ final class MemberSql {
      */
     Optional<QueryRows> ask(Map<String, Object> address, Optional<Boolean> recovering, String sql) {
         try (Connection connection = connect(address)) {
+            connection.setNetworkTimeout(Runnable::run, 0); // a query takes as long as it likes
             return isWanted(connection, recovering) ? Optional.of(rows(connection, sql)) : Optional.empty();
         } catch (SQLException e) {
             throw new Refused("connection to server at \"" + address.get("host") + "\", port " + address.get("port") + " failed: "
-                    + String.valueOf(e.getMessage()).replace('\n', ' '));
+                    + (e.getCause() instanceof SocketTimeoutException ? "Connection attempt timed out." : String.valueOf(e.getMessage()).replace('\n', ' ')));
         }
     }
 
@@ -81,7 +83,8 @@ final class MemberSql {
                 .ifPresent(value -> properties.setProperty(property, value)));
         properties.setProperty("ApplicationName", environment.getOrDefault("PGAPPNAME", "Patroni ctl"));
         properties.setProperty("connectTimeout", CONNECT_SECONDS);
-        properties.setProperty("loginTimeout", CONNECT_SECONDS);
+        // Not loginTimeout: it also counts the time that this process takes to load the driver, which is seconds on a saturated machine.
+        properties.setProperty("socketTimeout", CONNECT_SECONDS);
         properties.setProperty("preferQueryMode", "simple");
         return properties;
     }

@@ -35,7 +35,8 @@ final class MemberElsewhere implements AutoCloseable {
      */
     MemberElsewhere(Path there, Path path, Path home) throws IOException {
         List<String> words = new ArrayList<>(List.of("unshare", "--mount", "/bin/sh", "-c", "mount --bind \"$0\" \"$1\" && shift && exec \"$@\"",
-                there.toString(), path.toString(), Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
+                there.toString(), path.toString(), Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Djava.io.tmpdir=" + there, "-cp", // it may be halted, and then cleans up nothing
                 System.getProperty("java.class.path") + File.pathSeparator + System.getProperty("surefire.test.class.path", ""),
                 MemberElsewhere.class.getName(), home.toString()));
         process = new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.INHERIT).start();

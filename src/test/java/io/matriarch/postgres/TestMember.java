@@ -115,7 +115,7 @@ final class TestMember implements AutoCloseable {
                         "dynamic_shared_memory_type", "mmap"), // a killed server leaves nothing outside its directory
                 List.of("local all all scram-sha-256", "host all all 127.0.0.1/32 scram-sha-256",
                         "host replication stream 127.0.0.1/32 scram-sha-256"),
-                new ToolSettings(Optional.empty(), Map.of(), "postgres", List.of(), List.of(), 30, rewind, Set.of()));
+                new ToolSettings(Optional.empty(), CachedInitdb.binNames(), "postgres", List.of(), List.of(), 30, rewind, Set.of()));
         BootstrapConfig bootstrap = new BootstrapConfig(true, Map.of(), "initdb",
                 List.of("--encoding=UTF8", "--no-locale", "--auth=scram-sha-256"), List.of(), postBootstrap, List.of());
         return new TestMember(home.getFileName().toString(), home, change.apply(config), founding.apply(bootstrap), guarding);

@@ -1,0 +1,63 @@
+package io.matriarch.postgres;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A program in place of initdb, which takes a second of processor time in each of a hundred tests. It runs the real one once for each name of a
+ * member, password and set of options, and copies the result afterwards. So members of different names have different system identifiers.
+ */
+final class CachedInitdb {
+
+    private static final String SCRIPT = """
+            #!/bin/bash
+            set -e
+            initdb='%s' key=
+            for word; do
+                case $word in
+                --pgdata=*) data=${word#*=}; key+=$(basename "$(dirname "$data")") ;;
+                --pwfile=*) key+=$(<"${word#*=}") ;;
+                --waldir=*) exec "$initdb" "$@" ;;
+                *) key+=$word ;;
+                esac
+            done
+            cached=${0%%/*}/$(md5sum <<<"$key" | cut -c 1-32)
+            if [ -d "$cached" ]; then exec cp -aT "$cached" "$data"; fi
+            "$initdb" "$@"
+            cp -aT "$data" "$cached.$$"
+            mv -T "$cached.$$" "$cached"
+            """;
+
+    private static Path program;
+
+    private CachedInitdb() {
+    }
+
+    /** For {@code postgresql.bin_name}. The cache ends with this process. */
+    static synchronized Map<String, String> binNames() throws IOException {
+        if (program == null) {
+            Path directory = Files.createTempDirectory("matriarch-initdb");
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory)));
+            TestMember.giveToPostgres(directory);
+            program = Files.writeString(directory.resolve("initdb"), SCRIPT.formatted(PostgresBinaries.find(Optional.empty(), Map.of()).program("initdb")));
+            Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+        return Map.of("initdb", program.toString());
+    }
+
+    private static void delete(Path directory) {
+        try (Stream<Path> all = Files.walk(directory)) {
+            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        } catch (IOException e) {
+            System.err.println("cannot remove " + directory + ": " + e);
+        }
+    }
+}

@@ -45,7 +45,7 @@ class EtcdFlagsIT {
                 .directory(directory.toFile()).redirectErrorStream(true).start();
         try {
             EtcdProcessIT.awaitReady(process);
-            Etcdctl plain = Etcdctl.at("https://" + client).with("--cacert=" + certificates.ca(), "--command-timeout=5s");
+            Etcdctl plain = Etcdctl.at("https://" + client).with("--cacert=" + certificates.ca());
             Etcdctl etcdctl = plain.with("--cert=" + own.certificate(), "--key=" + own.key());
             assertTrue(plain.with("--cert=" + other.certificate(), "--key=" + other.key(), "--command-timeout=1s").run("put", "a", "1").code() != 0);
             Etcdctl.Output last = etcdctl.run("put", "key", PAGE);

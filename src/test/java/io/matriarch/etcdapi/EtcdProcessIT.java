@@ -118,9 +118,9 @@ class EtcdProcessIT {
                 "--peer-trusted-ca-file", certificates.ca().toString()).directory(directory.toFile()).redirectErrorStream(true).start();
         try {
             awaitReady(process);
-            Etcdctl stranger = Etcdctl.at("https://" + client).with("--cacert=" + certificates.ca(), "--command-timeout=2s");
+            Etcdctl stranger = Etcdctl.at("https://" + client).with("--cacert=" + certificates.ca());
             assertEquals("OK\n", stranger.with("--cert=" + own.certificate(), "--key=" + own.key()).run("put", "a", "1").ok());
-            assertTrue(stranger.run("put", "a", "2").code() != 0);
+            assertTrue(stranger.impatient().run("put", "a", "2").code() != 0);
         } finally {
             process.destroyForcibly().waitFor();
         }

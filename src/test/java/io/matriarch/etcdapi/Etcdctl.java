@@ -67,7 +67,12 @@ record Etcdctl(String endpoint, List<String> options) {
 
     static Etcdctl at(String endpoint) {
         assertTrue(Files.isExecutable(PROGRAM), "etcdctl is missing. Debian: apt-get install etcd-client");
-        return new Etcdctl(endpoint, List.of());
+        return new Etcdctl(endpoint, List.of("--dial-timeout=20s", "--command-timeout=20s"));
+    }
+
+    /** For a call whose handshake is refused: etcdctl tries it again until its timeout. */
+    Etcdctl impatient() {
+        return with("--command-timeout=2s");
     }
 
     Etcdctl with(String... more) {

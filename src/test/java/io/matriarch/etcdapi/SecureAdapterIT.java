@@ -53,7 +53,7 @@ class SecureAdapterIT {
     }
 
     private static Etcdctl as(TestServer at, Optional<KeyFiles> own) {
-        Etcdctl plain = Etcdctl.at("https://" + at.endpoint()).with("--cacert=" + ours.ca(), "--command-timeout=3s");
+        Etcdctl plain = Etcdctl.at("https://" + at.endpoint()).with("--cacert=" + ours.ca());
         return own.map(o -> plain.with("--cert=" + o.certificate(), "--key=" + o.key())).orElse(plain);
     }
 
@@ -87,9 +87,9 @@ class SecureAdapterIT {
     @Test
     void aStrangersCertificateAndPlainTextAreRefusedAndToldOf() throws Exception {
         try (LogLines log = new LogLines("io.matriarch.tls")) {
-            assertTrue(as(server, Optional.of(stranger)).run("get", "b").code() != 0);
+            assertTrue(as(server, Optional.of(stranger)).impatient().run("get", "b").code() != 0);
             log.await("WARN etcd_adapter: refused a connection of /127.0.0.1:", "CN=root", "test authority in other");
-            assertTrue(Etcdctl.at(server.endpoint()).with("--command-timeout=2s").run("get", "b").code() != 0);
+            assertTrue(Etcdctl.at(server.endpoint()).impatient().run("get", "b").code() != 0);
             log.await("WARN etcd_adapter: refused a connection of /127.0.0.1:", "it does not speak TLS");
         }
     }
@@ -121,7 +121,7 @@ class SecureAdapterIT {
             assertTrue(asApp.run("user", "list").refused().contains("etcdserver: permission denied"));
             assertEquals("app/a\n1\n", asRoot.run("get", "app/a").ok());
             assertTrue(curl(strict, Optional.of(root)).contains("user name is empty"));
-            assertTrue(as(strict, Optional.empty()).run("get", "app/a").code() != 0, "required means required");
+            assertTrue(as(strict, Optional.empty()).impatient().run("get", "app/a").code() != 0, "required means required");
         }
     }
 }

@@ -14,6 +14,7 @@ import io.matriarch.store.Command;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
+import io.matriarch.tools.drill.PatientSql;
 import io.matriarch.tools.drill.RestDoor;
 import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
@@ -303,6 +304,6 @@ class ClusterIT {
     }
 
     private static int timeline(LocalAgent agent) {
-        return Integer.parseInt(agent.sql().ask("SELECT timeline_id FROM pg_control_checkpoint()").orElseThrow().get(0));
+        return Integer.parseInt(PatientSql.run(agent.sql(), "SELECT timeline_id FROM pg_control_checkpoint()").get(0));
     }
 }

@@ -10,6 +10,7 @@ import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.NamespaceNetwork;
+import io.matriarch.tools.drill.PatientSql;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
@@ -169,9 +170,9 @@ class ConsoleIT {
     void aLaggingReplicaIsReinitialized() throws IOException {
         LocalAgent replica = running.replica();
         Path mark = Files.createFile(replica.site().dataDir().resolve("old-data"));
-        running.await("the replay is paused", () -> replica.sql().ask("select pg_wal_replay_pause()").isPresent());
+        PatientSql.run(replica.sql(), "select pg_wal_replay_pause()");
         for (int i = 0; i < 6; i++) {
-            running.await("WAL is written", () -> running.primary().sql().ask("select pg_logical_emit_message(true, 'test', repeat('x', 4000000))").isPresent());
+            PatientSql.run(running.primary().sql(), "select pg_logical_emit_message(true, 'test', repeat('x', 4000000))");
         }
         open(running.primary());
         browser.run("press", "Edit configuration");

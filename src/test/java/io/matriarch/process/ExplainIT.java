@@ -9,6 +9,7 @@ import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.NamespaceNetwork;
+import io.matriarch.tools.drill.PatientSql;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
@@ -130,17 +131,16 @@ class ExplainIT {
         primary.killPostmaster();
         awaitWords(primary, 0, "PostgreSQL of " + primary.name() + " ended by itself", "no write was acknowledged for about");
         running.awaitWhole();
-        String secret = primary.sql().ask("select rolpassword from pg_authid where rolname = 'replicator'").orElseThrow().get(0);
+        String secret = PatientSql.run(primary.sql(), "select rolpassword from pg_authid where rolname = 'replicator'").get(0);
         alter(primary, "another");
-        primary.sql().ask("select count(pg_terminate_backend(pid)) from pg_stat_replication");
+        PatientSql.run(primary.sql(), "select count(pg_terminate_backend(pid)) from pg_stat_replication");
         awaitWords(primary, 1, "password authentication failed for user \"replicator\"", "No data is lost by that", "give it the passwords of the others");
         alter(primary, secret);
         running.awaitWhole();
     }
 
-    /** The statement returns nothing, which is all that is wrong with it as a question. */
     private static void alter(LocalAgent primary, String password) {
-        primary.sql().ask("alter role replicator password '" + password + "'");
+        PatientSql.run(primary.sql(), "alter role replicator password '" + password + "'");
     }
 
     @Test
@@ -165,10 +165,10 @@ class ExplainIT {
     void replicasThatAreTooFarBehind() {
         LocalAgent primary = running.primary();
         List<LocalAgent> replicas = replicas();
-        List<String> receivers = replicas.stream().map(replica -> replica.sql().ask("select pid from pg_stat_wal_receiver").orElseThrow().get(0)).toList();
+        List<String> receivers = replicas.stream().map(replica -> PatientSql.run(replica.sql(), "select pid from pg_stat_wal_receiver").get(0)).toList();
         receivers.forEach(receiver -> signal("STOP", receiver));
-        primary.sql().ask("select count(pg_logical_emit_message(false, 'test', repeat('x', " + MORE_THAN_ALLOWED + ")))");
-        primary.sql().ask("select pg_switch_wal()");
+        PatientSql.run(primary.sql(), "select count(pg_logical_emit_message(false, 'test', repeat('x', " + MORE_THAN_ALLOWED + ")))");
+        PatientSql.run(primary.sql(), "select pg_switch_wal()");
         running.awaitWrites();
         running.await("the store knows how far the primary is", () -> primary.rest().get("/cluster").filter(reply -> reply.text().contains("\"lag\": 3")).isPresent()
                 || primary.rest().get("/cluster").filter(reply -> reply.text().matches("(?s).*\"lag\": \\d{7,}.*")).isPresent());
@@ -208,15 +208,15 @@ class ExplainIT {
         LocalAgent replica = running.replica();
         running.changeConfig(Map.of("pause", true, "postgresql", Map.of("parameters", Map.of("max_slot_wal_keep_size", "32MB", "wal_keep_size", "16MB"))));
         running.await("the limit counts", () -> primary.sql().ask("show max_slot_wal_keep_size").equals(Optional.of(List.of("32MB"))));
-        String startup = replica.sql().ask("select pid from pg_stat_activity where backend_type = 'startup'").orElseThrow().get(0);
+        String startup = PatientSql.run(replica.sql(), "select pid from pg_stat_activity where backend_type = 'startup'").get(0);
         signal("STOP", startup); // it is what starts the next WAL receiver
         running.await("it streams no more", () -> primary.sql().ask("select count(pg_terminate_backend(pid)) from pg_stat_replication where application_name = '"
                 + replica.name() + "'").equals(Optional.of(List.of("0"))));
         running.await("its slot is lost", () -> {
             running.await("the other replica has it all", () -> primary.sql().ask("select count(*) from pg_replication_slots where slot_name <> '" + replica.name()
                     + "' and pg_current_wal_lsn() - restart_lsn < 100000").equals(Optional.of(List.of("1"))));
-            primary.sql().ask("select pg_logical_emit_message(true, 'test', 'x'), pg_switch_wal()");
-            primary.sql().ask("checkpoint");
+            PatientSql.run(primary.sql(), "select pg_logical_emit_message(true, 'test', 'x'), pg_switch_wal()");
+            PatientSql.run(primary.sql(), "checkpoint");
             return primary.sql().ask("select slot_name from pg_replication_slots where wal_status = 'lost'").equals(Optional.of(List.of(replica.name())));
         });
         signal("CONT", startup);

@@ -10,6 +10,7 @@ import io.matriarch.tls.TestCertificates;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.NamespaceNetwork;
+import io.matriarch.tools.drill.PatientSql;
 import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -145,7 +146,7 @@ class PartitionIT {
     }
 
     private static List<String> senders(LocalAgent primary) {
-        return primary.sql().ask("select pid from pg_stat_replication order by 1").orElseThrow();
+        return PatientSql.run(primary.sql(), "select pid from pg_stat_replication order by 1");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.PatientSql;
 import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,7 +47,7 @@ class ProcessIT {
         launch = AgentLaunch.find(account, dir, text -> { });
         first = TriedAgent.in(dir, "first", launch);
         // An agent may take its time to come back here without its PostgreSQL being ended by the guard.
-        first.edit(text -> text.replace("raft:\n", "raft:\n  leader_lease: 20s\n"));
+        first.edit(text -> text.replace("raft:\n", "raft:\n  leader_lease: 30s\n"));
         second = TriedAgent.in(dir, "second", launch).join(first, "node2");
     }
 
@@ -70,8 +71,8 @@ class ProcessIT {
         first.start().awaitWords("the founding of the cluster was cut off; its half-made data is now in " + beside(first, "failed"));
         first.awaitPrimary();
         assertFalse(first.node().postmaster().orElseThrow() == half);
-        assertEquals(Optional.of(List.of("replicator", "rewinder")), first.node().sql()
-                .ask("select rolname from pg_roles where rolname in ('replicator', 'rewinder') order by 1"));
+        assertEquals(List.of("replicator", "rewinder"), PatientSql.run(first.node().sql(),
+                "select rolname from pg_roles where rolname in ('replicator', 'rewinder') order by 1"));
         assertFalse(Files.exists(beside(first, "founding")));
         assertTrue(Files.exists(beside(first, "failed").resolve("PG_VERSION")));
     }
@@ -122,7 +123,7 @@ class ProcessIT {
         first.hangUp();
         first.awaitWords("The configuration was not reloaded, the former one stays in force: ");
         first.awaitWords("postgresql.pg_ctl_timeout: 'soon' is not valid");
-        assertEquals(Optional.of(List.of("7MB")), first.node().sql().ask("show work_mem"));
+        assertEquals(List.of("7MB"), PatientSql.run(first.node().sql(), "show work_mem"));
     }
 
     @Test

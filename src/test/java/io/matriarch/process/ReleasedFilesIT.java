@@ -1,6 +1,7 @@
 package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -45,6 +46,9 @@ class ReleasedFilesIT {
             {"ttl": 30, "loop_wait": 5, "synchronous_mode": true, "slots": {"site_b": {"type": "physical"}},
              "postgresql": {"parameters": {"work_mem": "6MB", "max_connections": 60}}}""";
 
+    private static final String FIRST_PROMOTION = """
+            [1, 22154640, "no recovery target specified", "2026-12-23T01:21:31.342622+00:00", "node1"]""";
+
     private final HttpClient http = HttpClient.newHttpClient();
     private final ObjectMapper json = new ObjectMapper();
     private String store;
@@ -72,7 +76,11 @@ class ReleasedFilesIT {
                 assertEquals("60", ask(site, "SHOW max_connections"));
                 assertEquals("site_b", ask(site, "SELECT slot_name FROM pg_replication_slots"));
                 assertEquals(json.readTree(CONFIG), json.readTree(body(site, "/config")));
-                assertEquals(start, json.readTree(body(site, "/history")).size());
+                // One timeline more when the recorded lock ends before a slow agent has taken it up: then it promotes.
+                int timeline = Integer.parseInt(ask(site, "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)"), 16);
+                assertTrue(timeline == start + 1 || timeline == start + 2, "timeline " + timeline);
+                agent.await("the history has every timeline", () -> history(site).size() == timeline - 1);
+                assertEquals(json.readTree(FIRST_PROMOTION), history(site).get(0));
                 token = call("auth/authenticate", "{\"name\":\"root\",\"password\":\"root-secret\"}").get("token").asText();
                 assertEquals("second, version 2", value("/app/one"));
                 assertEquals("after the snapshot, version 1", value("/app/last"));
@@ -132,6 +140,14 @@ class ReleasedFilesIT {
     private String body(AgentSite site, String path) {
         try {
             return get(site, path).body();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private JsonNode history(AgentSite site) {
+        try {
+            return json.readTree(body(site, "/history"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

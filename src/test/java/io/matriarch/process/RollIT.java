@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.NamespaceNetwork;
+import io.matriarch.tools.drill.PatientSql;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
@@ -86,7 +87,7 @@ class RollIT {
     private int timeline() {
         running.awaitWrites();
         running.await("the primary answers", () -> running.primary().sql().isWritable());
-        return Integer.parseInt(running.primary().sql().ask("SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)").orElseThrow().get(0), 16);
+        return Integer.parseInt(PatientSql.run(running.primary().sql(), "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)").get(0), 16);
     }
 
     private void assertSwitchovers(int count, int timelineBefore) {

@@ -15,6 +15,7 @@ import io.matriarch.tools.drill.FreePorts;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.NamespaceNetwork;
+import io.matriarch.tools.drill.PatientSql;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.RestDoor;
 import io.matriarch.tools.drill.RoutedCluster;
@@ -229,7 +230,7 @@ class RouterIT {
         Path hba = primary.site().dataDir().resolve("pg_hba.conf");
         String closed = Files.readString(hba);
         Files.writeString(hba, "host all all 127.0.0.1/32 trust\nhost all bob all reject\nhost all bob samenet trust\nhost all alice samehost trust\n" + closed);
-        primary.sql().ask("select pg_reload_conf()");
+        PatientSql.run(primary.sql(), "select pg_reload_conf()");
         await("the router of that node refuses", () -> shows(primary, "servers", 0));
         assertTrue(primary.rest().get("/route?from=" + primary.site().host()).orElseThrow().text()
                 .contains("line 4 of its pg_hba.conf lets " + primary.site().host() + " in by trust"));
@@ -237,7 +238,7 @@ class RouterIT {
                 + primary.site().host() + ":" + RoutedCluster.PRIMARY_PORT + "," + aloneAddress + "/postgres?connect_timeout=5")),
                 "libpq goes on to a router with another address");
         Files.writeString(hba, closed);
-        primary.sql().ask("select pg_reload_conf()");
+        PatientSql.run(primary.sql(), "select pg_reload_conf()");
         await("it serves again", () -> shows(primary, "servers", 1));
     }
 }

@@ -198,8 +198,9 @@ class SecureClusterIT {
         assertTrue(curl(etcd + "/v3/cluster/member/list", "-d", "{}").contains("\"peerURLs\":[\"https://127.0.0.1:"));
         String put = "{\"key\":\"L3NlcnZpY2UvZGVtby9jb25maWc=\",\"value\":\"e30=\"}";
         assertTrue(curl(etcd + "/v3/kv/put", "-d", put).contains("user name is empty"));
-        String root = TestCertificates.run("env", "ETCDCTL_API=3", "etcdctl", "--endpoints=" + etcd, "--cacert=" + written.resolve("ca.crt"),
-                "--cert=" + written.resolve("users/root.crt"), "--key=" + written.resolve("users/root.key"), "put", "mine", "1");
+        String root = TestCertificates.run("env", "ETCDCTL_API=3", "etcdctl", "--command-timeout=20s", "--endpoints=" + etcd,
+                "--cacert=" + written.resolve("ca.crt"), "--cert=" + written.resolve("users/root.crt"), "--key=" + written.resolve("users/root.key"),
+                "put", "mine", "1");
         assertEquals("OK\n", root);
     }
 

@@ -87,11 +87,14 @@ class WitnessIT {
         Process witness = start("");
         try {
             await("Witness of group /service listening for peers");
+            awaitReads(address);
             String value = "x".repeat(1_000_000);
             int puts = 0;
             while (etcdctl(address, value, "put", "k" + puts) == 0) {
                 assertTrue(++puts < 100, "there is room for everything");
             }
+            String refusal = Files.readString(directory.resolve("etcdctl"));
+            assertTrue(refusal.contains("database space exceeded"), refusal);
             assertTrue(puts > 1, "nothing was put");
             assertEquals(0, etcdctl(address, "", "get", "--prefix", "k"));
             assertEquals(1, etcdctl(address, "\n" + "get --prefix k\n".repeat(100) + "\n\n", "txn"), "a hundred times everything");
@@ -102,8 +105,17 @@ class WitnessIT {
         }
     }
 
+    /** The witness listens before its group has a leader. */
+    private void awaitReads(HostPort address) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        while (etcdctl(address, "", "get", "k") != 0) {
+            assertTrue(System.nanoTime() - deadline < 0, Files.readString(directory.resolve("etcdctl")));
+            Poll.pause();
+        }
+    }
+
     private int etcdctl(HostPort address, String input, String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("etcdctl", "--endpoints=" + address));
+        List<String> command = new ArrayList<>(List.of("etcdctl", "--dial-timeout=20s", "--command-timeout=20s", "--endpoints=" + address));
         command.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(directory.resolve("etcdctl").toFile());
         builder.environment().put("ETCDCTL_API", "3");

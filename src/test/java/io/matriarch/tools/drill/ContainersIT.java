@@ -1,7 +1,6 @@
 package io.matriarch.tools.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -65,8 +64,8 @@ class ContainersIT {
     @Order(1)
     void aFailoverSlotIsKeptOnEveryStandby() {
         LocalAgent primary = cluster.awaitPrimary();
-        assertEquals(Optional.of(List.of(VERSION)), primary.sql().ask("select current_setting('server_version_num')::int / 10000"));
-        assertTrue(primary.sql().ask("select pg_create_logical_replication_slot('kept', 'pgoutput', failover => true)").isPresent());
+        assertEquals(List.of(VERSION), PatientSql.run(primary.sql(), "select current_setting('server_version_num')::int / 10000"));
+        PatientSql.run(primary.sql(), "select pg_create_logical_replication_slot('kept', 'pgoutput', failover => true)");
         awaitSlotOnStandbys(primary);
         // the agents are to care for it, too: they have to see that PostgreSQL does
         assertEquals(200, primary.rest().patchConfig(Map.of("slots", Map.of("kept",
@@ -94,7 +93,7 @@ class ContainersIT {
         assertEquals(after, cluster.awaitPrimaryOtherThan(before));
         cluster.awaitWhole();
         assertEquals(0, cluster.lost());
-        assertEquals(Optional.of(List.of("kept")), after.sql().ask(SLOT), "the slot is there after the promotion");
+        assertEquals(List.of("kept"), PatientSql.run(after.sql(), SLOT), "the slot is there after the promotion");
         awaitSlotOnStandbys(after);
     }
 
@@ -119,7 +118,7 @@ class ContainersIT {
         cluster.awaitWhole();
         assertEquals(next, cluster.awaitPrimary());
         assertEquals(0, cluster.lost());
-        assertEquals(Optional.of(List.of("kept")), next.sql().ask(SLOT), "the slot is there after the failover");
+        assertEquals(List.of("kept"), PatientSql.run(next.sql(), SLOT), "the slot is there after the failover");
         awaitSlotOnStandbys(next);
         assertEquals(List.of(), cluster.said("Copying logical slots|replication slot 'kept'.* exists"), "PostgreSQL's work is not done twice");
     }

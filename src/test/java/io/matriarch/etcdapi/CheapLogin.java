@@ -1,11 +1,13 @@
 package io.matriarch.etcdapi;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.store.AuthState;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
+import io.matriarch.store.Result;
 import java.security.SecureRandom;
 import java.time.Duration;
 
@@ -21,6 +23,7 @@ public final class CheapLogin {
     public static void ofRoot(ReplicatedStore store, String password) {
         Bytes hash = new Passwords(new SecureRandom(), LOWEST_COST).hashed(password);
         Command change = new Command.Auth(Command.Auth.Action.USER_PASSWORD, AuthState.ROOT, "", hash);
-        assertInstanceOf(ReplicatedStore.Outcome.Done.class, store.propose(change, Duration.ofSeconds(30)).join());
+        Result result = assertInstanceOf(ReplicatedStore.Outcome.Done.class, store.propose(change, Duration.ofSeconds(30)).join()).applied().result();
+        assertFalse(result instanceof Result.ErrorResult, result::toString);
     }
 }

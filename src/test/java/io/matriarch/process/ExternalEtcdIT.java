@@ -164,11 +164,20 @@ class ExternalEtcdIT {
     @Test
     @Order(3)
     void aPauseOfPatronictlIsSeenByAll() throws Exception {
-        assertTrue(ctl("pause", "--wait").contains("Success: cluster management is paused"));
+        turn("pause");
         assertTrue(ctl("list").contains("Maintenance mode: on"));
-        assertTrue(ctl("resume", "--wait").contains("Success: cluster management is resumed"));
+        turn("resume");
         ctl("edit-config", "--force", "-q", "-s", "maximum_lag_on_failover=2097152");
         assertTrue(ctl("show-config").contains("maximum_lag_on_failover: 2097152"));
+    }
+
+    /** Our agents have to be in time for {@code --wait}. Patroni's may miss it: it looks once a second, and patronictl waits no longer. */
+    private void turn(String verb) throws Exception {
+        String said = ctl(verb, "--wait");
+        assertTrue(said.contains("Success: cluster management is " + verb + "d") || said.contains("\n" + patroni.name() + " members didn't"), said);
+        for (LocalAgent agent : cluster.agents()) {
+            await(agent.name() + " knows of the " + verb, () -> value("members/" + agent.name()).matches("(?s).*\"pause\": ?true.*") == verb.equals("pause"));
+        }
     }
 
     /** As an upgrade of the program does it: while the cluster is paused, and while it is not. */
@@ -177,10 +186,9 @@ class ExternalEtcdIT {
     void theAgentOfThePrimaryIsReplacedWhilePostgresqlRuns() throws Exception {
         LocalAgent primary = cluster.primary().orElseThrow();
         long postmaster = primary.postmaster().orElseThrow();
-        ctl("pause", "--wait");
+        turn("pause");
         replaceAgent(primary);
-        String resumed = ctl("resume", "--wait");
-        assertTrue(resumed.contains("Success"), resumed);
+        turn("resume");
         replaceAgent(primary);
         awaitPrimary(primary);
         assertEquals(postmaster, primary.postmaster().orElseThrow());
@@ -241,8 +249,12 @@ class ExternalEtcdIT {
     }
 
     private String leader() {
+        return value("leader");
+    }
+
+    private String value(String key) {
         try {
-            return etcd.etcdctl("get", "--print-value-only", "/service/demo/leader");
+            return etcd.etcdctl("get", "--print-value-only", "/service/demo/" + key);
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

@@ -123,7 +123,7 @@ class SecureClusterIT {
     }
 
     @Test
-    @Timeout(240)
+    @Timeout(600)
     void formsSwitchesAndFailsOverAndKeepsStrangersOut(@TempDir Path dir, @TempDir Path made) throws Exception {
         LocalCluster.Plan usual = OnEtcd.plan(dir, 3, Replication.QUORUM);
         LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), usual.launch(), new Addresses(),

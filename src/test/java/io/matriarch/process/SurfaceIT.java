@@ -54,6 +54,7 @@ class SurfaceIT {
     private static final Pattern TYPE = Pattern.compile("# TYPE ([a-z_]+) (gauge|counter)");
     private static final Pattern SAMPLE = Pattern.compile("([a-z_]+)\\{scope=\"demo\",name=\"[^\"]+\"(,[a-z_]+=\"[^\"]*\")*\\} (-?\\d+(\\.\\d+)?)");
 
+    private final long began = System.currentTimeMillis();
     private LocalCluster cluster;
     private Path config;
     private Path home;
@@ -234,7 +235,8 @@ class SurfaceIT {
             assertEquals(leads ? 1.0 : 0.0, samples.get("patroni_primary"));
             assertEquals(leads ? 0.0 : 1.0, samples.get("patroni_postgres_streaming"));
             assertEquals(5.0, samples.get("patroni_postgres_state"));
-            assertTrue(Math.abs(samples.get("patroni_postmaster_start_time") - System.currentTimeMillis() / 1000.0) < 600);
+            double started = samples.get("patroni_postmaster_start_time") * 1000;
+            assertTrue(began <= started && started <= System.currentTimeMillis(), reply.text());
             assertEquals(leads, samples.get("matriarch_lease_remaining_seconds") > 0);
             assertTrue(samples.get("matriarch_decisions_total") > 3 && samples.get("matriarch_raft_term") >= 1, reply.text());
             assertEquals(1.0, samples.get("matriarch_raft_role"));

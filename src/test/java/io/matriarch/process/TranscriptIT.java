@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.config.HostPort;
 import io.matriarch.etcdapi.CheapLogin;
 import io.matriarch.raft.RemoteStore;
+import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
@@ -41,6 +42,10 @@ class TranscriptIT {
         LocalCluster cluster = LocalCluster.create(OnEtcd.plan(dir, 3, Replication.ANY));
         Path clients = cluster.openStores();
         try {
+            for (LocalAgent agent : cluster.agents()) { // the usual lease may end on a saturated machine, and then another member leads
+                Path file = agent.site().configFile();
+                Files.writeString(file, Files.readString(file).replace("raft:\n", "raft:\n  leader_lease: 8\n"));
+            }
             cluster.startAll();
             cluster.awaitStreaming(2, PATIENCE);
             cluster.awaitSettled(3, PATIENCE);

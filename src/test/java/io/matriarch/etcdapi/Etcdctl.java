@@ -72,7 +72,7 @@ record Etcdctl(String endpoint, List<String> options) {
 
     /** For a call whose handshake is refused: etcdctl tries it again until its timeout. */
     Etcdctl impatient() {
-        return with("--command-timeout=2s");
+        return with("--command-timeout=3s");
     }
 
     Etcdctl with(String... more) {

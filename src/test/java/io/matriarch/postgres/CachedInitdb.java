@@ -4,13 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
- * A program in place of initdb, which takes a second of processor time in each of a hundred tests. It runs the real one once for each name of a
+ * A program in place of initdb, which most tests on single servers would run anew. It runs the real one once for each name of a
  * member, password and set of options, and copies the result afterwards. So members of different names have different system identifiers.
  */
 final class CachedInitdb {
@@ -52,10 +50,8 @@ final class CachedInitdb {
     }
 
     private static void delete(Path directory) {
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
+        try {
+            DataDirectory.removeTree(directory);
         } catch (IOException e) {
             System.err.println("cannot remove " + directory + ": " + e);
         }

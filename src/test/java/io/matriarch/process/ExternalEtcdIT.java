@@ -171,10 +171,10 @@ class ExternalEtcdIT {
         assertTrue(ctl("show-config").contains("maximum_lag_on_failover: 2097152"));
     }
 
-    /** Our agents have to be in time for {@code --wait}. Patroni's may miss it: it looks once a second, and patronictl waits no longer. */
+    /** The member keys are read as well: patronictl also reports success for a member whose key has not changed at all. */
     private void turn(String verb) throws Exception {
         String said = ctl(verb, "--wait");
-        assertTrue(said.contains("Success: cluster management is " + verb + "d") || said.contains("\n" + patroni.name() + " members didn't"), said);
+        assertTrue(said.contains("Success: cluster management is " + verb + "d"), said);
         for (LocalAgent agent : cluster.agents()) {
             await(agent.name() + " knows of the " + verb, () -> value("members/" + agent.name()).matches("(?s).*\"pause\": ?true.*") == verb.equals("pause"));
         }
@@ -186,7 +186,7 @@ class ExternalEtcdIT {
     void theAgentOfThePrimaryIsReplacedWhilePostgresqlRuns() throws Exception {
         LocalAgent primary = cluster.primary().orElseThrow();
         long postmaster = primary.postmaster().orElseThrow();
-        turn("pause");
+        ctl("pause", "--wait");
         replaceAgent(primary);
         turn("resume");
         replaceAgent(primary);

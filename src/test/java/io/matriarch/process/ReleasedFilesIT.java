@@ -1,7 +1,6 @@
 package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -76,11 +75,9 @@ class ReleasedFilesIT {
                 assertEquals("60", ask(site, "SHOW max_connections"));
                 assertEquals("site_b", ask(site, "SELECT slot_name FROM pg_replication_slots"));
                 assertEquals(json.readTree(CONFIG), json.readTree(body(site, "/config")));
-                // One timeline more when the recorded lock ends before a slow agent has taken it up: then it promotes.
-                int timeline = Integer.parseInt(ask(site, "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)"), 16);
-                assertTrue(timeline == start + 1 || timeline == start + 2, "timeline " + timeline);
-                agent.await("the history has every timeline", () -> history(site).size() == timeline - 1);
-                assertEquals(json.readTree(FIRST_PROMOTION), history(site).get(0));
+                JsonNode history = json.readTree(body(site, "/history"));
+                assertEquals(start, history.size(), agent::errors);
+                assertEquals(json.readTree(FIRST_PROMOTION), history.get(0));
                 token = call("auth/authenticate", "{\"name\":\"root\",\"password\":\"root-secret\"}").get("token").asText();
                 assertEquals("second, version 2", value("/app/one"));
                 assertEquals("after the snapshot, version 1", value("/app/last"));
@@ -140,14 +137,6 @@ class ReleasedFilesIT {
     private String body(AgentSite site, String path) {
         try {
             return get(site, path).body();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private JsonNode history(AgentSite site) {
-        try {
-            return json.readTree(body(site, "/history"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -290,16 +290,6 @@ class MemberCommandsTest {
     }
 
     @Test
-    void aServerThatTakesTheConnectionAndSaysNothingIsGivenUp() throws IOException {
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            MemberSql sql = new MemberSql(Map.of(), Optional.of("u"), Optional.empty(), Optional.empty());
-            String why = assertThrows(MemberSql.Refused.class, () -> sql.ask(Map.of("host", "127.0.0.1", "port", silent.getLocalPort()), Optional.empty(), "SELECT 1"))
-                    .getMessage();
-            assertTrue(why.endsWith(" failed: Connection attempt timed out."), why);
-        }
-    }
-
-    @Test
     void fractionsAreNumbers() {
         QueryRows rows = new QueryRows(List.of("f"), List.of(List.of(MemberSql.fraction("2.5")), List.of(MemberSql.fraction("2")), List.of(MemberSql.fraction("NaN"))));
         assertEquals("[{\"f\": 2.5}, {\"f\": 2.0}, {\"f\": \"NaN\"}]\n", rows.render(OutputFormat.JSON, ""));

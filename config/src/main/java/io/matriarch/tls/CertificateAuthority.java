@@ -208,7 +208,7 @@ public final class CertificateAuthority {
                 "-alias", alias, "-keyalg", "EC", "-groupname", "secp256r1", "-sigalg", "SHA256withECDSA", "-dname", "CN=" + name,
                 "-startdate", "-1H", "-validity", Integer.toString(days)));
         command.addAll(more);
-        // Key stretching is a third of keytool's time, and adds nothing to a password of 192 random bits.
+        // Key stretching costs keytool time, and adds nothing to a password of 192 random bits.
         List.of("keyPbe", "certPbe", "mac").forEach(use -> command.add("-J-Dkeystore.pkcs12." + use + "IterationCount=1"));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put(PASSWORD, password);

@@ -5,8 +5,20 @@
   <parent><groupId>io.matriarch</groupId><artifactId>matriarch</artifactId><version>0.1.0</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>tests</artifactId>
   <properties>
-    <!-- .ci/run names "seeds" here, and runs the tests of that tag beside the others -->
-    <matriarch.test.apart>nothing</matriarch.test.apart>
+    <!-- true: a test whose program is missing fails instead of being skipped -->
+    <matriarch.test.strict>false</matriarch.test.strict>
+    <matriarch.test.outcomes>${project.build.directory}/test-outcomes</matriarch.test.outcomes>
+    <matriarch.test.default.groups>default</matriarch.test.default.groups>
+    <matriarch.sim.seeds>100</matriarch.sim.seeds>
+    <matriarch.test.long>false</matriarch.test.long>
+    <matriarch.beside></matriarch.beside>
+    <!-- .ci/run selects parts of the full run by skipping the others -->
+    <skip.default>${skipTests}</skip.default>
+    <skip.components>${skipTests}</skip.components>
+    <skip.clusters>${skipTests}</skip.clusters>
+    <skip.patroni>${skipTests}</skip.patroni>
+    <skip.timing>${skipTests}</skip.timing>
+    <skipTests>false</skipTests>
   </properties>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>packaging</artifactId></dependency>
@@ -21,44 +33,47 @@
     <testResources><testResource><directory>resources</directory></testResource></testResources>
     <plugins>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <workingDirectory>${project.basedir}/../..</workingDirectory>
-          <trimStackTrace>false</trimStackTrace>
-          <!-- -Dtest= names a test of one of the two -->
-          <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-        </configuration>
+        <artifactId>maven-clean-plugin</artifactId>
         <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludedGroups>processors,seeds</excludedGroups>
-              <forkCount>2</forkCount>
-              <!-- each is over before the second compiler would have paid for itself -->
-              <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
-            </configuration>
-          </execution>
-          <!-- what uses all processors by itself, or computes for long -->
-          <execution>
-            <id>processors</id>
-            <phase>test</phase>
-            <goals><goal>test</goal></goals>
-            <configuration>
-              <groups>processors,seeds</groups>
-              <excludedGroups>${matriarch.test.apart}</excludedGroups>
-            </configuration>
+          <!-- results of an earlier run must neither be counted nor fail this one -->
+          <execution><id>earlier-results</id><phase>initialize</phase><goals><goal>clean</goal></goals>
+            <configuration><excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets><fileset><directory>${matriarch.test.outcomes}</directory></fileset>
+                <fileset><directory>${project.build.directory}/failsafe-reports</directory></fileset></filesets></configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <skipTests>${skip.default}</skipTests>
+          <workingDirectory>${project.basedir}/../..</workingDirectory>
+          <trimStackTrace>false</trimStackTrace>
+          <!-- -Dtest=None skips the unit tests -->
+          <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+          <systemPropertyVariables>
+            <matriarch.test.strict>${matriarch.test.strict}</matriarch.test.strict>
+            <matriarch.test.outcomes>${matriarch.test.outcomes}</matriarch.test.outcomes>
+            <matriarch.sim.seeds>${matriarch.sim.seeds}</matriarch.sim.seeds>
+          </systemPropertyVariables>
+          <forkCount>2</forkCount>
+          <!-- most tests finish before the C2 JIT compiler would pay off -->
+          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <workingDirectory>${project.basedir}/../..</workingDirectory>
           <trimStackTrace>false</trimStackTrace>
-          <!-- they wait more than they count: compiling for speed would take the processors from the servers that they start -->
+          <!-- the C2 JIT compiler would take CPU time from the servers that the tests start -->
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <systemPropertyVariables>
             <matriarch.home>${project.basedir}/../../packaging/target/matriarch</matriarch.home>
+            <matriarch.test.strict>${matriarch.test.strict}</matriarch.test.strict>
+            <matriarch.test.outcomes>${matriarch.test.outcomes}</matriarch.test.outcomes>
+            <matriarch.test.long>${matriarch.test.long}</matriarch.test.long>
+            <matriarch.beside>${matriarch.beside}</matriarch.beside>
           </systemPropertyVariables>
           <!-- Testcontainers: no container of its own that cleans up, and the engine is on this machine, whatever it looks like -->
           <environmentVariables>
@@ -67,28 +82,61 @@
           </environmentVariables>
         </configuration>
         <executions>
-          <!-- what measures nothing and has its processes on ports of its own: three at a time -->
-          <execution>
-            <id>beside</id>
-            <goals><goal>integration-test</goal></goals>
-            <configuration>
-              <groups>beside</groups>
-              <forkCount>3</forkCount>
-            </configuration>
+          <execution><id>default</id><goals><goal>integration-test</goal></goals>
+            <configuration><skipTests>${skip.default}</skipTests><groups>${matriarch.test.default.groups}</groups><forkCount>2</forkCount></configuration>
           </execution>
-          <execution>
-            <id>alone</id>
-            <goals><goal>integration-test</goal></goals>
-            <configuration>
-              <excludedGroups>beside</excludedGroups>
-            </configuration>
-          </execution>
-          <execution>
-            <id>verify</id>
-            <goals><goal>verify</goal></goals>
+          <execution><id>verify</id><goals><goal>verify</goal></goals></execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution><id>summary</id><phase>post-integration-test</phase><goals><goal>exec</goal></goals>
+            <configuration><executable>${project.basedir}/summary</executable>
+              <arguments><argument>${matriarch.test.outcomes}</argument></arguments></configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- -Dit.test=CLASS runs that class, whichever part it belongs to -->
+    <profile>
+      <id>named</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties><matriarch.test.default.groups>any() | none()</matriarch.test.default.groups></properties>
+    </profile>
+    <!-- The full run. The tags are described in io.matriarch.harness.Part. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <matriarch.test.strict>true</matriarch.test.strict>
+        <matriarch.sim.seeds>500</matriarch.sim.seeds>
+        <matriarch.test.long>true</matriarch.test.long>
+        <matriarch.beside>all</matriarch.beside>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution><id>components</id><goals><goal>integration-test</goal></goals>
+                <configuration><skipTests>${skip.components}</skipTests><excludedGroups>default,clusters,patroni,timing</excludedGroups>
+                  <forkCount>3</forkCount></configuration>
+              </execution>
+              <execution><id>clusters</id><goals><goal>integration-test</goal></goals>
+                <configuration><skipTests>${skip.clusters}</skipTests><groups>clusters</groups><forkCount>2</forkCount></configuration>
+              </execution>
+              <execution><id>patroni</id><goals><goal>integration-test</goal></goals>
+                <configuration><skipTests>${skip.patroni}</skipTests><groups>patroni</groups></configuration>
+              </execution>
+              <execution><id>timing</id><goals><goal>integration-test</goal></goals>
+                <configuration><skipTests>${skip.timing}</skipTests><groups>timing</groups></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.matriarch.config.ClientTls;
 import io.matriarch.config.CtlConfig;
+import io.matriarch.harness.Part;
 import io.matriarch.tls.TestCertificates;
 import io.matriarch.tls.TlsIdentity;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member without files in {@code ctl} calls one whose certificate is of a private authority. */
-@Tag("beside")
+@Tag(Part.DEFAULT)
 class MemberTlsIT {
 
     private static final int ANSWER = 42;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.ConfigLoader;
+import io.matriarch.harness.Part;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is found to be in the way on a host with PostgreSQL. */
-@Tag("beside")
+@Tag(Part.DEFAULT)
 class PreflightIT {
 
     @TempDir

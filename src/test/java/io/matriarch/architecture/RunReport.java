@@ -1,5 +1,10 @@
 package io.matriarch.architecture;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.io.UncheckedIOException;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -10,11 +15,13 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
-/** Prints what ran, also in a quiet build: a line per test class as it ends, and the totals at the end. */
+/**
+ * Prints a line for each test class as it ends, also in a quiet build. If the system property {@code matriarch.test.outcomes} names a
+ * directory, each JVM records there a line for each test, which {@code src/test/summary} adds up.
+ */
 public final class RunReport implements TestExecutionListener {
 
     private final Map<String, Tally> running = new ConcurrentHashMap<>();
-    private final Tally total = new Tally();
     private volatile TestPlan plan;
 
     @Override
@@ -31,10 +38,7 @@ public final class RunReport implements TestExecutionListener {
 
     @Override
     public void executionSkipped(TestIdentifier test, String reason) {
-        String name = isTopClass(test) ? className(test) : test.getDisplayName();
-        tally(test).skip();
-        total.skip();
-        print("    skipped: " + name + ": " + reason);
+        skip(test, isTopClass(test) ? className(test) : test.getDisplayName(), reason);
     }
 
     @Override
@@ -43,12 +47,10 @@ public final class RunReport implements TestExecutionListener {
         boolean aborted = result.getStatus() == TestExecutionResult.Status.ABORTED;
         boolean failed = result.getStatus() == TestExecutionResult.Status.FAILED;
         if (aborted) {
-            tally.skip();
-            total.skip();
-            print("    skipped: " + test.getDisplayName() + ": " + result.getThrowable().map(Throwable::getMessage).orElse(""));
+            skip(test, test.getDisplayName(), result.getThrowable().map(Throwable::getMessage).orElse(""));
         } else if (test.isTest() || failed) {
             tally.count(failed);
-            total.count(failed);
+            record(failed ? "failed" : "passed");
         }
         if (isTopClass(test)) {
             print(tally.line(className(test)));
@@ -56,9 +58,28 @@ public final class RunReport implements TestExecutionListener {
         }
     }
 
-    @Override
-    public void testPlanExecutionFinished(TestPlan testPlan) {
-        print(total.line("all of this run"));
+    /** Counts every test of a container that is skipped as a whole. */
+    private void skip(TestIdentifier test, String name, String reason) {
+        long tests = Math.max(1, plan.getDescendants(test).stream().filter(child -> plan.getChildren(child).isEmpty()).count());
+        String why = reason.replaceFirst("^Assumption failed: ", "").replace('\n', ' ');
+        for (long i = 0; i < tests; i++) {
+            tally(test).skip();
+            record("skipped " + why);
+        }
+        print("    skipped: " + name + ": " + why);
+    }
+
+    private static synchronized void record(String outcome) {
+        String directory = System.getProperty("matriarch.test.outcomes");
+        if (directory == null) {
+            return;
+        }
+        try {
+            Path file = Files.createDirectories(Path.of(directory)).resolve(Long.toString(ProcessHandle.current().pid()));
+            Files.writeString(file, outcome + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static boolean isTopClass(TestIdentifier test) {
@@ -88,7 +109,7 @@ public final class RunReport implements TestExecutionListener {
         System.out.println(line);
     }
 
-    /** Counts of one class, or of all. */
+    /** Counts of one class. */
     private static final class Tally {
 
         private final long begun = System.nanoTime();

@@ -1,5 +1,6 @@
 package io.matriarch.beside;
 
+import io.matriarch.harness.Part;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * installed, {@code -Dmatriarch.beside=all} does all sequences and not only those of every build. With
  * {@code -Dmatriarch.beside.only=PATTERN} those alone whose name has the pattern.
  */
-@Tag("beside")
+@Tag(Part.PATRONI)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BesideIT {
 

@@ -1,8 +1,7 @@
 package io.matriarch.beside;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.matriarch.etcd.RealEtcd;
+import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
@@ -15,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Optional;
 
 /** Whose agents and commands they are. */
 enum Product {
@@ -24,7 +24,7 @@ enum Product {
     /** The installation under test. */
     MATRIARCH;
 
-    private static final Path PATRONI_PROGRAMS = Path.of(System.getProperty("matriarch.beside.patroni", "/usr/bin"));
+    private static final Optional<Path> PATRONI_DIRECTORY = Optional.ofNullable(System.getProperty("matriarch.beside.patroni")).map(Path::of);
 
     /** As short as both let them be. */
     private static final String TIMES = "    ttl: 20\n    loop_wait: 1\n    retry_timeout: 3\n";
@@ -32,12 +32,13 @@ enum Product {
 
     /** A command that comes with it, such as {@code patronictl}. */
     Path program(String name) {
-        return this == PATRONI ? PATRONI_PROGRAMS.resolve(name) : Path.of(System.getProperty("matriarch.home"), "bin", name);
+        return this == PATRONI ? PATRONI_DIRECTORY.orElseGet(() -> Program.PATRONI.path().getParent()).resolve(name)
+                : Path.of(System.getProperty("matriarch.home"), "bin", name);
     }
 
     /** Name and version of the Patroni that is recorded. */
     static String recorded() throws IOException {
-        Process process = new ProcessBuilder(PATRONI_PROGRAMS.resolve("patroni").toString(), "--version").start();
+        Process process = new ProcessBuilder(PATRONI.program("patroni").toString(), "--version").start();
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     }
 
@@ -45,10 +46,7 @@ enum Product {
         if (this == MATRIARCH) {
             return AgentLaunch.find(account, dir, text -> { });
         }
-        Path program = PATRONI_PROGRAMS.resolve("patroni");
-        assertTrue(Files.isExecutable(program),
-                () -> program + " is missing. Debian: apt-get install --no-install-recommends patroni python3-etcd python3-psycopg2");
-        return AgentLaunch.launcher(script(dir.resolve("patroni.sh"), "exec " + program + " \"$2\"", account));
+        return AgentLaunch.launcher(script(dir.resolve("patroni.sh"), "exec " + program("patroni") + " \"$2\"", account));
     }
 
     /** Writes the configurations of members whose callbacks are written down; starts nothing. */

@@ -2,11 +2,12 @@ package io.matriarch.beside;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.LongLease;
+import io.matriarch.harness.Part;
 import io.matriarch.tools.drill.LocalAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** As {@link BesideIT}, with two clusters: sites that change their roles, and a restore into a new cluster. On request alone. */
-@Tag("beside")
+@Tag(Part.CLUSTERS)
 class TwoClustersIT {
 
     private static final String PROMOTED_FIRST = "the standby site is promoted, then the former primary site becomes its standby";
@@ -82,8 +83,8 @@ class TwoClustersIT {
         sites.push(site);
         for (LocalAgent agent : site.cluster().agents()) {
             Path path = agent.site().configFile();
-            Files.writeString(path, file.apply(Files.readString(path)).replace("  pg_hba:\n",
-                    "  pg_hba:\n  - host all postgres 127.0.0.1/32 trust\n  - host replication postgres 127.0.0.1/32 trust\n"));
+            Files.writeString(path, file.apply(site.product() == Product.MATRIARCH ? LongLease.in(Files.readString(path)) : Files.readString(path))
+                    .replace("  pg_hba:\n", "  pg_hba:\n  - host all postgres 127.0.0.1/32 trust\n  - host replication postgres 127.0.0.1/32 trust\n"));
         }
         site.start();
         Picture picture = site.picture();

@@ -5,17 +5,18 @@ import io.matriarch.config.EtcdConfig;
 import io.matriarch.contract.DcsContract;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.StoreDcs;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Program;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract of {@link Dcs} on three real etcd processes. */
-@Tag("beside")
+@Needs({Program.ETCD, Program.ETCDCTL})
 class EtcdDcsContractIT implements DcsContract {
 
     @TempDir

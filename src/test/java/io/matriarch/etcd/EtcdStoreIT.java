@@ -18,6 +18,8 @@ import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.fuzz.Noise;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Program;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Event;
 import java.nio.file.Path;
@@ -30,12 +32,11 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What goes wrong with a real etcd cluster. */
-@Tag("beside")
+@Needs({Program.ETCD, Program.ETCDCTL})
 class EtcdStoreIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);

@@ -10,6 +10,8 @@ import io.matriarch.config.EtcdConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.KeyFiles;
 import io.matriarch.dcs.StoreDcs;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Program;
 import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.TestCertificates;
 import java.io.IOException;
@@ -19,12 +21,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real etcd that speaks TLS and wants certificates of its clients. */
-@Tag("beside")
+@Needs({Program.ETCD, Program.ETCDCTL})
 class EtcdTlsIT {
 
     private static final Duration ATTEMPT = Duration.ofSeconds(1);

@@ -1,10 +1,10 @@
 package io.matriarch.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
+import io.matriarch.harness.Program;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,8 +22,6 @@ import java.util.stream.Collectors;
 /** A cluster of real etcd processes on this machine. */
 public final class RealEtcd implements AutoCloseable {
 
-    private static final Path PROGRAM = Path.of("/usr/bin/etcd");
-
     private record Member(String name, HostPort client, HostPort peer) {
     }
 
@@ -39,7 +37,6 @@ public final class RealEtcd implements AutoCloseable {
 
     /** Starts so many members and waits until they answer. */
     public static RealEtcd start(Path directory, int size, String... options) throws Exception {
-        assertTrue(Files.isExecutable(PROGRAM), "etcd is missing. Debian: apt-get install etcd-server");
         RealEtcd etcd = new RealEtcd(directory, List.of(options));
         for (int i = 0; i < size; i++) {
             etcd.members.add(new Member("e" + i, FreeAddresses.address(), FreeAddresses.address()));
@@ -60,7 +57,7 @@ public final class RealEtcd implements AutoCloseable {
     private Process launch(int which) throws IOException {
         Member me = members.get(which);
         String cluster = members.stream().map(m -> m.name + "=http://" + m.peer).collect(Collectors.joining(","));
-        List<String> command = new ArrayList<>(List.of(PROGRAM.toString(), "--name", me.name, "--data-dir",
+        List<String> command = new ArrayList<>(List.of(Program.ETCD.command(), "--name", me.name, "--data-dir",
                 directory.resolve(me.name).toString(), "--listen-client-urls", scheme() + "://" + me.client,
                 "--advertise-client-urls", scheme() + "://" + me.client, "--listen-peer-urls", "http://" + me.peer,
                 "--initial-advertise-peer-urls", "http://" + me.peer, "--initial-cluster", cluster,
@@ -112,7 +109,7 @@ public final class RealEtcd implements AutoCloseable {
 
     /** Runs etcdctl against the first member and returns what it prints. */
     public String etcdctl(String... words) throws Exception {
-        List<String> command = new ArrayList<>(List.of("/usr/bin/etcdctl", "--endpoints=" + address(0)));
+        List<String> command = new ArrayList<>(List.of(Program.ETCDCTL.command(), "--endpoints=" + address(0)));
         command.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("ETCDCTL_API", "3");

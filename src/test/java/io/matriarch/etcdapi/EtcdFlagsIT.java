@@ -11,13 +11,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What etcd's flags ask for is done by the process that gets them. */
-@Tag("beside")
 class EtcdFlagsIT {
 
     private static final String FULL = "etcdserver: mvcc: database space exceeded";

@@ -12,13 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code matriarch etcd} stands in for the program etcd: its flags, its words, its end. */
-@Tag("beside")
 class EtcdProcessIT {
 
     static final String PROGRAM = System.getProperty("matriarch.home") + "/bin/matriarch";

@@ -3,12 +3,11 @@ package io.matriarch.etcdapi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,8 +17,6 @@ import java.util.concurrent.TimeoutException;
 
 /** etcd's own command line, as Debian ships it. */
 record Etcdctl(String endpoint, List<String> options) {
-
-    private static final Path PROGRAM = Path.of("/usr/bin/etcdctl");
 
     /** What a run printed. Warnings of the client library's log are left out. */
     record Output(int code, String out, String err) {
@@ -66,7 +63,6 @@ record Etcdctl(String endpoint, List<String> options) {
     }
 
     static Etcdctl at(String endpoint) {
-        assertTrue(Files.isExecutable(PROGRAM), "etcdctl is missing. Debian: apt-get install etcd-client");
         return new Etcdctl(endpoint, List.of("--dial-timeout=20s", "--command-timeout=20s"));
     }
 
@@ -87,7 +83,7 @@ record Etcdctl(String endpoint, List<String> options) {
     }
 
     private Process launch(String... words) throws IOException {
-        List<String> command = new ArrayList<>(List.of(PROGRAM.toString(), "--endpoints=" + endpoint));
+        List<String> command = new ArrayList<>(List.of(Program.ETCDCTL.command(), "--endpoints=" + endpoint));
         command.addAll(options);
         command.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(command);

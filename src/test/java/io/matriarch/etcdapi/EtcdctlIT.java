@@ -7,12 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What etcdctl does that takes two of them, or a store of its own; {@code TranscriptIT} has all the rest. */
-@Tag("beside")
 class EtcdctlIT {
 
     @TempDir

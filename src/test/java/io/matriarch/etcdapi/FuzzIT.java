@@ -35,7 +35,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Damaged requests on every port of a group of three: each gets a proper error or is carried out as what it has become,
  * nothing is written that was refused, the ports stay open, and the peers stay equal.
  */
-@Tag("beside")
 class FuzzIT {
 
     /** Calls that may wait as long as their client does. */

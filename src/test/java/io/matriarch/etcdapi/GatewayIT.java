@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.harness.Part;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The JSON gateway: the calls that Patroni makes, streams, locks and elections, and what is refused. */
-@Tag("beside")
+@Tag(Part.DEFAULT)
 class GatewayIT {
 
     @TempDir

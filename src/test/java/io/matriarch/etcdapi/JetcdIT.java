@@ -19,9 +19,9 @@ import io.etcd.jetcd.api.lock.LockGrpc;
 import io.etcd.jetcd.api.lock.LockRequest;
 import io.etcd.jetcd.auth.Permission;
 import io.etcd.jetcd.election.CampaignResponse;
-import io.etcd.jetcd.lease.LeaseGrantResponse;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.lease.LeaseGrantResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
@@ -39,6 +39,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.matriarch.harness.Part;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Result;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** jetcd, the Java client of etcd, works unchanged. */
 @Timeout(60)
-@Tag("beside")
+@Tag(Part.DEFAULT)
 class JetcdIT {
 
     @TempDir

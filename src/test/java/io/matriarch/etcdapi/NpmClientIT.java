@@ -1,20 +1,18 @@
 package io.matriarch.etcdapi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The client of the npm package etcd3 works unchanged. */
-@Tag("beside")
 class NpmClientIT {
 
     private static final String PACKAGE = "etcd3@1.1.2";
@@ -35,10 +33,7 @@ class NpmClientIT {
     @Test
     @Timeout(180)
     void doesWhatItDoesWithEtcd() throws Exception {
-        assumeTrue(List.of("/usr/bin", "/usr/local/bin", "/bin").stream().anyMatch(bin -> Files.isExecutable(Path.of(bin, "npm"))),
-                "npm is not installed");
-        Ended installed = run(List.of("npm", "install", "--no-package-lock", "--no-audit", "--no-fund", "--ignore-scripts", PACKAGE));
-        assumeTrue(installed.code() == 0 || System.getenv("CI") != null, () -> "npm cannot install: " + installed.output());
+        Ended installed = run(List.of(Program.NPM.command(), "install", "--no-package-lock", "--no-audit", "--no-fund", "--ignore-scripts", PACKAGE));
         assertEquals(0, installed.code(), installed.output());
         Files.copy(Path.of("src/test/resources/clients/etcd3.js"), dir.resolve("client.js"));
         try (TestServer server = TestServer.start(dir.resolve("raft"))) {

@@ -5,12 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.Base64;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client that fills the store: it gets etcd's words and an alarm, and the members go on. */
-@Tag("beside")
 class QuotaIT {
 
     private static final int VALUE_BYTES = 1_500_000;

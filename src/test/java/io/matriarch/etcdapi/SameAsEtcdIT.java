@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
+import io.matriarch.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,17 +21,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real etcd and ours are asked the same things, and answer the same, field by field. */
-@Tag("beside")
 class SameAsEtcdIT {
 
     /** Another version than the one that is installed, if a property or variable names it. */
-    private static final Path ETCD = Path.of(Optional.ofNullable(System.getProperty("matriarch.test.etcd"))
-            .or(() -> Optional.ofNullable(System.getenv("MATRIARCH_TEST_ETCD"))).orElse("/usr/bin/etcd"));
+    private static final Optional<String> ETCD = Optional.ofNullable(System.getProperty("matriarch.test.etcd"))
+            .or(() -> Optional.ofNullable(System.getenv("MATRIARCH_TEST_ETCD")));
     private static final Path TALKS = Path.of("src/test/resources/clients/etcd-talks.txt");
     private static final int REQUESTS = Integer.getInteger("matriarch.etcd.requests", 1_500);
     private static final long SEED = Long.getLong("matriarch.etcd.seed", 4);
@@ -45,7 +44,6 @@ class SameAsEtcdIT {
     }
 
     private void askBoth(Questions questions) throws Exception {
-        assertTrue(Files.isExecutable(ETCD), "etcd is missing. Debian: apt-get install etcd-server");
         HostPort client = FreeAddresses.address();
         Process etcd = etcd(client, "http://" + FreeAddresses.address());
         try (TestServer server = TestServer.start(directory.resolve("raft"))) {
@@ -152,7 +150,7 @@ class SameAsEtcdIT {
     }
 
     private Process etcd(HostPort client, String peer) throws IOException {
-        return new ProcessBuilder(ETCD.toString(), "--data-dir", directory.resolve("etcd").toString(), "--listen-client-urls",
+        return new ProcessBuilder(ETCD.orElseGet(Program.ETCD::command), "--data-dir", directory.resolve("etcd").toString(), "--listen-client-urls",
                 "http://" + client, "--advertise-client-urls", "http://" + client, "--listen-peer-urls", peer,
                 "--initial-advertise-peer-urls", peer, "--initial-cluster", "default=" + peer, "--unsafe-no-fsync")
                 .redirectErrorStream(true).redirectOutput(directory.resolve("etcd.log").toFile()).start();

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.ClientCheck;
 import io.matriarch.config.KeyFiles;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Program;
 import io.matriarch.tls.CertificateAuthority.Use;
 import io.matriarch.tls.LogLines;
 import io.matriarch.tls.TestCertificates;
@@ -16,12 +18,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** etcd's clients over TLS, with certificates of all kinds. */
-@Tag("beside")
+@Needs(Program.CURL)
 class SecureAdapterIT {
 
     private static final String BODY = "{\"key\":\"YQ==\",\"value\":\"Yg==\"}";

@@ -12,12 +12,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that ask for everything and read nothing: they are told so before they have used up the memory. */
-@Tag("beside")
 class SlowReadersIT {
 
     private static final String EVERYTHING = "{\"key\":\"AA==\",\"range_end\":\"AA==\"}";

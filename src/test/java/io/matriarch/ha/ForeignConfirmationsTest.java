@@ -1,12 +1,10 @@
 package io.matriarch.ha;
 
 import io.matriarch.ha.SyncSettings.Mode;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commits while strangers come and go under the names of members. */
-@Tag("seeds")
 class ForeignConfirmationsTest {
 
     private static final int SEEDS = 25;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.harness.Part;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.ServerAccount;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three real peers are killed, frozen, cut off, filled up and replaced while clients at each of them put, compare, delete, read and
  * watch through the etcd adapter. What they were told is then checked as a whole.
  */
+@Tag(Part.TIMING)
 class LinearizabilityIT {
 
     private static final int OPERATIONS = Integer.getInteger("matriarch.test.operations", 50_000);
@@ -79,7 +82,7 @@ class LinearizabilityIT {
     @Test
     @Timeout(1_800)
     void historiesAreLinearizable() throws Exception {
-        long seed = Long.getLong("matriarch.test.seed", System.nanoTime());
+        long seed = Long.getLong("matriarch.test.seed", 1);
         long first = revision(0) + 1;
         for (int member = 0; member < StoreCluster.SIZE; member++) {
             RecordingWatcher watcher = new RecordingWatcher(new GatewayClient(cluster.member(member).url()), member, first);

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A view of this Debian system in which packages can be installed and servers run, and nothing of it reaches the system: what is
@@ -58,8 +57,7 @@ final class CopyOfThisSystem implements AutoCloseable {
      * @param packages a directory that is seen as /run/packages
      */
     static CopyOfThisSystem start(Path directory, Path packages) throws IOException {
-        assumeTrue(Stream.of("/usr/bin/dpkg-deb", "/usr/bin/pg_lsclusters", "/usr/bin/unshare", "/usr/bin/nsenter").map(Path::of)
-                .allMatch(Files::isExecutable) && System.getProperty("user.name").equals("root"), "needs root on a Debian with PostgreSQL");
+        assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
         Process process = new ProcessBuilder("unshare", "--mount", "--pid", "--fork", "--net", "--uts", "--kill-child", "bash", "-c", SETUP, "setup",
                 directory.toString(), packages.toAbsolutePath().toString()).redirectErrorStream(true).start();
         String said = process.inputReader().readLine();

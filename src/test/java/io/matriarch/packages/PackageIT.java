@@ -4,15 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a stranger sees who installs the Debian package, upgrades it while it runs a primary, and removes it. */
-@Tag("beside")
+@Needs({Program.DPKG_DEB, Program.PG_LSCLUSTERS})
 class PackageIT {
 
     private static final Path PROGRAM = Path.of("packaging/target/matriarch").toAbsolutePath();

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.architecture.Pages;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the package phase leaves: a directory to run from and the same as a file. */
-@Tag("beside")
+@Tag(Part.DEFAULT)
 class DistributionIT {
 
     private static final Path BUILT = Path.of("packaging/target/matriarch").toAbsolutePath();
@@ -49,12 +52,13 @@ class DistributionIT {
     }
 
     @Test
+    @Needs(Program.POSTGRES)
     void whatAgentsCouldNotUseInTheFirstDynamicConfigurationIsAnError() throws Exception {
         Path file = temp.resolve("sample.yml");
         assertEquals(0, Shell.run(temp, Map.of(), List.of(BUILT + "/bin/patroni", "--generate-sample-config", file.toString())).code());
         List<String> check = List.of(BUILT + "/bin/patroni", "--validate-config", "-i", file.toString());
         Shell.Outcome sample = Shell.run(temp, Map.of(), check);
-        assumeTrue(sample.code() == 0, "it cannot be used here: " + sample.output());
+        assertEquals(0, sample.code(), sample.output());
         Files.writeString(file, Files.readString(file).replace("\n  dcs:\n", "\n  dcs:\n    synchronous_node_count: 0\n"));
         Shell.Outcome wrong = Shell.run(temp, Map.of(), check);
         assertEquals(1, wrong.code());
@@ -78,8 +82,8 @@ class DistributionIT {
     @Test
     void theGuardRunsBeforeAllThatItWatches() throws Exception {
         Path guard = BUILT.resolve("guard/matriarch-guard");
-        assumeTrue(Files.isExecutable(guard), "there is no compiler here");
-        assumeTrue(Shell.run(temp, Map.of(), List.of("/usr/bin/chrt", "--rr", "1", "true")).code() == 0, "that is not allowed here");
+        Program.require(Files.isExecutable(guard), "the compiled guard", "gcc libc6-dev");
+        assumeTrue(Shell.run(temp, Map.of(), List.of("chrt", "--rr", "1", "true")).code() == 0, "real-time scheduling needs root");
         String policies = Shell.run(temp, Map.of(), List.of(guard.toString(), "--run", temp.resolve("run").toString(), "--name", "sh", "--",
                 "/bin/sh", "-c", "chrt -p $PPID; chrt -p $$")).output();
         assertEquals(List.of("SCHED_RR|SCHED_RESET_ON_FORK", "SCHED_OTHER"),

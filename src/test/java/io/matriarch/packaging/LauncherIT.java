@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.Part;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The launcher in an installed tree, with a stand-in for Java that says how it was started. */
-@Tag("beside")
+@Tag(Part.DEFAULT)
 class LauncherIT {
 
     private static final Path LAUNCHER = Path.of("tools/matriarch").toAbsolutePath();

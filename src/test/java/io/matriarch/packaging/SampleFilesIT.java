@@ -2,8 +2,9 @@ package io.matriarch.packaging;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files an operator copies, checked by the programs that will read them. */
-@Tag("beside")
+@Tag(Part.DEFAULT)
 class SampleFilesIT {
 
     private static final Path HAPROXY = Path.of("packaging/haproxy/haproxy.cfg").toAbsolutePath();
@@ -30,7 +31,7 @@ class SampleFilesIT {
 
     @Test
     void haproxyAcceptsItsConfiguration() throws Exception {
-        String haproxy = haproxy();
+        String haproxy = Program.HAPROXY.command();
         Shell.Outcome outcome = Shell.run(root, Map.of(), List.of(haproxy, "-c", "-f", HAPROXY.toString()));
         assertEquals(0, outcome.code(), outcome.output());
         assertEquals(List.of(), outcome.output().lines().filter(l -> l.contains("WARNING") || l.contains("ALERT")).toList());
@@ -38,7 +39,7 @@ class SampleFilesIT {
 
     @Test
     void haproxyWouldRefuseASpoiledOne() throws Exception {
-        String haproxy = haproxy();
+        String haproxy = Program.HAPROXY.command();
         Path spoiled = Files.writeString(root.resolve("haproxy.cfg"), Files.readString(HAPROXY).replace("on-marked-down", "on-marked-dwn"));
         assertNotEquals(0, Shell.run(root, Map.of(), List.of(haproxy, "-c", "-f", spoiled.toString())).code());
     }
@@ -58,8 +59,7 @@ class SampleFilesIT {
     /** As systemd counts, in tenths: 40 is 4.0. */
     @Test
     void theUnitsLeaveLittleOpen() throws Exception {
-        String analyze = Shell.firstOf("/usr/bin/systemd-analyze", "/bin/systemd-analyze");
-        assumeTrue(analyze != null, "systemd-analyze is not installed here");
+        String analyze = Program.SYSTEMD_ANALYZE.command();
         for (Map.Entry<String, String> limit : Map.of("matriarch.service", "40", "matriarch-witness.service", "25", "matriarch-router.service", "25").entrySet()) {
             Shell.Outcome outcome = Shell.run(root, Map.of(), List.of(analyze, "security", "--offline=true", "--no-pager",
                     "--threshold=" + limit.getValue(), UNITS.resolve(limit.getKey()).toString()));
@@ -67,16 +67,9 @@ class SampleFilesIT {
         }
     }
 
-    private static String haproxy() {
-        String haproxy = Shell.firstOf("/usr/sbin/haproxy", "/usr/bin/haproxy", "/usr/local/sbin/haproxy");
-        assumeTrue(haproxy != null, "haproxy is not installed here");
-        return haproxy;
-    }
-
     /** Checks both units in a tree of their own, with the program they start in its place. */
     private Shell.Outcome verify(String added) throws IOException, InterruptedException {
-        String analyze = Shell.firstOf("/usr/bin/systemd-analyze", "/bin/systemd-analyze");
-        assumeTrue(analyze != null, "systemd-analyze is not installed here");
+        String analyze = Program.SYSTEMD_ANALYZE.command();
         Path units = Files.createDirectories(root.resolve("etc/systemd/system"));
         for (String unit : List.of("matriarch.service", "matriarch-waiting.service", "matriarch-witness.service", "matriarch-router.service")) {
             Files.writeString(units.resolve(unit), Files.readString(UNITS.resolve(unit)).replace("[Service]\n", "[Service]\n" + added));

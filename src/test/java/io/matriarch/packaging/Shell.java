@@ -43,14 +43,4 @@ final class Shell {
             Files.delete(output);
         }
     }
-
-    /** The first of these programs that exists here; null when none does. */
-    static String firstOf(String... programs) {
-        for (String program : programs) {
-            if (Files.isExecutable(Path.of(program))) {
-                return program;
-            }
-        }
-        return null;
-    }
 }

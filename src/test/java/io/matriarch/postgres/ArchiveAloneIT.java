@@ -9,11 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two sites that know nothing of each other but an archive of WAL. */
-@Tag("beside")
 class ArchiveAloneIT extends TwoMembers {
 
     private Map<String, Object> primary() {

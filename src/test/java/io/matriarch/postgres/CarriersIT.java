@@ -30,12 +30,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Texts of the user reach a real server as they were typed, whatever carries them. */
-@Tag("beside")
 class CarriersIT {
 
     /** Each parameter with its default, its bounds, its words and other notations. */

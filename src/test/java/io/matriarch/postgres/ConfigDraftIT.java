@@ -15,12 +15,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A configuration made from a server that runs. */
-@Tag("beside")
 class ConfigDraftIT {
 
     @TempDir(factory = TestMember.InMemory.class)

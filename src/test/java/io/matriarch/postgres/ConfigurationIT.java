@@ -10,6 +10,9 @@ import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.SlotState;
 import io.matriarch.ha.SlotStep;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -25,7 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of settings on a real server. */
-@Tag("beside")
+@Needs(Program.POSTGRES)
+@Tag(Part.DEFAULT)
 class ConfigurationIT {
 
     @TempDir(factory = TestMember.InMemory.class)

@@ -20,12 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a rewind needs of a server that was a primary: a clean end, and its WAL. */
-@Tag("beside")
 class CrashRecoveryIT {
 
     /** More than {@code wal_keep_size} spares, and fewer than call for a checkpoint. */

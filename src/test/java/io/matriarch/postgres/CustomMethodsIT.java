@@ -25,14 +25,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands of the user that fill a data directory: in place of initdb, and in place of a base backup. */
-@Tag("beside")
 class CustomMethodsIT {
 
     @TempDir(factory = TestMember.InMemory.class)

@@ -13,6 +13,9 @@ import io.matriarch.ha.Operation.StopMode;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.SlotName;
 import io.matriarch.ha.StandbyNames;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -22,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
  * The cut on real PostgreSQL: what the voter says it has holds every commit that was acknowledged, and nothing is
  * acknowledged after it has spoken.
  */
-@Tag("beside")
+@Needs(Program.POSTGRES)
+@Tag(Part.DEFAULT)
 class CutIT {
 
     private static final Revision EPOCH = new Revision(7);

@@ -8,12 +8,15 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HostPort;
 import io.matriarch.doctor.ServerFacts;
 import io.matriarch.ha.Operation;
+import io.matriarch.harness.Part;
 import io.matriarch.postgres.PostgresFactFinder.Logins;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the doctor is told of a real server, and of the way to it. */
+@Tag(Part.TIMING)
 class DoctorFactsIT extends TwoMembers {
 
     @Test

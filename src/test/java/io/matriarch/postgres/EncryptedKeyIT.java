@@ -8,6 +8,8 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.ha.Operation;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Program;
 import io.matriarch.tls.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,12 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica whose login is a certificate with an encrypted key. */
-@Tag("beside")
+@Needs(Program.OPENSSL)
 class EncryptedKeyIT {
 
     private static final String SECRET = "op'en \\sesame";

@@ -13,12 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The roles of {@code bootstrap.users} on a new server. */
-@Tag("beside")
 class FoundingUsersIT {
 
     @TempDir(factory = TestMember.InMemory.class)

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -32,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * What every guard keeps, on real PostgreSQL under clients that commit all the time. An agent feeds deadlines that lie a
  * margin before the end of its lease; so a commit acknowledged after deadline and margin is one too many.
  */
+@Tag(Part.TIMING)
 class GuardContractIT {
 
     /** What of the margin is meant for fencing and for scheduling. */
@@ -95,7 +99,7 @@ class GuardContractIT {
 
     /** A server on a fresh copy, with a table to write to. */
     private GuardedServer server(Kind kind, boolean armed) throws Exception {
-        assumeTrue(kind.isThere(), "this guard was not built here");
+        Program.require(kind.isThere(), "the compiled guard", "gcc libc6-dev");
         Path data = Files.createTempDirectory(directory, "data").resolve("data");
         assertEquals(0, new ProcessBuilder("cp", "-a", template.toString(), data.toString()).start().waitFor());
         TestMember.giveToPostgres(data.getParent());

@@ -3,7 +3,6 @@ package io.matriarch.postgres;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
@@ -15,6 +14,8 @@ import io.matriarch.ha.GuardState;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.Tick;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -30,11 +31,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The agent's side of the guard, with both guards. */
+@Tag(Part.TIMING)
 class GuardedPostgresIT {
 
     private static final Duration START = Duration.ofSeconds(30);
@@ -55,7 +58,7 @@ class GuardedPostgresIT {
     private void member(String guard, WatchdogConfig.Mode mode, String device) throws IOException {
         TestMember.giveToPostgres(directory);
         Path home = GuardFiles.copy(directory, List.of(guard));
-        assumeTrue(Files.exists(home.resolve(guard)), "this guard was not built here");
+        Program.require(Files.exists(home.resolve(guard)), "the compiled guard", "gcc libc6-dev");
         a = TestMember.of("a", directory, true, Optional.empty(), GuardFiles.of(home, mode, device));
     }
 

@@ -19,12 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The user's commands around real PostgreSQL. */
-@Tag("beside")
 class HooksIT {
 
     private static final Duration START = Duration.ofSeconds(30);

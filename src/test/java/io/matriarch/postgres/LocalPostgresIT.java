@@ -12,6 +12,9 @@ import io.matriarch.ha.Operation;
 import io.matriarch.ha.Operation.StopMode;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.Upstream;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The port on real PostgreSQL: founding, cloning, streaming, promoting, settings. */
-@Tag("beside")
+@Needs(Program.POSTGRES)
+@Tag(Part.DEFAULT)
 class LocalPostgresIT extends TwoMembers {
 
     private static final Map<String, Object> BY_ROLE = Map.of("postgresql", Map.of("use_unix_socket", true,

@@ -23,6 +23,7 @@ import io.matriarch.ha.LockHold;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.Tick;
+import io.matriarch.harness.Part;
 import io.matriarch.loop.HttpPeerProbe;
 import io.matriarch.loop.LeaseFit;
 import io.matriarch.loop.NodeStatus;
@@ -38,9 +39,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One member on a real server examines itself and the way to another, and the doctor makes findings of that. */
+@Tag(Part.TIMING)
 class MemberDoctorIT extends TwoMembers {
 
     private static final MemberName ME = new MemberName("2.b");

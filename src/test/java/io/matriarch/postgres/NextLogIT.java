@@ -12,11 +12,9 @@ import io.matriarch.ha.SlotStep;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replica that comes back to a primary without a slot for it. */
-@Tag("beside")
 class NextLogIT extends TwoMembers {
 
     private static final int SEGMENT = 16 * 1024 * 1024;

@@ -20,12 +20,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tablespaces and a WAL directory elsewhere on real PostgreSQL: what is copied a second time finds their places empty. */
-@Tag("beside")
 class OuterDirectoriesIT {
 
     @TempDir(factory = TestMember.InMemory.class)

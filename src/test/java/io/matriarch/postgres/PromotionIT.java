@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A promoted server writes at once, and finishes a checkpoint when its disk lets it. */
-@Tag("beside")
+@Needs(Program.POSTGRES)
+@Tag(Part.DEFAULT)
 class PromotionIT {
 
     @TempDir(factory = TestMember.InMemory.class)

@@ -19,11 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members that come back to a cluster that went on without them: as they are, rewound, or cloned anew. */
-@Tag("beside")
 class RejoinIT extends TwoMembers {
 
     @Test

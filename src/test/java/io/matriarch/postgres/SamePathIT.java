@@ -11,6 +11,7 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.ha.GuardState;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,13 +19,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two members on one machine with one table of processes, whose data lie under the same path, each in its own mount namespace. */
-@Tag("beside")
 class SamePathIT {
 
     private static final Duration START = Duration.ofSeconds(30);
@@ -58,7 +57,7 @@ class SamePathIT {
     private void member(String guard) throws IOException {
         Path home = GuardFiles.copy(here, List.of(guard));
         GuardFiles.copy(there, List.of(guard));
-        assumeTrue(Files.exists(home.resolve(guard)), "this guard was not built here");
+        Program.require(Files.exists(home.resolve(guard)), "the compiled guard", "gcc libc6-dev");
         a = TestMember.of("a", here);
         a.mustRun(new Operation.Bootstrap());
     }
@@ -97,7 +96,7 @@ class SamePathIT {
     @ValueSource(strings = GuardFiles.BINARY)
     void theNextAgentFindsItsServerFromAnotherNamespaceAndUnderAnotherPath(String guard) throws Exception {
         GuardFiles.copy(there, List.of(guard));
-        assumeTrue(Files.exists(there.resolve("guard-programs").resolve(guard)), "this guard was not built here");
+        Program.require(Files.exists(there.resolve("guard-programs").resolve(guard)), "the compiled guard", "gcc libc6-dev");
         String server;
         try (MemberElsewhere before = new MemberElsewhere(there, here, here)) {
             server = before.tell("found").replace("found ", "");

@@ -19,11 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers that are killed, fenced, frozen or stopped, and what comes after. */
-@Tag("beside")
 class ServerEndIT extends TwoMembers {
 
     @Test

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.matriarch.config.ServerParameter;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Program;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The parameters that are said to wait for a restart are those of the PostgreSQL on this machine. */
+@Needs(Program.POSTGRES)
 class ServerParameterTest {
 
     @Test

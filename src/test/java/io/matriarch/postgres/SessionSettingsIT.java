@@ -14,11 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What users set for sessions, of the server or of a role, changes none of the agent's own. */
-@Tag("beside")
 class SessionSettingsIT extends TwoMembers {
 
     private static final Map<String, Object> DYNAMIC = Map.of("postgresql", Map.of("parameters", Map.of(

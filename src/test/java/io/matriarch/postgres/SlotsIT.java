@@ -17,12 +17,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replication slots on real PostgreSQL: made, moved, copied to a replica, used after its promotion. */
-@Tag("beside")
 class SlotsIT {
 
     private static final LogicalSlot LOGICAL = new LogicalSlot("postgres", "test_decoding");

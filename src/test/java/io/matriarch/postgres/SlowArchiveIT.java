@@ -15,12 +15,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A primary stops while its archive takes no WAL, and goes on as a replica. */
-@Tag("beside")
 class SlowArchiveIT {
 
     private static final Duration LONG = Duration.ofMinutes(5);

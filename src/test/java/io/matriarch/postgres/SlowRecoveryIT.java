@@ -9,6 +9,7 @@ import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.SlotName;
 import io.matriarch.ha.SlotStep;
+import io.matriarch.harness.Part;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A recovery may take longer than every limit: what was replayed is not thrown away. */
+@Tag(Part.TIMING)
 class SlowRecoveryIT {
 
     private static final Duration START = Duration.ofSeconds(30);

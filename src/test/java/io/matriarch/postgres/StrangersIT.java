@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.AgentConfig;
-import io.matriarch.config.BootstrapConfig;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.LoadedConfig;
@@ -25,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
  * A user of the machine, and one of another machine, who have no password or a wrong one, try every way into clusters that were
  * founded with the files we give; those with a right to come in do. Only root can be another user, so others leave the socket out.
  */
-@Tag("beside")
 class StrangersIT {
 
     private static final boolean ROOT = LocalPostgres.rootComplaint().isPresent();

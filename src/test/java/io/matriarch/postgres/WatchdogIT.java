@@ -3,7 +3,6 @@ package io.matriarch.postgres;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
@@ -13,6 +12,8 @@ import io.matriarch.config.WatchdogConfig;
 import io.matriarch.ha.GuardState;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.Tick;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,12 +24,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The watchdog device under the compiled guard: a real one that is none, and a stand-in that answers as a real one does. */
-@Tag("beside")
+@Needs(Program.CC)
 class WatchdogIT {
 
     private static final Duration START = Duration.ofSeconds(30);
@@ -45,7 +45,6 @@ class WatchdogIT {
         device = directory.resolve("device");
         Path home = Files.createDirectory(directory.resolve("guard-programs"), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
         Path program = home.resolve(GuardFiles.BINARY);
-        assumeTrue(new ProcessBuilder("sh", "-c", "command -v cc").start().waitFor() == 0, "there is no compiler");
         assertEquals(0, new ProcessBuilder("cc", "-o", program.toString(), "packaging/guard/matriarch-guard.c",
                 "src/test/resources/guard/watchdog-device.c").inheritIO().start().waitFor());
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));

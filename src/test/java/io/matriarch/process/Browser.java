@@ -3,8 +3,8 @@ package io.matriarch.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.Program;
 import io.matriarch.rest.JsonText;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -14,9 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Headless Chromium with one page, driven through {@code clients/browser.js}, whose functions are the commands. */
 final class Browser implements AutoCloseable {
@@ -29,19 +27,14 @@ final class Browser implements AutoCloseable {
     /** @param hosts the only ones that the browser may reach */
     Browser(Path dir, Path pictures, List<String> hosts) throws IOException, InterruptedException {
         Files.copy(Path.of("src/test/resources/clients/browser.js"), Files.createDirectories(dir).resolve("browser.js"));
-        Process npm = new ProcessBuilder("npm", "install", "--prefix", dir.toString(), "--prefer-offline", "--no-package-lock", "--no-audit", "--no-fund",
+        Process npm = new ProcessBuilder(Program.NPM.command(), "install", "--prefix", dir.toString(), "--prefer-offline", "--no-package-lock", "--no-audit", "--no-fund",
                 "--ignore-scripts", "playwright-core@1.66.1", "axe-core@4.14.1").redirectErrorStream(true).start();
         String output = new String(npm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assumeTrue(npm.waitFor() == 0 || System.getenv("CI") != null, () -> "npm cannot install: " + output);
-        assertEquals(0, npm.exitValue(), output);
-        driver = new ProcessBuilder("node", "browser.js", program("chromium").orElseThrow().toString(), pictures.toAbsolutePath().toString(), String.join(",", hosts),
+        assertEquals(0, npm.waitFor(), output);
+        driver = new ProcessBuilder("node", "browser.js", Program.CHROMIUM.command(), pictures.toAbsolutePath().toString(), String.join(",", hosts),
                 System.getProperty("matriarch.test.long", "false")).directory(dir.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         answers = driver.inputReader(StandardCharsets.UTF_8);
         commands = driver.outputWriter(StandardCharsets.UTF_8);
-    }
-
-    static Optional<Path> program(String name) {
-        return Stream.of((System.getenv("PATH") + ":/usr/sbin:/sbin").split(":", -1)).map(bin -> Path.of(bin, name)).filter(Files::isExecutable).findFirst();
     }
 
     /** Runs a command, which is to succeed, and returns its result. */

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.dcs.ReplicatedStore;
+import io.matriarch.harness.LongLease;
+import io.matriarch.harness.Part;
 import io.matriarch.raft.RemoteStore;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
@@ -21,6 +23,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,23 +35,26 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One cluster of three real agents through a day of trouble, under a steady writer. The steps build on each other. */
+@Tag(Part.TIMING)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterIT {
 
     private static final long STOP_MILLIS = TriedAgent.STOP_SECONDS * 1_000;
+    private static final Duration PRODUCTION_LEASE = Duration.ofMillis(2_500);
 
     private RunningCluster running;
 
     @BeforeAll
     void start(@TempDir Path dir) {
-        running = RunningCluster.start(dir, LocalNetwork.loopback());
+        running = RunningCluster.withProductionLease(dir, LocalNetwork.loopback());
     }
 
     @AfterAll
@@ -129,24 +136,38 @@ class ClusterIT {
 
     @Test
     @Order(4)
-    void anAgentThatComesBackAdoptsItsPrimaryWithoutAnInterruption() {
+    void anAgentThatComesBackAdoptsItsPrimaryWithoutAnInterruption() throws Exception {
         LocalAgent primary = running.primary();
         int timeline = timeline(primary);
         long postmaster = primary.postmaster().orElseThrow();
-        primary.kill9();
-        assertTrue(primary.sql().isWritable(), "PostgreSQL outlives its agent for as long as the lease does");
-        primary.start();
-        running.await("the agent answers", () -> status(primary, "/liveness") == 200);
-        running.awaitWhole();
-        boolean sameServer = primary.postmaster().orElseThrow() == postmaster;
-        if (running.primary() == primary) {
-            assertEquals(timeline, timeline(primary), "no failover");
-        } else {
-            assertFalse(sameServer, "starting took longer than the lease: the guard has ended the old primary");
+        String config = Files.readString(primary.site().configFile());
+        restartWith(primary, LongLease.in(config), LongLease.LENGTH); // a JVM may need longer to start than the production lease lasts
+        try (Connection session = DriverManager.getConnection(running.cluster().jdbcUrl(), running.cluster().login())) {
+            primary.kill9();
+            assertTrue(primary.sql().isWritable(), "PostgreSQL outlives its agent for as long as the lease does");
+            primary.start();
+            running.await("the agent leads again", () -> status(primary, "/primary") == 200);
+            running.awaitWhole();
+            assertEquals(primary, running.primary(), "no failover");
+            assertEquals(timeline, timeline(primary), "no promotion");
+            assertEquals(postmaster, primary.postmaster().orElseThrow(), "no restart");
+            assertTrue(session.isValid(60), "a session from before the kill is still open");
         }
-        System.out.println("ClusterIT: a killed agent that comes back " + (sameServer ? "adopts its server"
-                : "was too late, its server had been ended"));
+        running.awaitWrites();
         running.assertNothingLost();
+        restartWith(primary, config, PRODUCTION_LEASE);
+    }
+
+    /** Restarts the primary's agent with another configuration while PostgreSQL keeps running. */
+    private void restartWith(LocalAgent primary, String config, Duration lease) throws IOException {
+        primary.leave();
+        assertTrue(primary.awaitExit(STOP_MILLIS), primary::lastWords);
+        Files.writeString(primary.site().configFile(), config);
+        primary.start();
+        running.await("the lock has a lease of " + lease, () -> primary.rest().object("/primary").map(status -> status.get("matriarch"))
+                .filter(ours -> ours instanceof Map<?, ?> fields && fields.get("leader_lease") instanceof Number seconds
+                        && Math.abs(seconds.doubleValue() * 1000 - lease.toMillis()) < 500).isPresent());
+        running.awaitWhole();
     }
 
     @Test
@@ -303,7 +324,8 @@ class ClusterIT {
         return agent.rest().get(path).map(RestDoor.Reply::status).orElse(0);
     }
 
+    /** Reads the timeline of a primary from its WAL file name: the control file shows a promotion only after the next checkpoint. */
     private static int timeline(LocalAgent agent) {
-        return Integer.parseInt(PatientSql.run(agent.sql(), "SELECT timeline_id FROM pg_control_checkpoint()").get(0));
+        return Integer.parseInt(PatientSql.run(agent.sql(), "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)").get(0), 16);
     }
 }

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
@@ -24,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,7 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
  * The console in Chromium, on one real cluster that goes from state to state. Each state is awaited by its sentence, checked by axe-core and for
  * violations of the content security policy, and pictured in {@code target/console}: on a wide screen or a phone, in a long run on both.
  */
-@Tag("beside")
+@Needs({Program.IP, Program.NFT, Program.CHROMIUM, Program.NPM})
+@Tag(Part.CLUSTERS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleIT {
@@ -55,8 +58,7 @@ class ConsoleIT {
 
     @BeforeAll
     void start(@TempDir Path temp) throws IOException, InterruptedException {
-        assumeTrue(ServerAccount.isRoot() && Stream.of("nft", "ip", "chromium", "npm").allMatch(name -> Browser.program(name).isPresent()),
-                "needs root, iproute2, nftables, chromium and npm");
+        assumeTrue(ServerAccount.isRoot(), "network namespaces need root");
         Path dir = temp.toRealPath();
         delay = dir.resolve("delay");
         network = NamespaceNetwork.create(3);
@@ -256,7 +258,7 @@ class ConsoleIT {
     /** Changes the packet filter in the namespace of an agent. */
     private void filter(LocalAgent agent, String rules) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(network.prefix(running.cluster().agents().indexOf(agent)));
-        command.addAll(List.of(Browser.program("nft").orElseThrow().toString(), rules));
+        command.addAll(List.of(Program.NFT.command(), rules));
         assertEquals(0, new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start().waitFor());
     }
 

@@ -2,8 +2,8 @@ package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.Program;
 import io.matriarch.tools.InProcess;
 import io.matriarch.tools.drill.LocalAgent;
 import java.io.IOException;
@@ -96,7 +96,8 @@ final class DsnSwitchover {
     }
 
     private void judge(String driver) throws Exception {
-        assumeTrue(drivers.has(driver), driver + " is not installed");
+        Program.require(drivers.has(driver), "the driver " + driver,
+                driver.equals("pgx") ? "golang-go golang-github-jackc-pgx-v4-dev" : "python3-sqlalchemy python3-psycopg2");
         for (Attempt attempt : attempts) {
             if (attempt.dsn().driver().equals(driver)) {
                 assertEquals(attempt.expected(), attempt.answer().get(), attempt.when() + " the switchover: " + attempt.dsn().text());

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
@@ -31,13 +34,14 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What somebody reads who types one word while a cluster is in trouble: the cause, the loss and what to do. The steps build on each other. */
-@Tag("beside")
+@Needs({Program.IP, Program.NFT})
+@Tag(Part.CLUSTERS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ExplainIT {
 
     private static final int MORE_THAN_ALLOWED = 3_000_000;
-    private static final String NEEDS_ROOT = "needs root, iproute2 and nftables";
+    private static final String NEEDS_ROOT = "needs root";
 
     private final NodeDisks disks = new NodeDisks();
     private LocalNetwork network;
@@ -46,7 +50,7 @@ class ExplainIT {
     @BeforeAll
     void start(@TempDir Path temp) throws IOException {
         Path dir = temp.toRealPath();
-        network = ServerAccount.isRoot() && Browser.program("nft").isPresent() && Browser.program("ip").isPresent() ? NamespaceNetwork.create(3) : LocalNetwork.loopback();
+        network = ServerAccount.isRoot() ? NamespaceNetwork.create(3) : LocalNetwork.loopback();
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
         running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }), network,
                 Replication.ASYNC, ""), network.canCut() ? disks::mount : agent -> { });

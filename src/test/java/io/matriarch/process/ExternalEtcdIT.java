@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.etcd.RealEtcd;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.GapMeter;
 import io.matriarch.tools.drill.LocalAgent;
@@ -31,7 +34,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two agents of ours and one of Patroni's, all on one real etcd. The steps build on each other. */
-@Tag("beside")
+@Needs({Program.PATRONI, Program.PATRONICTL, Program.ETCD, Program.ETCDCTL})
+@Tag(Part.CLUSTERS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ExternalEtcdIT {

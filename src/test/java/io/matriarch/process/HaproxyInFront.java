@@ -1,8 +1,8 @@
 package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.HaproxyProcess;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
@@ -32,7 +32,7 @@ final class HaproxyInFront implements AutoCloseable {
     }
 
     static HaproxyInFront start(Path dir, LocalCluster cluster) throws IOException {
-        assumeTrue(HaproxyProcess.isInstalled(), "HAProxy is not installed");
+        Program.HAPROXY.path();
         List<String> pgpass = Files.readAllLines(cluster.passwordFile());
         return new HaproxyInFront(HaproxyProcess.start(SHIPPED, dir, cluster), pgpass.get(0).substring(pgpass.get(0).lastIndexOf(':') + 1));
     }

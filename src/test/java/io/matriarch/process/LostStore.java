@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 /** Every node has lost its part of the store; the data directories of PostgreSQL are there. */
 final class LostStore {
 
+    /** The member that is stopped first lacks at least these rows. */
+    private static final int ROWS_MISSED = 100;
+
     private LostStore() {
     }
 
@@ -21,8 +24,7 @@ final class LostStore {
         LocalAgent behind = running.replica();
         behind.killNode();
         running.awaitWrites();
-        running.await("some more is written", () -> !behind.isAlive());
-        running.awaitWrites();
+        running.awaitRows(ROWS_MISSED);
         running.cluster().agents().stream().filter(a -> a != behind).forEach(LocalAgent::killNode);
         running.writeSlowly();
         for (LocalAgent agent : running.cluster().agents()) {

@@ -8,6 +8,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
 import io.matriarch.etcd.RealEtcd;
+import io.matriarch.harness.LongLease;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
@@ -42,7 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Three agents of Patroni on a real etcd are moved to ours and back, under a writer that has one connection and no second
  * try. The operator of the test does what the commands say. The steps build on each other.
  */
-@Tag("beside")
+@Needs({Program.PATRONI, Program.PATRONICTL, Program.ETCD, Program.ETCDCTL})
+@Tag(Part.CLUSTERS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MigrationIT {
@@ -68,7 +73,7 @@ class MigrationIT {
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
         plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }),
                 LocalNetwork.loopback(), Replication.SYNC, "");
-        cluster = LocalCluster.create(plan);
+        cluster = LongLease.cluster(plan);
         for (LocalAgent agent : cluster.agents()) {
             Path file = agent.site().configFile();
             String text = Files.readString(file).replace("ttl: 30", "ttl: 20").replace("loop_wait: 10", "loop_wait: 1")
@@ -305,7 +310,7 @@ class MigrationIT {
     }
 
     private String value(String key) throws Exception {
-        Process process = new ProcessBuilder("/usr/bin/etcdctl", "--endpoints=" + door, "get", "--print-value-only", "/service/demo/" + key)
+        Process process = new ProcessBuilder(Program.ETCDCTL.command(), "--endpoints=" + door, "get", "--print-value-only", "/service/demo/" + key)
                 .redirectErrorStream(true).start();
         String out = new BufferedReader(process.inputReader(StandardCharsets.UTF_8)).lines().collect(Collectors.joining("\n"));
         assertEquals(0, process.waitFor(), out);

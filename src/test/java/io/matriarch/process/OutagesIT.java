@@ -1,5 +1,6 @@
 package io.matriarch.process;
 
+import io.matriarch.harness.Part;
 import io.matriarch.tools.drill.LocalNetwork;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One cluster with quorum commit through outages of one node, of two and of all. Each test leaves it whole, and can run alone. */
-@Tag("beside")
+@Tag(Part.TIMING)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OutagesIT {
@@ -22,7 +23,7 @@ class OutagesIT {
 
     @BeforeAll
     void start(@TempDir Path dir) {
-        running = RunningCluster.start(dir, LocalNetwork.loopback());
+        running = RunningCluster.withProductionLease(dir, LocalNetwork.loopback());
         running.writeSlowly();
     }
 

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.tls.TestCertificates;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
@@ -22,11 +25,14 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three agents in network namespaces of their own, with a fourth place that is free. */
+@Needs({Program.IP, Program.NFT, Program.CURL})
+@Tag(Part.TIMING)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PartitionIT {
 
@@ -39,12 +45,10 @@ class PartitionIT {
 
     @BeforeAll
     void start(@TempDir Path temp) throws IOException {
-        assumeTrue(ServerAccount.isRoot() && Files.isExecutable(Path.of("/usr/sbin/nft"))
-                && (Files.isExecutable(Path.of("/usr/sbin/ip")) || Files.isExecutable(Path.of("/sbin/ip"))),
-                "network namespaces need root, iproute2 and nftables");
+        assumeTrue(ServerAccount.isRoot(), "network namespaces need root");
         dir = temp.toRealPath();
         network = NamespaceNetwork.create(FREE_PLACE + 1);
-        running = RunningCluster.start(dir, network);
+        running = RunningCluster.withProductionLease(dir, network);
     }
 
     @AfterAll

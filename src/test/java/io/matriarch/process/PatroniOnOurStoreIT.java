@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
-import io.matriarch.etcd.RealEtcd;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Replication;
@@ -23,7 +25,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Patroni's agent with the embedded store of two agents of ours as its etcd, switched over to and from by Patroni's command line. */
-@Tag("beside")
+@Needs({Program.PATRONI, Program.PATRONICTL})
+@Tag(Part.CLUSTERS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PatroniOnOurStoreIT {
 

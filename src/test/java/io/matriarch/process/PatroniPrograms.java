@@ -3,10 +3,10 @@ package io.matriarch.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.LocalAgent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,17 +16,9 @@ import java.util.concurrent.TimeUnit;
 /** Patroni's own programs, as Debian ships them. */
 final class PatroniPrograms {
 
-    private static final Path AGENT = Path.of("/usr/bin/patroni");
-    private static final Path CTL = Path.of("/usr/bin/patronictl");
     private static final long PATIENCE_SECONDS = 60;
 
     private PatroniPrograms() {
-    }
-
-    private static Path found(Path program) {
-        assertTrue(Files.isExecutable(program),
-                () -> program + " is missing. Debian: apt-get install --no-install-recommends patroni python3-etcd python3-psycopg2");
-        return program;
     }
 
     /** Starts Patroni's agent with the configuration of one of ours, under the same account. */
@@ -37,7 +29,7 @@ final class PatroniPrograms {
     /** The same with another file. */
     static Process agent(LocalAgent like, Path config, List<String> prefix) throws IOException {
         List<String> command = new ArrayList<>(prefix);
-        command.addAll(List.of(found(AGENT).toString(), config.toString()));
+        command.addAll(List.of(Program.PATRONI.command(), config.toString()));
         ProcessBuilder builder = new ProcessBuilder(command).directory(like.site().dir().toFile()).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(like.site().log().toFile()));
         builder.environment().keySet().removeIf(k -> k.startsWith("PATRONI_") || k.startsWith("PG"));
@@ -61,7 +53,7 @@ final class PatroniPrograms {
     }
 
     static Output runWith(String input, Map<String, String> environment, Path config, String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(found(CTL).toString(), "-c", config.toString()));
+        List<String> command = new ArrayList<>(List.of(Program.PATRONICTL.command(), "-c", config.toString()));
         command.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().removeIf(k -> k.startsWith("PATRONI_") || k.startsWith("PG"));

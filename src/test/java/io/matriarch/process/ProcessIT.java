@@ -19,14 +19,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The agent as a process: what it is, what it leaves behind, what signals do. The steps build on each other. */
-@Tag("beside")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ProcessIT {
@@ -47,7 +45,7 @@ class ProcessIT {
         launch = AgentLaunch.find(account, dir, text -> { });
         first = TriedAgent.in(dir, "first", launch);
         // An agent may take its time to come back here without its PostgreSQL being ended by the guard.
-        first.edit(text -> text.replace("raft:\n", "raft:\n  leader_lease: 30s\n"));
+        first.edit(text -> text.replaceFirst("leader_lease: .*", "leader_lease: 30s"));
         second = TriedAgent.in(dir, "second", launch).join(first, "node2");
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
+import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.LocalCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -20,8 +21,6 @@ import java.util.stream.Collectors;
 /** A real Prometheus that asks the agents of a cluster for their figures once a second. */
 final class PrometheusServer implements AutoCloseable {
 
-    static final Path PROGRAM = Path.of("/usr/bin/prometheus");
-
     private final HttpClient client = HttpClient.newHttpClient();
     private final HostPort address = FreeAddresses.address();
     private final Process process;
@@ -32,7 +31,7 @@ final class PrometheusServer implements AutoCloseable {
                 .collect(Collectors.joining(", "));
         Path config = Files.writeString(dir.resolve("prometheus.yml"), "global: {scrape_interval: 1s, evaluation_interval: 1s}\nrule_files: ['"
                 + rules.toAbsolutePath() + "']\nscrape_configs:\n  - job_name: matriarch\n    static_configs: [{targets: [" + targets + "]}]\n");
-        process = new ProcessBuilder(PROGRAM.toString(), "--config.file=" + config, "--storage.tsdb.path=" + dir.resolve("figures"),
+        process = new ProcessBuilder(Program.PROMETHEUS.command(), "--config.file=" + config, "--storage.tsdb.path=" + dir.resolve("figures"),
                 "--web.listen-address=" + address).directory(dir.toFile()).redirectErrorStream(true)
                 .redirectOutput(dir.resolve("prometheus.log").toFile()).start();
     }

@@ -1,11 +1,13 @@
 package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.contract.FreeAddresses;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.AgentSite;
 import io.matriarch.tools.drill.ServerAccount;
@@ -33,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
  * A node of the released version that lost its power is started with this one: configuration, Raft log and snapshot, the files
  * of agent and guard, and the data directory. {@code released/record} made the archive.
  */
-@Tag("beside")
+@Needs(Program.XZ)
+@Tag(Part.TIMING) // the recorded leader lock has the production lease
 class ReleasedFilesIT {
 
     private static final String ARCHIVE = "/released/1857a3f.tar.xz";
@@ -55,7 +58,7 @@ class ReleasedFilesIT {
 
     @Test
     void whatTheReleasedVersionStoredIsThere(@TempDir Path dir) throws Exception {
-        assumeTrue(Files.isDirectory(POSTGRES), "the recorded data directory wants PostgreSQL 15");
+        Program.require(Files.isDirectory(POSTGRES), "PostgreSQL 15, which wrote the recorded data directory,", "postgresql-15");
         ServerAccount account = ServerAccount.choose();
         account.give(dir);
         try (TriedAgent agent = TriedAgent.in(dir, "node", AgentLaunch.find(account, dir, text -> { }))) {

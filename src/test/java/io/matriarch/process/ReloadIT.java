@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.KeyFiles;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Program;
 import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.TestCertificates;
 import io.matriarch.tls.TlsIdentity;
@@ -18,12 +20,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** SIGHUP to an agent: when it comes early, and what it changes. */
-@Tag("beside")
+@Needs(Program.CURL)
 class ReloadIT {
 
     private static final String RELOADED = "No local configuration items changed.";

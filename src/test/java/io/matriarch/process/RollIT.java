@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.NamespaceNetwork;
@@ -32,12 +35,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The three rolls, and the strings of {@code dsn} through a switchover, on one synchronous cluster under a writer. */
-@Tag("beside")
+@Needs({Program.IP, Program.NFT})
+@Tag(Part.CLUSTERS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RollIT {
 
     /** A router never connects by loopback, so it needs network namespaces. */
-    private static final boolean ROUTED = ServerAccount.isRoot() && Files.isExecutable(Path.of("/usr/sbin/nft")) && Files.isExecutable(Path.of("/sbin/ip"));
+    private static final boolean ROUTED = ServerAccount.isRoot();
 
     private RunningCluster running;
     private Path work;
@@ -52,7 +56,7 @@ class RollIT {
             String router = ROUTED && agent.name().equals("node1")
                     ? "router: {listen: '0.0.0.0:5000', replicas: '0.0.0.0:5001', hold: 30s, allow: [198.18.0.0/15]}\n" : "";
             Path file = agent.site().configFile();
-            Files.writeString(file, Files.readString(file).replace("raft:\n", "raft:\n  leader_lease: 8\n") + router);
+            Files.writeString(file, Files.readString(file) + router);
         });
     }
 
@@ -97,7 +101,7 @@ class RollIT {
 
     @TestFactory
     Stream<DynamicTest> driversFollowASwitchover() throws Exception {
-        assumeTrue(ROUTED, "network namespaces need root, iproute2 and nftables");
+        assumeTrue(ROUTED, "network namespaces need root");
         return new DsnSwitchover(running, work).run();
     }
 

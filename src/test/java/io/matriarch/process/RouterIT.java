@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.tools.bench.ClientCrowd;
 import io.matriarch.tools.bench.ClientCrowd.Habit;
 import io.matriarch.tools.bench.ClientsBench;
@@ -49,7 +52,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 
 /** Routers of three agents in network namespaces, and one alone, in front of servers that require TLS and SCRAM. */
-@Tag("beside")
+@Needs({Program.IP, Program.NFT})
+@Tag(Part.TIMING)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RouterIT {
 
@@ -61,7 +65,7 @@ class RouterIT {
 
     @BeforeAll
     void start(@TempDir Path dir) throws IOException {
-        assumeTrue(ServerAccount.isRoot() && Files.isExecutable(Path.of("/usr/sbin/nft")), "network namespaces need root and nftables");
+        assumeTrue(ServerAccount.isRoot(), "network namespaces need root");
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
         psql = usual.binDir().resolve("psql");
         AgentLaunch launch = AgentLaunch.find(usual.account(), dir, text -> { });

@@ -3,6 +3,8 @@ package io.matriarch.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.LongLease;
+import io.matriarch.harness.Part;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.GapMeter;
 import io.matriarch.tools.drill.LocalAgent;
@@ -39,19 +41,31 @@ final class RunningCluster implements AutoCloseable {
         this.writer = writer;
     }
 
-    static RunningCluster start(Path dir, LocalNetwork network) {
-        return start(dir, network, LocalCluster.Plan.usual(3, dir).replication());
+    /** Starts a cluster with quorum commit and production deadlines, for a test of {@link Part#TIMING}. */
+    static RunningCluster withProductionLease(Path dir, LocalNetwork network) {
+        return withProductionLease(dir, network, LocalCluster.Plan.usual(3, dir).replication());
     }
 
-    static RunningCluster start(Path dir, LocalNetwork network, Replication replication) {
+    static RunningCluster withProductionLease(Path dir, LocalNetwork network, Replication replication) {
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
         ServerAccount account = usual.account();
-        return start(new LocalCluster.Plan(3, dir, usual.binDir(), account, AgentLaunch.find(account, dir, text -> { }), network, replication, ""),
+        return launch(new LocalCluster.Plan(3, dir, usual.binDir(), account, AgentLaunch.find(account, dir, text -> { }), network, replication, ""),
                 agent -> { });
     }
 
-    /** @param prepared what is done with each agent before it starts */
+    /**
+     * Starts a cluster whose agents have the {@link LongLease}.
+     *
+     * @param prepared what is done with each agent before it starts
+     */
     static RunningCluster start(LocalCluster.Plan plan, Preparation prepared) {
+        return launch(plan, agent -> {
+            LongLease.give(agent);
+            prepared.of(agent);
+        });
+    }
+
+    private static RunningCluster launch(LocalCluster.Plan plan, Preparation prepared) {
         LocalCluster cluster = LocalCluster.create(plan);
         try {
             for (LocalAgent agent : cluster.agents()) {
@@ -112,6 +126,17 @@ final class RunningCluster implements AutoCloseable {
     void awaitWrites() {
         long now = System.nanoTime();
         await("a write is acknowledged", () -> writer.hasWrittenSince(now));
+    }
+
+    /** Waits until this many further rows are acknowledged. */
+    void awaitRows(int count) {
+        long wanted = writer.acknowledged() + count;
+        await(count + " more rows are acknowledged", () -> writer.acknowledged() >= wanted);
+    }
+
+    /** Makes the writer wait for a slow commit instead of reconnecting after a second. */
+    void waitForSlowCommits() {
+        writer.waitForSlowCommits();
     }
 
     /** Changes the dynamic configuration. */

@@ -9,7 +9,10 @@ import io.matriarch.config.KeyFiles;
 import io.matriarch.config.PeerTls;
 import io.matriarch.contract.FreeAddresses;
 import io.matriarch.dcs.ReplicatedStore;
-import io.matriarch.etcd.RealEtcd;
+import io.matriarch.harness.LongLease;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.raft.RemoteStore;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
@@ -35,7 +38,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole cluster in quorum mode that uses TLS on every port, from the files that {@code setup} writes. */
-@Tag("beside")
+@Needs(Program.CURL)
+@Tag(Part.CLUSTERS)
 class SecureClusterIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -71,7 +75,7 @@ class SecureClusterIT {
             text = text.replace(host + "5432", host + agent.site().postgresPort()).replace(host + "8008", host + agent.site().restPort())
                     .replace(host + "2380", host + agent.site().raftPort());
         }
-        Files.writeString(site.configFile(), text);
+        Files.writeString(site.configFile(), LongLease.in(text));
     }
 
     private String sql(String member, String statement) throws Exception {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.LongLease;
+import io.matriarch.harness.Part;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
@@ -34,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster that is a replica of another cluster, through its life. */
-@Tag("beside")
+@Tag(Part.CLUSTERS)
 class StandbyClusterIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -49,16 +51,10 @@ class StandbyClusterIT {
     private LocalCluster standby;
     private String password;
 
-    /** With a lease of the leader lock that lasts also where an agent gets no processor for seconds. */
     private static LocalCluster create(Path dir, int size) throws IOException {
         LocalCluster.Plan usual = LocalCluster.Plan.usual(size, dir);
-        LocalCluster cluster = LocalCluster.create(new LocalCluster.Plan(size, usual.dir(), usual.binDir(), usual.account(),
+        return LongLease.cluster(new LocalCluster.Plan(size, usual.dir(), usual.binDir(), usual.account(),
                 AgentLaunch.find(usual.account(), usual.dir(), text -> { }), LocalNetwork.loopback(), Replication.ASYNC, ""));
-        for (LocalAgent agent : cluster.agents()) {
-            Path file = agent.site().configFile();
-            Files.writeString(file, Files.readString(file).replace("raft:\n", "raft:\n  leader_lease: 8\n"));
-        }
-        return cluster;
     }
 
     @AfterEach

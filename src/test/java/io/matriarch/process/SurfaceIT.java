@@ -2,13 +2,14 @@ package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
-import io.matriarch.etcd.RealEtcd;
+import io.matriarch.harness.LongLease;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Replication;
@@ -42,13 +43,12 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What scripts and monitors meet: the commands beside Patroni's own on one cluster, appointments, the figures. */
-@Tag("beside")
+@Tag(Part.CLUSTERS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SurfaceIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Path CTL = Path.of("/usr/bin/patronictl");
     private static final Pattern TIMES = Pattern.compile("\\d{4}-\\d\\d-\\d\\d[ T]\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?(\\+\\d\\d:\\d\\d)?");
     private static final Pattern HELP = Pattern.compile("# HELP [a-z_]+ .+");
     private static final Pattern TYPE = Pattern.compile("# TYPE ([a-z_]+) (gauge|counter)");
@@ -62,7 +62,7 @@ class SurfaceIT {
     @BeforeAll
     void start(@TempDir Path dir, @TempDir Path own) throws Exception {
         home = own;
-        cluster = LocalCluster.create(OnEtcd.plan(dir, 2, Replication.ASYNC));
+        cluster = LongLease.cluster(OnEtcd.plan(dir, 2, Replication.ASYNC));
         List<HostPort> doors = new ArrayList<>();
         for (LocalAgent agent : cluster.agents()) {
             HostPort door = FreeAddresses.address();
@@ -133,8 +133,7 @@ class SurfaceIT {
     }
 
     private String theirs(String input, String... words) throws IOException, InterruptedException {
-        assertTrue(Files.isExecutable(CTL), () -> CTL + " is missing. Debian: apt-get install --no-install-recommends patroni python3-etcd python3-psycopg2");
-        return outcome(CTL, input, words);
+        return outcome(Program.PATRONICTL.path(), input, words);
     }
 
     @Test
@@ -244,26 +243,18 @@ class SurfaceIT {
         }
     }
 
-    /** Where Prometheus' own checker is installed it reads the figures, too; it may find fault with names, which are Patroni's. */
+    /** promtool may object to the metric names that come from Patroni, but not to ours. */
     private void checkByPrometheus(String text) throws Exception {
-        for (String dir : System.getenv().getOrDefault("PATH", "").split(":")) {
-            Path promtool = Path.of(dir, "promtool");
-            if (Files.isExecutable(promtool)) {
-                Path file = Files.writeString(home.resolve("metrics"), text);
-                Process process = new ProcessBuilder(promtool.toString(), "check", "metrics").redirectErrorStream(true)
-                        .redirectInput(file.toFile()).start();
-                String told = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-                assertTrue(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), "promtool does not end");
-                assertTrue(process.exitValue() == 0 || process.exitValue() == 3 && !told.contains("matriarch_"), told);
-                return;
-            }
-        }
+        Path file = Files.writeString(home.resolve("metrics"), text);
+        Process process = new ProcessBuilder(Program.PROMTOOL.command(), "check", "metrics").redirectErrorStream(true).redirectInput(file.toFile()).start();
+        String told = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertTrue(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), "promtool does not end");
+        assertTrue(process.exitValue() == 0 || process.exitValue() == 3 && !told.contains("matriarch_"), told);
     }
 
     @Test
     @Order(2)
     void theDashboardAndTheAlertsFindTheirFigures(@TempDir Path dir) throws Exception {
-        assumeTrue(Files.isExecutable(PrometheusServer.PROGRAM), "Prometheus is not here");
         JsonNode dashboard = new ObjectMapper().readTree(Path.of("packaging/monitoring/dashboard.json").toFile());
         try (PrometheusServer prometheus = new PrometheusServer(cluster, Path.of("packaging/monitoring/alerts.yml"), dir)) {
             for (JsonNode expression : dashboard.findValues("expr")) {

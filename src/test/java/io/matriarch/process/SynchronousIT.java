@@ -3,6 +3,7 @@ package io.matriarch.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.matriarch.harness.Part;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
@@ -12,10 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole clusters whose commits are synchronous: whatever happens to one node, no acknowledged row is lost. */
+@Tag(Part.TIMING)
 class SynchronousIT {
 
     @TempDir
@@ -24,7 +27,7 @@ class SynchronousIT {
     /** The one synchronous standby takes over, the lost node comes back; then commits wait for two of them. */
     @Test
     void oneStandbyThenTwo() {
-        try (RunningCluster running = RunningCluster.start(dir, LocalNetwork.loopback(), Replication.SYNC)) {
+        try (RunningCluster running = RunningCluster.withProductionLease(dir, LocalNetwork.loopback(), Replication.SYNC)) {
             loseTheStandbyWhoseNameAStrangerHas(running);
             failOverByKill(running);
             running.changeConfig(Map.of("synchronous_node_count", 2));
@@ -70,7 +73,7 @@ class SynchronousIT {
 
     @Test
     void anyOfTheReplicas() throws IOException {
-        try (RunningCluster running = RunningCluster.start(dir, LocalNetwork.loopback(), Replication.QUORUM)) {
+        try (RunningCluster running = RunningCluster.withProductionLease(dir, LocalNetwork.loopback(), Replication.QUORUM)) {
             for (LocalAgent agent : running.cluster().agents()) {
                 letNobodyWrite(running, agent);
             }

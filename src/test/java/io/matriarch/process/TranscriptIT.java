@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.etcdapi.CheapLogin;
+import io.matriarch.harness.LongLease;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.raft.RemoteStore;
-import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>After a change that is meant, {@code -Dmatriarch.transcript.write=true} writes the new transcript; read its difference.
  */
-@Tag("beside")
+@Needs({Program.ETCDCTL, Program.PATRONICTL})
+@Tag(Part.CLUSTERS)
 class TranscriptIT {
 
     private static final Path SCRIPT = Path.of("src/test/resources/transcript/run");
@@ -39,13 +42,9 @@ class TranscriptIT {
 
     @Test
     void theCommandsSayWhatTheySaid(@TempDir Path dir) throws Exception {
-        LocalCluster cluster = LocalCluster.create(OnEtcd.plan(dir, 3, Replication.ANY));
+        LocalCluster cluster = LongLease.cluster(OnEtcd.plan(dir, 3, Replication.ANY));
         Path clients = cluster.openStores();
         try {
-            for (LocalAgent agent : cluster.agents()) { // the usual lease may end on a saturated machine, and then another member leads
-                Path file = agent.site().configFile();
-                Files.writeString(file, Files.readString(file).replace("raft:\n", "raft:\n  leader_lease: 8\n"));
-            }
             cluster.startAll();
             cluster.awaitStreaming(2, PATIENCE);
             cluster.awaitSettled(3, PATIENCE);

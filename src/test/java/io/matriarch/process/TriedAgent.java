@@ -3,6 +3,7 @@ package io.matriarch.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.LongLease;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.AgentSite;
 import io.matriarch.tools.drill.LocalAgent;
@@ -37,10 +38,10 @@ final class TriedAgent implements AutoCloseable {
     private Stream out;
     private Stream err;
 
-    private TriedAgent(LocalCluster.Plan plan) {
+    private TriedAgent(LocalCluster.Plan plan) throws IOException {
         this.account = plan.account();
         this.program = plan.launch().command();
-        this.files = LocalCluster.create(plan);
+        this.files = LongLease.cluster(plan);
         this.agent = files.agent(0);
     }
 

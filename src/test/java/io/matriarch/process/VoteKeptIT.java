@@ -3,6 +3,7 @@ package io.matriarch.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.Part;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.RestDoor;
@@ -11,17 +12,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Both replicas have a PostgreSQL that cannot be used: the primary keeps its majority, and everybody is told what to do. */
+@Tag(Part.TIMING)
 class VoteKeptIT {
 
     private static final String PROGRAMS = "(?m)^  bin_dir: .*";
 
     @Test
     void twoReplicasThatCannotUseTheirPostgresLeaveThePrimaryAlone(@TempDir Path dir) throws Exception {
-        try (RunningCluster running = RunningCluster.start(dir, LocalNetwork.loopback())) {
+        try (RunningCluster running = RunningCluster.withProductionLease(dir, LocalNetwork.loopback())) {
             LocalAgent primary = running.primary();
             LocalAgent withoutPrograms = running.replica();
             LocalAgent ofAnotherCluster = running.cluster().agents().stream().filter(a -> a != primary && a != withoutPrograms).findFirst().orElseThrow();

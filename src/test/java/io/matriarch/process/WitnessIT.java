@@ -14,12 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The process {@code matriarch witness} and its signals. */
-@Tag("beside")
 class WitnessIT {
 
     private static final String PROGRAM = System.getProperty("matriarch.home") + "/bin/matriarch";

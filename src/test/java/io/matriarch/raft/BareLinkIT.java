@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
 import io.matriarch.dcs.ReplicatedStore.Consistency;
+import io.matriarch.harness.Part;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A call without gRPC's library, against the port of a peer and against ports of others. */
-@Tag("beside")
+@Tag(Part.DEFAULT)
 class BareLinkIT {
 
     private static final Duration SHORT = Duration.ofMillis(300);

@@ -7,6 +7,8 @@ import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
 import io.matriarch.dcs.ReplicatedStore.Consistency;
 import io.matriarch.dcs.ReplicatedStore.Outcome;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.raft.GroupStatus.PeerStatus;
 import io.matriarch.store.Command;
 import java.io.IOException;
@@ -20,10 +22,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three peers in processes of their own, on disks that fill up or take long to write. */
+@Tag(Part.TIMING)
 class DiskFaultsIT {
 
     private static final String DISK = "64m";
@@ -173,9 +177,7 @@ class DiskFaultsIT {
         Path source = root.resolve("slow.c");
         Path library = root.resolve("slow.so");
         Files.writeString(source, SHIM);
-        Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/cc"))
-                && run("/usr/bin/cc", "-shared", "-fPIC", "-o", library.toString(), source.toString()) == 0,
-                "needs a C compiler");
+        assertEquals(0, run(Program.CC.command(), "-shared", "-fPIC", "-o", library.toString(), source.toString()), "the shim compiles");
         List<Map<String, String>> environments = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             Files.createDirectory(disk(i));

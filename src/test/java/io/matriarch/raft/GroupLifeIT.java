@@ -22,18 +22,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How groups begin, grow, shrink and keep their disks small. */
-@Tag("beside")
 class GroupLifeIT {
 
     /** The figure for a long run is given by the system property; the files stay within the bound at any. */

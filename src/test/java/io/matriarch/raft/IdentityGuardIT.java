@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
+import io.matriarch.harness.Part;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A peer answers under its own identity alone. */
-@Tag("beside")
+@Tag(Part.DEFAULT)
 class IdentityGuardIT {
 
     @TempDir

@@ -24,12 +24,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which storage may speak for which address. */
-@Tag("beside")
 class IdentityIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(5);

@@ -14,12 +14,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group that lost the disks of two of three goes on from the third. */
-@Tag("beside")
 class LoneSurvivorIT {
 
     @TempDir

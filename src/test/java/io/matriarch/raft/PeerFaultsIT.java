@@ -8,6 +8,7 @@ import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
 import io.matriarch.dcs.ReplicatedStore.Consistency;
 import io.matriarch.dcs.ReplicatedStore.Outcome;
+import io.matriarch.harness.Part;
 import io.matriarch.raft.GroupStatus.PeerStatus;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
@@ -29,11 +30,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three peers in processes of their own, killed, frozen and wiped; each test leaves the group whole. */
+@Tag(Part.TIMING)
 class PeerFaultsIT {
 
     /** The figure for a long run is given by the system property. */

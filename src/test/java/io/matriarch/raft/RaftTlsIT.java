@@ -23,12 +23,10 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Peers that know each other by certificates, and what everybody else gets from them. */
-@Tag("beside")
 class RaftTlsIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

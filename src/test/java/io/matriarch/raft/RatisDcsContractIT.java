@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.contract.DcsContract;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.StoreDcs;
+import io.matriarch.harness.Part;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract of {@link Dcs} on three real peers. */
-@Tag("beside")
+@Tag(Part.DEFAULT)
 class RatisDcsContractIT implements DcsContract {
 
     @TempDir

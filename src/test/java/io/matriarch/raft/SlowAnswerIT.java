@@ -5,15 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.RaftConfig;
 import io.matriarch.contract.FreeAddresses;
+import io.matriarch.harness.Part;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Peers whose first answer takes longer than a second, as over TLS on a busy machine, are there all the same. */
+@Tag(Part.TIMING)
 class SlowAnswerIT {
 
     private static final Duration SLOW = Duration.ofMillis(1_500);

@@ -9,6 +9,7 @@ import io.matriarch.config.HostPort;
 import io.matriarch.config.RaftConfig;
 import io.matriarch.contract.FreeAddresses;
 import io.matriarch.dcs.ReplicatedStore.Consistency;
+import io.matriarch.harness.Part;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator is told when a peer cannot start. */
-@Tag("beside")
+@Tag(Part.DEFAULT)
 class StartFailureIT {
 
     @TempDir

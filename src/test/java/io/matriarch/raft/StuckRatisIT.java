@@ -18,12 +18,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Failures inside Ratis after which it would stand still for ever. */
-@Tag("beside")
 class StuckRatisIT {
 
     private static final String APPENDING = "RaftServerImpl.appendEntries";

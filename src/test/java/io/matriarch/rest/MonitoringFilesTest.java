@@ -2,8 +2,8 @@ package io.matriarch.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,9 +28,7 @@ class MonitoringFilesTest {
     void eachAlertTellsOfItsTroubleAndNoneOfAHealthyCluster() throws IOException, InterruptedException {
         assertEquals(named(ALERTS, "- alert: (\\w+)"), named(TESTS, "alertname: (\\w+)\\n"), "each alert has a trouble that it tells of");
         assertEquals(named(ALERTS, "- alert: (\\w+)"), named(TESTS, "alertname: (\\w+), exp_alerts: \\[\\]"), "and is silent otherwise");
-        Path promtool = Path.of("/usr/bin/promtool");
-        assumeTrue(Files.isExecutable(promtool), "promtool tries the alerts, and is not here");
-        Process process = new ProcessBuilder(promtool.toString(), "test", "rules", TESTS.toString()).redirectErrorStream(true).start();
+        Process process = new ProcessBuilder(Program.PROMTOOL.command(), "test", "rules", TESTS.toString()).redirectErrorStream(true).start();
         process.getOutputStream().close();
         String told = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), told);

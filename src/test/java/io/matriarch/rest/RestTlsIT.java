@@ -8,6 +8,9 @@ import io.matriarch.config.HostPort;
 import io.matriarch.config.KeyFiles;
 import io.matriarch.config.RestApiConfig;
 import io.matriarch.config.ServerTls;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.tls.LogLines;
 import io.matriarch.tls.TestCertificates;
 import java.nio.file.Files;
@@ -24,7 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The REST API over TLS, asked with curl. */
-@Tag("beside")
+@Needs({Program.CURL, Program.OPENSSL})
+@Tag(Part.DEFAULT)
 class RestTlsIT {
 
     @TempDir

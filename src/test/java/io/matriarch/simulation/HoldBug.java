@@ -15,6 +15,11 @@ enum HoldBug implements Defect {
     HOLD_WITHOUT_A_SHORT_LEASE;
 
     @Override
+    public Class<?> caughtBy() {
+        return HoldsEnd.class;
+    }
+
+    @Override
     public Dcs dcs(Dcs real, SimulatedStore store, Host host) {
         return new SimulatedDcs(real, store) {
             @Override

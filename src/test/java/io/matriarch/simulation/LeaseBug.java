@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 enum LeaseBug implements Defect {
 
     /** The lease gets shorter while the guard still relies on the longer one. */
-    GUARD_KEEPS_THE_LATER_DEADLINE(Set.of(Fault.MACHINE_FREEZE, Fault.AGENT_KILL)) {
+    GUARD_KEEPS_THE_LATER_DEADLINE(OneWriter.class, Set.of(Fault.MACHINE_FREEZE, Fault.AGENT_KILL)) {
         @Override
         public Postgres postgres(SimulatedPostgres real, Host host) {
             host.server().flatMap(PgServer::guard).orElseThrow().make(SimulatedGuard.Sense.LATEST, SimulatedGuard.Trigger.LEVEL);
@@ -25,7 +25,7 @@ enum LeaseBug implements Defect {
     },
 
     /** The lease that this machine needs counts before the lock is on one. */
-    LONGER_LEASE_COUNTS_BEFORE_IT_IS_APPLIED(Set.of(Fault.MACHINE_FREEZE, Fault.ISOLATION)) {
+    LONGER_LEASE_COUNTS_BEFORE_IT_IS_APPLIED(OneValidHold.class, Set.of(Fault.MACHINE_FREEZE, Fault.ISOLATION)) {
         @Override
         public Dcs dcs(Dcs real, SimulatedStore store, Host host) {
             return new SimulatedDcs(real, store) {
@@ -38,7 +38,7 @@ enum LeaseBug implements Defect {
     },
 
     /** Renewals say how long the lease is: after a longer one comes a shorter one, and the holder counts by the former. */
-    RENEWALS_CHANGE_THE_LEASE(Set.of(Fault.ISOLATION)) {
+    RENEWALS_CHANGE_THE_LEASE(OneWriter.class, Set.of(Fault.ISOLATION)) {
         @Override
         public Dcs dcs(Dcs real, SimulatedStore store, Host host) {
             return new ChangesByRenewals(real, store);
@@ -49,9 +49,16 @@ enum LeaseBug implements Defect {
 
     @SuppressWarnings("ImmutableEnumChecker") // a copy that cannot be changed
     private final Set<Fault> faults;
+    private final Class<?> caughtBy;
 
-    LeaseBug(Set<Fault> faults) {
+    LeaseBug(Class<?> caughtBy, Set<Fault> faults) {
+        this.caughtBy = caughtBy;
         this.faults = Collections.unmodifiableSet(new LinkedHashSet<>(faults));
+    }
+
+    @Override
+    public Class<?> caughtBy() {
+        return caughtBy;
     }
 
     @Override

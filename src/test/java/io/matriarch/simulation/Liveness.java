@@ -35,7 +35,7 @@ final class Liveness {
             steady = missing.isEmpty() ? steady + 1 : 0;
         }
         if (steady < STEADY) {
-            world.fail("I7 liveness: " + bound / Options.SECOND + " s after everything was healed " + missing);
+            world.fail(Liveness.class, "I7 liveness: " + bound / Options.SECOND + " s after everything was healed " + missing);
         }
         return world.now() - begun;
     }

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 enum MembersBug implements Defect {
 
     /** A race in which tags count for nothing. */
-    TAGS_IGNORED(Set.of(Fault.NODE_CRASH), Set.of(Fault.TAGS)) {
+    TAGS_IGNORED(TagsKept.class, Set.of(Fault.NODE_CRASH), Set.of(Fault.TAGS)) {
         @Override
         public Function<Observation, Decision> decider(Function<Observation, Decision> real, Host host) {
             return seen -> real.apply(PlantedBug.withPeers(untagged(seen), MembersBug::untagged));
@@ -38,7 +38,7 @@ enum MembersBug implements Defect {
     },
 
     /** What a tag says of replicas is applied to the member that leads. */
-    LEADER_DROPS_SLOTS_BY_ITS_TAGS(Set.of(Fault.SWITCHOVER), Set.of(Fault.TAGS)) {
+    LEADER_DROPS_SLOTS_BY_ITS_TAGS(SlotsKept.class, Set.of(Fault.SWITCHOVER), Set.of(Fault.TAGS)) {
         @Override
         public Function<Observation, Decision> decider(Function<Observation, Decision> real, Host host) {
             return seen -> {
@@ -51,7 +51,7 @@ enum MembersBug implements Defect {
     },
 
     /** The slot of a member has its name as it is, with characters that a slot cannot have. */
-    SLOTS_NAMED_LIKE_MEMBERS(Set.of(Fault.SWITCHOVER), Set.of()) {
+    SLOTS_NAMED_LIKE_MEMBERS(Liveness.class, Set.of(Fault.SWITCHOVER), Set.of()) {
         @Override
         public Function<Observation, Decision> decider(Function<Observation, Decision> real, Host host) {
             return seen -> {
@@ -66,7 +66,7 @@ enum MembersBug implements Defect {
     },
 
     /** Whether the lock is held is asked when a promotion begins, and not again after a machine stood still. */
-    PERMIT_OLDER_THAN_A_STALL(Set.of(Fault.NODE_CRASH), Set.of(Fault.STALLS)) {
+    PERMIT_OLDER_THAN_A_STALL(PrimaryUnderLock.class, Set.of(Fault.NODE_CRASH), Set.of(Fault.STALLS)) {
         @Override
         public Postgres postgres(SimulatedPostgres real, Host host) {
             real.changePermit(MembersBug::once);
@@ -75,7 +75,7 @@ enum MembersBug implements Defect {
     },
 
     /** Who does not answer the question of a race at once counts as absent, however alive it was. */
-    SLOW_IS_ABSENT(Set.of(Fault.NODE_CRASH, Fault.REPLICATION_LAG), Set.of(Fault.SLOW_ANSWERS)) {
+    SLOW_IS_ABSENT(CommitsKept.class, Set.of(Fault.NODE_CRASH, Fault.REPLICATION_LAG), Set.of(Fault.SLOW_ANSWERS)) {
         @Override
         public Function<Observation, Decision> decider(Function<Observation, Decision> real, Host host) {
             return seen -> real.apply(withPeers(seen, report -> seen.memory().asked().filter(asked ->
@@ -84,7 +84,7 @@ enum MembersBug implements Defect {
     },
 
     /** PostgreSQL counts whoever has the name of a member, and so does its agent. */
-    STRANGERS_CONFIRM(Set.of(Fault.NODE_CRASH, Fault.REPLICATION_LAG), Set.of(Fault.FOREIGN_STANDBY)) {
+    STRANGERS_CONFIRM(SyncCommitsKept.class, Set.of(Fault.NODE_CRASH, Fault.REPLICATION_LAG), Set.of(Fault.FOREIGN_STANDBY)) {
         @Override
         public Postgres postgres(SimulatedPostgres real, Host host) {
             real.overlookStrangers();
@@ -98,7 +98,7 @@ enum MembersBug implements Defect {
     },
 
     /** The agent that follows another one renews for the usual time, while the guard relies on a longer one. */
-    SHORTER_LEASE_THAN_THE_GUARD_RELIES_ON(Set.of(Fault.AGENT_KILL), Set.of(Fault.AGENT_RESTART)) {
+    SHORTER_LEASE_THAN_THE_GUARD_RELIES_ON(OneWriter.class, Set.of(Fault.AGENT_KILL), Set.of(Fault.AGENT_RESTART)) {
         @Override
         public Tick guardedUntil(Tick deadline) {
             return new Tick(0);
@@ -106,7 +106,7 @@ enum MembersBug implements Defect {
     },
 
     /** A fence kills what runs, and not the start that is under way: on a slow machine that one ends after it. */
-    START_OUTLIVES_A_FENCE(Set.of(Fault.POSTGRES_CRASH, Fault.SWITCHOVER), Set.of(Fault.SLOW_MACHINE)) {
+    START_OUTLIVES_A_FENCE(OneWriter.class, Set.of(Fault.POSTGRES_CRASH, Fault.SWITCHOVER), Set.of(Fault.SLOW_MACHINE)) {
         @Override
         public Postgres postgres(SimulatedPostgres real, Host host) {
             real.fenceProcessesAlone();
@@ -118,10 +118,17 @@ enum MembersBug implements Defect {
     private final Set<Fault> faults;
     @SuppressWarnings("ImmutableEnumChecker") // the same
     private final Set<Fault> disturbances;
+    private final Class<?> caughtBy;
 
-    MembersBug(Set<Fault> faults, Set<Fault> disturbances) {
+    MembersBug(Class<?> caughtBy, Set<Fault> faults, Set<Fault> disturbances) {
+        this.caughtBy = caughtBy;
         this.faults = Collections.unmodifiableSet(new LinkedHashSet<>(faults));
         this.disturbances = Collections.unmodifiableSet(new LinkedHashSet<>(disturbances));
+    }
+
+    @Override
+    public Class<?> caughtBy() {
+        return caughtBy;
     }
 
     @Override

@@ -38,7 +38,7 @@ import java.util.function.Function;
 enum PlantedBug implements Defect {
 
     /** The proven time counts from the answer to a renewal, not from the moment before it was sent. */
-    HOLD_COUNTED_FROM_THE_REPLY(Fault.AGENT_FREEZE, Fault.RAFT_LEADER_CHANGE) {
+    HOLD_COUNTED_FROM_THE_REPLY(OneValidHold.class, Fault.AGENT_FREEZE, Fault.RAFT_LEADER_CHANGE) {
         @Override
         public Dcs dcs(Dcs real, SimulatedStore store, Host host) {
             return new CountsFromReply(real, store);
@@ -46,7 +46,7 @@ enum PlantedBug implements Defect {
     },
 
     /** A renewal with an unknown outcome counts as a success. */
-    UNKNOWN_RENEWAL_IS_SUCCESS(Fault.ISOLATION) {
+    UNKNOWN_RENEWAL_IS_SUCCESS(OneWriter.class, Fault.ISOLATION) {
         @Override
         public Dcs dcs(Dcs real, SimulatedStore store, Host host) {
             return new SimulatedDcs(real, store) {
@@ -61,7 +61,7 @@ enum PlantedBug implements Defect {
     },
 
     /** The lock is taken without comparing that nobody has it. */
-    ACQUIRE_WITHOUT_COMPARE(Fault.NODE_CRASH, Fault.AGENT_KILL, Fault.ISOLATION) {
+    ACQUIRE_WITHOUT_COMPARE(OneValidHold.class, Fault.NODE_CRASH, Fault.AGENT_KILL, Fault.ISOLATION) {
         @Override
         public Dcs dcs(Dcs real, SimulatedStore store, Host host) {
             return new SimulatedDcs(real, store) {
@@ -74,7 +74,7 @@ enum PlantedBug implements Defect {
     },
 
     /** A server is promoted late: made primary without asking again whether the lock is still held. */
-    LATE_PROMOTE(Fault.NODE_CRASH, Fault.AGENT_FREEZE, Fault.MACHINE_FREEZE, Fault.POSTGRES_CRASH) {
+    LATE_PROMOTE(PrimaryUnderLock.class, Fault.NODE_CRASH, Fault.AGENT_FREEZE, Fault.MACHINE_FREEZE, Fault.POSTGRES_CRASH) {
         @Override
         public Postgres postgres(SimulatedPostgres real, Host host) {
             real.changePermit(permit -> () -> true);
@@ -83,7 +83,7 @@ enum PlantedBug implements Defect {
     },
 
     /** The race does not look at how far the others are. */
-    POSITIONS_NOT_COMPARED(Fault.NODE_CRASH, Fault.REPLICATION_LAG, Fault.AGENT_KILL) {
+    POSITIONS_NOT_COMPARED(CommitsKept.class, Fault.NODE_CRASH, Fault.REPLICATION_LAG, Fault.AGENT_KILL) {
         @Override
         public Function<Observation, Decision> decider(Function<Observation, Decision> real, Host host) {
             return seen -> real.apply(withPeers(seen, PlantedBug::behind));
@@ -91,7 +91,7 @@ enum PlantedBug implements Defect {
     },
 
     /** The lock is given up before PostgreSQL has stopped. */
-    RELEASED_BEFORE_THE_STOP(Fault.SWITCHOVER) {
+    RELEASED_BEFORE_THE_STOP(OneWriter.class, Fault.SWITCHOVER) {
         @Override
         public Function<Observation, Decision> decider(Function<Observation, Decision> real, Host host) {
             return seen -> releaseFirst(real.apply(seen));
@@ -99,7 +99,7 @@ enum PlantedBug implements Defect {
     },
 
     /** A lease is expired by a clock that runs too fast. */
-    EXPIRED_TOO_EARLY(Fault.RAFT_LEADER_CHANGE, Fault.AGENT_FREEZE, Fault.ISOLATION) {
+    EXPIRED_TOO_EARLY(OneValidHold.class, Fault.RAFT_LEADER_CHANGE, Fault.AGENT_FREEZE, Fault.ISOLATION) {
         @Override
         Options defective(Options sound) {
             Options.Store s = sound.store();
@@ -109,7 +109,7 @@ enum PlantedBug implements Defect {
     },
 
     /** The name in the leader key counts as a hold; found where no guard stands behind the agent. */
-    KEY_IS_HOLD(Fault.ISOLATION, Fault.SPLIT) {
+    KEY_IS_HOLD(OneWriter.class, Fault.ISOLATION, Fault.SPLIT) {
         @Override
         public Options soundOptions(long seed) {
             return unguarded(super.soundOptions(seed));
@@ -122,7 +122,7 @@ enum PlantedBug implements Defect {
     },
 
     /** The guard is fed with the time that is left, not with a moment. */
-    GUARD_FED_WITH_DURATIONS(Fault.SUSPENSION, Fault.GUARD_FREEZE, Fault.AGENT_KILL) {
+    GUARD_FED_WITH_DURATIONS(OneWriter.class, Fault.SUSPENSION, Fault.GUARD_FREEZE, Fault.AGENT_KILL) {
         @Override
         public Postgres postgres(SimulatedPostgres real, Host host) {
             guard(host).make(SimulatedGuard.Sense.DURATIONS, SimulatedGuard.Trigger.LEVEL);
@@ -131,7 +131,7 @@ enum PlantedBug implements Defect {
     },
 
     /** The guard acts at the moment the deadline passes, and not when that moment is over already. */
-    EDGE_TRIGGERED_GUARD(Fault.POSTGRES_CRASH, Fault.STALL_AT_THE_LAST_LOOK, Fault.RESTART) {
+    EDGE_TRIGGERED_GUARD(OneWriter.class, Fault.POSTGRES_CRASH, Fault.STALL_AT_THE_LAST_LOOK, Fault.RESTART) {
         @Override
         public Postgres postgres(SimulatedPostgres real, Host host) {
             guard(host).make(SimulatedGuard.Sense.ABSOLUTE, SimulatedGuard.Trigger.EDGE);
@@ -140,7 +140,7 @@ enum PlantedBug implements Defect {
     },
 
     /** The deadline that is safe under the cut is used with asynchronous replication. */
-    LENIENT_DEADLINE_IN_ASYNCHRONOUS_MODE(Fault.AGENT_KILL, Fault.AGENT_FREEZE) {
+    LENIENT_DEADLINE_IN_ASYNCHRONOUS_MODE(OneWriter.class, Fault.AGENT_KILL, Fault.AGENT_FREEZE) {
         @Override
         public Postgres postgres(SimulatedPostgres real, Host host) {
             real.lenient(Duration.ofSeconds(8));
@@ -149,7 +149,7 @@ enum PlantedBug implements Defect {
     },
 
     /** The lock is given up when the postmaster has ended, whatever is left of its processes; found where there is no guard. */
-    RELEASED_ON_POSTMASTER_EXIT(Fault.POSTGRES_CRASH) {
+    RELEASED_ON_POSTMASTER_EXIT(OneWriter.class, Fault.POSTGRES_CRASH) {
         @Override
         public Options soundOptions(long seed) {
             return unguarded(super.soundOptions(seed));
@@ -168,7 +168,7 @@ enum PlantedBug implements Defect {
     },
 
     /** A voter is cut by a new setting and a reload; its WAL receiver is left to notice. */
-    RELOAD_ONLY_CUT(Fault.AGENT_KILL, Fault.AGENT_FREEZE, Fault.REPLAY_STOP) {
+    RELOAD_ONLY_CUT(SyncCommitsKept.class, Fault.AGENT_KILL, Fault.AGENT_FREEZE, Fault.REPLAY_STOP) {
         @Override
         public Postgres postgres(SimulatedPostgres real, Host host) {
             real.cutBy(epoch -> {
@@ -187,7 +187,7 @@ enum PlantedBug implements Defect {
     },
 
     /** A voter votes with the position it had before it was cut. */
-    LSN_COMPARED_BEFORE_THE_CUT(Fault.AGENT_KILL, Fault.AGENT_FREEZE, Fault.REPLICATION_LAG) {
+    LSN_COMPARED_BEFORE_THE_CUT(SyncCommitsKept.class, Fault.AGENT_KILL, Fault.AGENT_FREEZE, Fault.REPLICATION_LAG) {
         @Override
         public Postgres postgres(SimulatedPostgres real, Host host) {
             real.cutBy(epoch -> {
@@ -208,7 +208,7 @@ enum PlantedBug implements Defect {
     },
 
     /** A voter does not keep the epoch of a cut, and follows the former holder again as long as its peer shows that one. */
-    CUT_EPOCH_LOST(Fault.MACHINE_FREEZE, Fault.AGENT_FREEZE) {
+    CUT_EPOCH_LOST(SyncCommitsKept.class, Fault.MACHINE_FREEZE, Fault.AGENT_FREEZE) {
         @Override
         public Options soundOptions(long seed) {
             Options options = super.soundOptions(seed);
@@ -231,7 +231,7 @@ enum PlantedBug implements Defect {
     },
 
     /** A fence ends the postmaster, and overlooks a backend that outlived it. */
-    BACKENDS_OVERLOOKED(Fault.POSTGRES_CRASH, Fault.ISOLATION) {
+    BACKENDS_OVERLOOKED(OneWriter.class, Fault.POSTGRES_CRASH, Fault.ISOLATION) {
         @Override
         public Postgres postgres(SimulatedPostgres real, Host host) {
             host.server().orElseThrow().overlookOrphans();
@@ -240,7 +240,7 @@ enum PlantedBug implements Defect {
     },
 
     /** Without the store the server that was ended comes back as the primary it was, and not to be read from alone. */
-    WRITES_AGAIN_WITHOUT_THE_STORE(Fault.ISOLATION) {
+    WRITES_AGAIN_WITHOUT_THE_STORE(PrimaryUnderLock.class, Fault.ISOLATION) {
         @Override
         public Postgres postgres(SimulatedPostgres real, Host host) {
             real.changePermit(permit -> () -> true);
@@ -260,9 +260,16 @@ enum PlantedBug implements Defect {
     private static final SyncSettings QUORUM = new SyncSettings(SyncSettings.Mode.QUORUM, false, 1, -1);
 
     private final Set<Fault> faults;
+    private final Class<?> caughtBy;
 
-    PlantedBug(Fault... faults) {
+    PlantedBug(Class<?> caughtBy, Fault... faults) {
+        this.caughtBy = caughtBy;
         this.faults = EnumSet.copyOf(List.of(faults));
+    }
+
+    @Override
+    public Class<?> caughtBy() {
+        return caughtBy;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.matriarch.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -11,14 +12,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The simulation can fail: it finds each planted defect within a few seeds, and finds nothing there without it. */
+/** The simulation can fail: the invariant that each planted defect names finds it within a few seeds, and the seed is clean without it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("seeds")
 class PlantedBugsTest {
 
     private static final int MOST_SEEDS = 60;
@@ -50,10 +49,11 @@ class PlantedBugsTest {
         Optional<Simulation.Result> breached = Optional.empty();
         long first = KNOWN.getOrDefault(bug.toString(), 1);
         for (long seed = first; seed < first + MOST_SEEDS && breached.isEmpty(); seed++) {
-            breached = Optional.of(new Simulation(seed, bug.options(seed), bug).run())
-                    .filter(result -> result.violation().isPresent());
+            Simulation.Result played = new Simulation(seed, bug.options(seed), bug).run();
+            assertNotEquals(Optional.of(SimulatedAgent.class), played.foundBy(), played::report); // a crash proves no invariant
+            breached = Optional.of(played).filter(result -> result.foundBy().equals(Optional.of(bug.caughtBy())));
         }
-        assertTrue(breached.isPresent(), bug + " was not found in " + MOST_SEEDS + " seeds");
+        assertTrue(breached.isPresent(), bug + " was not found by " + bug.caughtBy().getSimpleName() + " in " + MOST_SEEDS + " seeds");
         Simulation.Result result = breached.get();
         String what = result.violation().orElseThrow();
         this.found.add(String.format("  %-40s seed %2d  %s", bug, result.seed(), what.substring(0, Math.min(100, what.length()))));

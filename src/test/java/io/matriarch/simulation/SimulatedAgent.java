@@ -259,7 +259,7 @@ final class SimulatedAgent {
         try {
             next = loop.tick();
         } catch (RuntimeException e) {
-            world.fail("the loop of " + host.name() + " threw " + e + " at " + e.getStackTrace()[0]);
+            world.fail(SimulatedAgent.class, "the loop of " + host.name() + " threw " + e + " at " + e.getStackTrace()[0]);
             return;
         }
         ticking = false;

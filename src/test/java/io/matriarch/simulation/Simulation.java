@@ -72,7 +72,7 @@ final class Simulation {
         world.invariants().forEach(invariant -> tally.checked(invariant.name() + ": " + invariant.looksAt(),
                 tally.of(invariant.looksAt())));
         tally.checked("I7 liveness: healings", healing > 0 ? 1 : 0);
-        return new Result(seed, options, world.violation(), world.journal().lines(), world.journal().digest(),
+        return new Result(seed, options, world.violation(), world.foundBy(), world.journal().lines(), world.journal().digest(),
                 healing, tally);
     }
 
@@ -80,11 +80,12 @@ final class Simulation {
      * How it ended.
      *
      * @param violation what was breached, if anything
+     * @param foundBy   the check that reported the breach
      * @param journal   the last decisions
      * @param digest    fingerprint of everything that was decided and committed
      * @param healing   nanoseconds until the cluster was whole
      */
-    record Result(long seed, Options options, Optional<String> violation, List<String> journal, long digest,
+    record Result(long seed, Options options, Optional<String> violation, Optional<Class<?>> foundBy, List<String> journal, long digest,
                   long healing, Tally tally) {
 
         /** What a failing test says. */

@@ -23,6 +23,10 @@ final class Summary {
         longestHealing = Math.max(longestHealing, result.healing());
     }
 
+    synchronized long seeds() {
+        return seeds;
+    }
+
     /** @param wallMillis how long it took */
     String text(long wallMillis) {
         List<String> lines = new ArrayList<>();

@@ -39,6 +39,7 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
     private final List<Invariant> invariants;
     private final Writers writers;
     private Optional<String> violation = Optional.empty();
+    private Optional<Class<?>> foundBy = Optional.empty();
     private final Traps traps = new Traps();
     private long disturbedAt = NEVER;
     private Optional<Long> storeLostUntil = Optional.empty();
@@ -361,16 +362,25 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
     }
 
     void violated(Invariant invariant, String what) {
-        fail(invariant.name() + ": " + what);
+        fail(invariant.getClass(), invariant.name() + ": " + what);
     }
 
-    /** Ends the simulation; the first breach counts. */
-    void fail(String what) {
+    /**
+     * Ends the simulation; the first breach counts.
+     *
+     * @param finder the invariant, {@link Liveness}, or {@link SimulatedAgent} for an exception in the loop
+     */
+    void fail(Class<?> finder, String what) {
         if (violation.isEmpty()) {
+            foundBy = Optional.of(finder);
             violation = Optional.of(what);
             journal.happened("BREACH " + what);
             loop.stop();
         }
+    }
+
+    Optional<Class<?>> foundBy() {
+        return foundBy;
     }
 
     Optional<String> violation() {

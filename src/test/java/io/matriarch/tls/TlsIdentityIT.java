@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.config.CertificateRules;
 import io.matriarch.config.KeyFiles;
 import io.matriarch.config.Secret;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.tls.CertificateAuthority.Use;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -32,7 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Certificates and keys in the forms that operators have them, renewed while somebody uses them. */
-@Tag("beside")
+@Needs(Program.OPENSSL)
+@Tag(Part.DEFAULT)
 class TlsIdentityIT {
 
     @TempDir

@@ -8,6 +8,7 @@ import io.matriarch.config.AgentConfig;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
+import io.matriarch.harness.Part;
 import io.matriarch.tls.TestCertificates;
 import io.matriarch.tools.drill.HaproxyProcess;
 import java.net.InetSocketAddress;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a whole cluster by one command. */
-@Tag("beside")
+@Tag(Part.DEFAULT)
 class SetupCommandIT {
 
     @TempDir

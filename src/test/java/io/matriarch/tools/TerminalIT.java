@@ -12,12 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands on a terminal of their own, whatever their streams are. */
-@Tag("beside")
 class TerminalIT {
 
     private static final Path PROGRAM = Path.of(System.getProperty("matriarch.home", "packaging/target/matriarch"), "bin", "patronictl");

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.ConfigLoader;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.tls.TestCertificates;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All certificates of a cluster by one command, as OpenSSL sees them. */
-@Tag("beside")
+@Needs(Program.OPENSSL)
+@Tag(Part.DEFAULT)
 class TlsCommandIT {
 
     @TempDir

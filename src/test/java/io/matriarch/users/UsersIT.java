@@ -2,6 +2,7 @@ package io.matriarch.users;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.Part;
 import io.matriarch.tools.drill.PostgresPrograms;
 import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
@@ -19,9 +20,10 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Ordinary users by seed: so many as {@code matriarch.users.seeds} says, or those that {@code matriarch.users.seed} names. */
-@Tag("beside")
+@Tag(Part.TIMING)
 class UsersIT {
 
     /** Different ones in a short time. */
@@ -29,6 +31,7 @@ class UsersIT {
     private static final Path KEEP = Path.of("target", "users");
 
     @Test
+    @Timeout(value = 1, unit = TimeUnit.DAYS) // the number of seeds is open; each wait of a seed has its own timeout
     void ordinaryUsersFindNothingWrong() throws IOException {
         Path shared = Path.of("/dev/shm");
         Path dir = Files.isWritable(shared) ? Files.createTempDirectory(shared, "users") : Files.createTempDirectory("users");

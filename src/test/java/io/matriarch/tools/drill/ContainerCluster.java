@@ -5,6 +5,7 @@ import com.github.dockerjava.api.model.AccessMode;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Network.Ipam;
 import com.github.dockerjava.api.model.Volume;
+import io.matriarch.harness.LongLease;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ final class ContainerCluster implements AutoCloseable {
         }
         HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(1)).build();
         for (AgentSite site : sites) {
-            String config = yaml.of(site, sites).replace("      use_slots: true\n", "      use_slots: true\n      parameters:\n" + parameters);
+            String config = LongLease.in(yaml.of(site, sites)).replace("      use_slots: true\n", "      use_slots: true\n      parameters:\n" + parameters);
             containers.put(site.name(), container(image, distribution, site, config));
             // only a way to reach it: as a process it lives in the container
             agents.add(new LocalAgent(site, List.of(), () -> { }, new NodeSql(site, logins.superuser(), "test"),

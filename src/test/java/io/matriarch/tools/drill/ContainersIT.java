@@ -1,9 +1,9 @@
 package io.matriarch.tools.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ import org.testcontainers.DockerClientFactory;
  * The main drill in containers, on a newer PostgreSQL than the machine has, with a failover slot that PostgreSQL itself keeps on the
  * standbys. The steps build on each other. {@code -Dmatriarch.test.postgres=18} takes another version.
  */
-@Tag("beside")
+@Tag(Part.CLUSTERS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ContainersIT {
@@ -39,7 +39,7 @@ class ContainersIT {
 
     @BeforeAll
     void start(@TempDir Path dir) throws Exception {
-        assumeTrue(DockerClientFactory.instance().isDockerAvailable(), "no Docker engine is reachable");
+        Program.require(DockerClientFactory.instance().isDockerAvailable(), "a running Docker engine", "docker.io mmdebstrap");
         cluster = new ContainerCluster(image(dir), Path.of(System.getProperty("matriarch.home")).toRealPath(),
                 Path.of("/usr/lib/postgresql", VERSION, "bin"),
                 Map.of("wal_level", "logical", "sync_replication_slots", "on", "hot_standby_feedback", "on"));
@@ -50,7 +50,8 @@ class ContainersIT {
         Path complaints = dir.resolve("complaints");
         Process build = new ProcessBuilder(IMAGE.toString(), VERSION).redirectError(complaints.toFile()).start();
         String name = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        return build.waitFor() == 0 ? name : abort("no image with PostgreSQL " + VERSION + ": " + Files.readString(complaints).strip());
+        assertEquals(0, build.waitFor(), "no image with PostgreSQL " + VERSION + ": " + Files.readString(complaints).strip());
+        return name;
     }
 
     @AfterAll

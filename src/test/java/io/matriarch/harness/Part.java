@@ -1,0 +1,20 @@
+package io.matriarch.harness;
+
+/**
+ * The tags that assign an integration test to a part of the test runs. {@code src/test/pom.xml} selects tests by them. An integration
+ * test without a tag belongs to the part {@code components} of the full run.
+ */
+public final class Part {
+
+    /** Runs in {@code mvn verify}. The test is short, runs as any user, uses no network, and does not depend on elapsed time. */
+    public static final String DEFAULT = "default";
+    /** Starts whole agents with the {@link LongLease}. Two such tests run in parallel. */
+    public static final String CLUSTERS = "clusters";
+    /** Compares a cluster that has production deadlines with the recorded behavior of Patroni. No other test runs meanwhile. */
+    public static final String PATRONI = "patroni";
+    /** Uses production deadlines or measures time. These tests run last, one at a time. */
+    public static final String TIMING = "timing";
+
+    private Part() {
+    }
+}

@@ -3,10 +3,13 @@ package io.matriarch.architecture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.config.Internal;
+import io.matriarch.harness.Releases;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,21 +22,21 @@ import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
-/** A program that was written against the public classes of the released version still compiles. {@code released/list-classes} made the list. */
+/**
+ * A program that was written against the public classes of a released version still compiles, and no class joins that promise by accident.
+ * {@code released/list-classes} made the lists.
+ */
 class ReleasedClassesTest {
 
     private static final Pattern PUBLIC_TYPE = Pattern.compile("public .*?(?:class|interface) ([\\w.$]+).*\\{");
 
-    @Test
-    void everyPublicMemberIsStillThereAndNoInterfaceAsksForMore() throws IOException {
-        Map<String, Set<String>> released;
-        try (InputStream list = new GZIPInputStream(ReleasedClassesTest.class.getResourceAsStream("/released/1857a3f-classes.gz"))) {
-            released = members(new String(list.readAllBytes(), StandardCharsets.UTF_8));
-        }
-        Set<String> types = Set.copyOf(released.keySet());
-        released.keySet().removeIf(type -> !types.contains(type.replaceFirst("\\$.*", ""))); // nested in a type that nobody outside can name
-        assertTrue(released.size() > 400, "only " + released.size() + " classes are listed");
+    @ParameterizedTest
+    @FieldSource("io.matriarch.harness.Releases#COMMITS")
+    void everyPublicMemberIsStillThereAndNoInterfaceAsksForMore(String release) throws IOException {
+        Map<String, Set<String>> released = listed(release);
         Map<String, Set<String>> today = members(javap(released.keySet()));
         List<String> breaks = new ArrayList<>();
         released.forEach((type, members) -> {
@@ -46,6 +49,52 @@ class ReleasedClassesTest {
                     .forEach(member -> breaks.add(type + " has no default for " + member));
         });
         assertEquals("", String.join("\n", breaks));
+    }
+
+    @Test
+    void aPublicClassIsEitherReleasedOrMarkedInternal() throws IOException, ClassNotFoundException {
+        Set<String> released = new TreeSet<>();
+        for (String release : Releases.COMMITS) {
+            released.addAll(listed(release).keySet());
+        }
+        List<String> faults = new ArrayList<>();
+        for (Sources.SourceFile file : Sources.main()) {
+            if (!file.path().endsWith("/package-info.java")) {
+                String name = file.path().replaceAll(".*/src/main/java/|\\.java$", "").replace('/', '.');
+                checkMarker(Class.forName(name, false, getClass().getClassLoader()), released, faults);
+            }
+        }
+        assertEquals("", String.join("\n", faults));
+    }
+
+    /** Checks a class and the classes nested in it, as far as code outside its package can name them. */
+    private static void checkMarker(Class<?> type, Set<String> released, List<String> faults) {
+        if (!Modifier.isPublic(type.getModifiers()) && !Modifier.isProtected(type.getModifiers())) {
+            return;
+        }
+        boolean marked = type.isAnnotationPresent(Internal.class);
+        if (released.contains(type.getName())) {
+            if (marked) {
+                faults.add(type.getName() + " is released: remove @Internal");
+            }
+            for (Class<?> nested : type.getDeclaredClasses()) {
+                checkMarker(nested, released, faults);
+            }
+        } else if (!marked) {
+            faults.add(type.getName() + " is public and in no release: make it package-private, or mark it @Internal (" + Internal.class.getName() + ")");
+        }
+    }
+
+    /** Returns the public classes of a release with their members. */
+    private static Map<String, Set<String>> listed(String release) throws IOException {
+        Map<String, Set<String>> released;
+        try (InputStream list = new GZIPInputStream(ReleasedClassesTest.class.getResourceAsStream("/released/" + release + "-classes.gz"))) {
+            released = members(new String(list.readAllBytes(), StandardCharsets.UTF_8));
+        }
+        Set<String> types = Set.copyOf(released.keySet());
+        released.keySet().removeIf(type -> !types.contains(type.replaceFirst("\\$.*", ""))); // nested in a type that nobody outside can name
+        assertTrue(released.size() > 400, "only " + released.size() + " classes are listed");
+        return released;
     }
 
     private static String javap(Set<String> types) {

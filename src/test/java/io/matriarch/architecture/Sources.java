@@ -81,9 +81,10 @@ final class Sources {
             return COMMENT.matcher(text).replaceAll(m -> m.group().replaceAll("[^\n]", " "));
         }
 
+        /** Returns the packages of the product that the file imports. The marker {@code Internal} does not count: every package may use it. */
         Set<String> productImports() {
             Set<String> found = new TreeSet<>();
-            Matcher m = IMPORT.matcher(text);
+            Matcher m = IMPORT.matcher(text.replace("import io.matriarch.config.Internal;", ""));
             while (m.find()) {
                 found.add(m.group(1).substring(0, m.group(1).length() - 1));
             }

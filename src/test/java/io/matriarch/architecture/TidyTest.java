@@ -160,6 +160,8 @@ class TidyTest {
                         + "class Foo" + "Manager { long t = System.nanoTime(); }\n");
         assertEquals("ha", bad.room());
         assertEquals(Set.of("raft"), bad.productImports());
+        assertEquals(Set.of(), new Sources.SourceFile(bad.path(), "import io.matriarch.config.Internal;\n").productImports());
+        assertEquals(Set.of("config"), new Sources.SourceFile(bad.path(), "import io.matriarch.config.InternalKey;\n").productImports());
         assertTrue(VAGUE.matcher(bad.code()).find());
         assertEquals(4, bad.lineOf(bad.code().indexOf("System.nanoTime")));
         assertFalse(bad.code().contains("Thread.sleep"), "comments are not code");

@@ -49,17 +49,24 @@
           <skipTests>${skip.default}</skipTests>
           <workingDirectory>${project.basedir}/../..</workingDirectory>
           <trimStackTrace>false</trimStackTrace>
-          <!-- -Dtest=None skips the unit tests -->
+          <!-- -Dtest=CLASS names a test of only one of the two executions -->
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <systemPropertyVariables>
             <matriarch.test.strict>${matriarch.test.strict}</matriarch.test.strict>
             <matriarch.test.outcomes>${matriarch.test.outcomes}</matriarch.test.outcomes>
             <matriarch.sim.seeds>${matriarch.sim.seeds}</matriarch.sim.seeds>
           </systemPropertyVariables>
-          <forkCount>2</forkCount>
-          <!-- most tests finish before the C2 JIT compiler would pay off -->
-          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
         </configuration>
+        <executions>
+          <execution><id>default-test</id>
+            <configuration><excludedGroups>simulation</excludedGroups><forkCount>2</forkCount>
+              <!-- these tests finish before the C2 JIT compiler would pay off -->
+              <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine></configuration>
+          </execution>
+          <execution><id>simulation</id><phase>test</phase><goals><goal>test</goal></goals>
+            <configuration><groups>simulation</groups><argLine>-XX:+UseParallelGC -Djunit.jupiter.execution.parallel.enabled=true</argLine></configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>

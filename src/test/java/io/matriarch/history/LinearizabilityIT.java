@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +52,7 @@ class LinearizabilityIT {
     private final List<LeaseClient> leases = new ArrayList<>();
     private final List<RecordingWatcher> watchers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
+    private final List<Throwable> crashes = new CopyOnWriteArrayList<>();
 
     @BeforeEach
     void start() throws Exception {
@@ -128,6 +130,8 @@ class LinearizabilityIT {
         for (Thread thread : threads) {
             thread.join(TimeUnit.SECONDS.toMillis(20));
         }
+        assertEquals(List.of(), crashes, "clients that crashed have an incomplete history");
+        assertTrue(leases.stream().noneMatch(client -> client.lives().isEmpty()), "a client held no lease, so expiry was not checked there");
         List<Operation> operations = new ArrayList<>();
         Set<String> leased = new HashSet<>();
         clients.forEach(client -> operations.addAll(client.operations()));
@@ -171,6 +175,7 @@ class LinearizabilityIT {
     private void begin(Runnable work) {
         Thread thread = new Thread(work, "history");
         thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler((ended, cause) -> crashes.add(cause));
         threads.add(thread);
         thread.start();
     }

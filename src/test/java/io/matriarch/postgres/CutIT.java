@@ -14,7 +14,6 @@ import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.SlotName;
 import io.matriarch.ha.StandbyNames;
 import io.matriarch.harness.Needs;
-import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
  * acknowledged after it has spoken.
  */
 @Needs(Program.POSTGRES)
-@Tag(Part.DEFAULT)
 class CutIT {
 
     private static final Revision EPOCH = new Revision(7);

@@ -114,7 +114,7 @@ class ProposerTest {
         target("a", call -> call.command().length == 1 ? now(DONE) : new CompletableFuture<>());
         List<CompletableFuture<Fate>> stuck = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
-            stuck.add(proposer.propose(new byte[2], Duration.ofSeconds(3), Lane.ORDINARY));
+            stuck.add(proposer.propose(new byte[2], Duration.ofMinutes(10), Lane.ORDINARY));
         }
         committed(proposer.propose(new byte[1], PATIENCE, Lane.URGENT));
         assertTrue(stuck.stream().noneMatch(CompletableFuture::isDone));

@@ -4,16 +4,13 @@ import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.contract.DcsContract;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.StoreDcs;
-import io.matriarch.harness.Part;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract of {@link Dcs} on three real peers. */
-@Tag(Part.DEFAULT)
 class RatisDcsContractIT implements DcsContract {
 
     @TempDir

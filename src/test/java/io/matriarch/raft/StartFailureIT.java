@@ -9,7 +9,6 @@ import io.matriarch.config.HostPort;
 import io.matriarch.config.RaftConfig;
 import io.matriarch.contract.FreeAddresses;
 import io.matriarch.dcs.ReplicatedStore.Consistency;
-import io.matriarch.harness.Part;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
 import java.io.IOException;
@@ -21,12 +20,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator is told when a peer cannot start. */
-@Tag(Part.DEFAULT)
 class StartFailureIT {
 
     @TempDir

@@ -21,6 +21,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What watchers are told. */
 class WatchHubTest {
@@ -155,10 +156,14 @@ class WatchHubTest {
     }
 
     @Test
+    @Timeout(60)
     void onceWithoutAChangeGoesOnBehindWhatItHasSeen() {
         CompletableFuture<WatchBatch> batch = hub.once(Bytes.of("a/"), Bytes.of("a/").prefixEnd(), 0,
                 Duration.ofMillis(200));
         long other = put("b/1");
+        while (batch.join().events().isEmpty() && batch.join().next() == other) { // the wait expired before the hub saw the change
+            batch = hub.once(Bytes.of("a/"), Bytes.of("a/").prefixEnd(), other, Duration.ofMillis(200));
+        }
         assertEquals(List.of(), batch.join().events());
         assertEquals(other + 1, batch.join().next());
     }

@@ -6,20 +6,20 @@ import io.matriarch.config.HostPort;
 import io.matriarch.config.RestApiConfig;
 import java.io.IOException;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 /** What other clients get while some send nonsense, or go away in the middle of a request. */
 class BrokenRequestsTest {
 
     private static final int CLIENTS = 16;
-    private static final Duration TIME = Duration.ofSeconds(4);
+    private static final int REQUESTS_EACH = 500;
     private static final String CHECK = "GET /liveness HTTP/1.1\r\nHost: a\r\n\r\n";
     private static final String LAST = "GET /liveness HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
 
@@ -29,19 +29,19 @@ class BrokenRequestsTest {
         RestApiConfig config = new RestApiConfig(any, new HostPort("127.0.0.1", 8008), Optional.empty(), List.of(), false, Map.of(), "original");
         Queue<String> wrong = new ConcurrentLinkedQueue<>();
         try (RestServer server = RestServer.start(config, new FakePorts(Situations.primary()).ports())) {
-            long end = System.nanoTime() + TIME.toNanos();
-            List<Thread> clients = new ArrayList<>();
+            List<FutureTask<Void>> clients = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
                 int kind = i % 4;
-                clients.add(new Thread(() -> {
-                    while (System.nanoTime() - end < 0) {
+                FutureTask<Void> client = new FutureTask<>(() -> {
+                    for (int request = 0; request < REQUESTS_EACH; request++) {
                         talk(new RawHttp(server.port()), kind, wrong);
                     }
-                }, "client " + i));
+                }, null);
+                clients.add(client);
+                new Thread(client, "client " + i).start();
             }
-            clients.forEach(Thread::start);
-            for (Thread client : clients) {
-                client.join();
+            for (FutureTask<Void> client : clients) {
+                client.get();
             }
         }
         assertEquals(List.of(), wrong.stream().limit(3).toList());

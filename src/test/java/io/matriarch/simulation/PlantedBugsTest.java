@@ -4,19 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
+import io.matriarch.harness.Part;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation can fail: the invariant that each planted defect names finds it within a few seeds, and the seed is clean without it. */
+@Tag(Part.SIMULATION)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PlantedBugsTest {
 
@@ -26,7 +31,7 @@ class PlantedBugsTest {
             "START_OUTLIVES_A_FENCE", 29, "POSITIONS_NOT_COMPARED", 16, "LATE_PROMOTE", 9, "SLOW_IS_ABSENT", 9,
             "GUARD_KEEPS_THE_LATER_DEADLINE", 8, "SLOTS_NAMED_LIKE_MEMBERS", 11, "SHORTER_LEASE_THAN_THE_GUARD_RELIES_ON", 7);
 
-    private final List<String> found = new ArrayList<>();
+    private final Set<String> found = new ConcurrentSkipListSet<>();
 
     @BeforeAll
     static void quiet() {
@@ -43,6 +48,7 @@ class PlantedBugsTest {
                 + System.lineSeparator() + String.join(System.lineSeparator(), found));
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("defects")
     void isFound(Defect bug) {

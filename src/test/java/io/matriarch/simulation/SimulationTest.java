@@ -3,6 +3,7 @@ package io.matriarch.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.matriarch.harness.Part;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * Ten simulated minutes of trouble for each of many seeds. {@code -Dmatriarch.sim.seeds=N} runs another number of them,
  * {@code -Dmatriarch.sim.from=N} begins elsewhere, {@code -Dmatriarch.sim.seed=N} plays one and prints all of it.
  */
+@Tag(Part.SIMULATION)
 class SimulationTest {
 
     private static final int MOST_REPORTS = 5;

@@ -2,8 +2,12 @@ package io.matriarch.postgres;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,6 +50,31 @@ class PortCheckTest {
     @Test
     void whatADeadServerLeftIsNotInTheWay() throws Exception {
         lock(NOBODY);
+        assertEquals(Optional.empty(), ports.obstacle(settings));
+    }
+
+    @Test
+    void aLockFileOfThisDataDirectoryIsStaleUnlessAServerListens() throws Exception {
+        Path lock = Files.write(sockets.resolve(".s.PGSQL.5433.lock"), List.of(Long.toString(ProcessHandle.current().pid()),
+                settings.local().dataDir().toAbsolutePath().toString()));
+        try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            server.bind(UnixDomainSocketAddress.of(sockets.resolve(".s.PGSQL.5433")));
+            assertTrue(ports.obstacle(settings).isPresent());
+            ports.removeStaleLocks(settings);
+            assertTrue(Files.exists(lock));
+        }
+        assertEquals(Optional.empty(), ports.obstacle(settings));
+    }
+
+    /** PostgreSQL ignores such a file, too. */
+    @Test
+    void aProcessOfAnotherUserDidNotWriteTheLockFile() throws Exception {
+        lock(1);
+        Path lock = sockets.resolve(".s.PGSQL.5433.lock");
+        if (Files.getAttribute(lock, "unix:uid").equals(0)) {
+            Files.setAttribute(lock, "unix:uid", 65534);
+        }
+        assumeFalse(Files.getOwner(lock).equals(Files.getOwner(Path.of("/proc/1"))), "all processes run as one user");
         assertEquals(Optional.empty(), ports.obstacle(settings));
     }
 }

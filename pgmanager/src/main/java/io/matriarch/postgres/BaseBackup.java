@@ -66,6 +66,8 @@ final class BaseBackup {
             List<String> options = options(settings.tools().basebackupOptions(), programs.binaries().majorVersion());
             arguments.addAll(options);
             arguments.addAll(ProgressOutput.option(options));
+            AbandonedDirectories abandoned = new AbandonedDirectories(dataDirectory, settings);
+            abandoned.setAside(source, options);
             dataDirectory.outer().expect(mapped(source.tablespaces(), options));
             work.goOn();
             Programs.Result result = programs.copy(work, TaskProgress.Kind.CLONE, programs.command("pg_basebackup", arguments), source.environment(),
@@ -75,6 +77,7 @@ final class BaseBackup {
             }
             dataDirectory.outer().accept();
             dataDirectory.adoptStaging();
+            abandoned.recordOwnership();
         } catch (IOException e) {
             throw new OperationFailedException("cannot place the copy: " + e.getMessage(), e);
         } finally {

@@ -306,16 +306,31 @@ final class DataDirectory {
 
     /** Moves the data directory to a name of its own and returns it. */
     Path moveAside() throws IOException {
-        int number = 1 + asides().stream().mapToInt(this::numberOf).max().orElse(0);
-        while (outer.isTaken("aside-" + number)) {
-            number++;
-        }
-        Path aside = sibling("aside-" + number);
+        Path aside = nextAside(OuterDirectories.ends(List.of(realPath())));
         Files.move(realPath(), aside, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(aside.getParent());
         outer.follow(aside);
         unmarkRewind();
         return aside;
+    }
+
+    /** Renames directories that no data directory links to, and returns a new {@code aside} directory that holds only links to them. */
+    Path setAside(List<Path> places) throws IOException {
+        Path aside = nextAside(places);
+        Path links = Files.createDirectories(aside.resolve("pg_tblspc"));
+        for (int i = 0; i < places.size(); i++) {
+            Files.createSymbolicLink(links.resolve(Integer.toString(i)), places.get(i));
+        }
+        outer.follow(aside);
+        return aside;
+    }
+
+    private Path nextAside(List<Path> places) throws IOException {
+        int number = 1 + asides().stream().mapToInt(this::numberOf).max().orElse(0);
+        while (OuterDirectories.isTaken(places, "aside-" + number)) {
+            number++;
+        }
+        return sibling("aside-" + number);
     }
 
     /** Moves a cluster that failed to be founded away; an earlier failed one is replaced. */

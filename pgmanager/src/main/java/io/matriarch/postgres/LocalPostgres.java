@@ -102,7 +102,12 @@ public final class LocalPostgres implements Postgres {
         Operations operations = new Operations(new Operations.Parts(dataDirectory, files, control, server, sql, starter,
                 new ReplicaCreation(dataDirectory, programs, new BaseBackup(dataDirectory, programs), ports), new Rewind(dataDirectory, control, files, programs), founding, hooks),
                 settings::get, pgpass, drain);
-        runner = new OperationRunner(operations::run, exits::tell);
+        runner = new OperationRunner(work -> {
+            if (!isRunning()) {
+                ports.removeStaleLocks(settings.get());
+            }
+            return operations.run(work);
+        }, exits::tell);
         facts = new PostgresFactFinder(settings::get, address::ordinary, programs, pgpass, this::isRunning);
         cut = new Cut(new Cut.Parts(dataDirectory, files, control, server, sql, programs), settings::get);
     }
@@ -152,6 +157,7 @@ public final class LocalPostgres implements Postgres {
      */
     public void clearRuins() {
         ruins.clear();
+        new AbandonedDirectories(dataDirectory, settings.get()).recordOwnership();
     }
 
     /** Why the server cannot be run by the present operating system user; empty when it can. */

@@ -62,9 +62,9 @@ final class OuterDirectories {
     }
 
     /** Whether a directory beside one of them has this ending already. */
-    boolean isTaken(String ending) throws IOException {
-        for (Path link : links(dataDirectory.realPath())) {
-            if (Files.exists(renamed(end(link), ending), LinkOption.NOFOLLOW_LINKS)) {
+    static boolean isTaken(List<Path> places, String ending) {
+        for (Path place : places) {
+            if (Files.exists(renamed(place, ending), LinkOption.NOFOLLOW_LINKS)) {
                 return true;
             }
         }
@@ -185,7 +185,7 @@ final class OuterDirectories {
         return used.stream().anyMatch(other -> other.startsWith(place) || place.startsWith(other));
     }
 
-    private static List<Path> ends(Collection<Path> directories) throws IOException {
+    static List<Path> ends(Collection<Path> directories) throws IOException {
         List<Path> ends = new ArrayList<>();
         for (Path directory : directories) {
             for (Path link : links(directory)) {
@@ -208,7 +208,7 @@ final class OuterDirectories {
         return links;
     }
 
-    private static boolean isVacant(Path directory) throws IOException {
+    static boolean isVacant(Path directory) throws IOException {
         return !Files.exists(directory) || Files.isDirectory(directory) && entries(directory).isEmpty();
     }
 

@@ -3,11 +3,15 @@ package io.matriarch.postgres;
 import io.matriarch.config.PostgresqlConfig;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.SocketException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,9 +32,11 @@ final class PortCheck {
     private static final Logger LOG = LoggerFactory.getLogger(PortCheck.class);
     private static final Duration TO_DESCRIBE = Duration.ofSeconds(5);
     private static final String SOCKETS = "unix_socket_directories";
+    private static final String LOCK = ".lock";
     private static final int DEFAULT = 4;
 
     private final Programs programs;
+    private volatile String builtIn = "";
 
     PortCheck(Programs programs) {
         this.programs = programs;
@@ -39,7 +45,7 @@ final class PortCheck {
     /** Who is in the way, with the way out. To be asked while no server of this member runs. */
     Optional<String> obstacle(ServerSettings settings) {
         PostgresqlConfig config = settings.local();
-        return atAddresses(config).or(() -> directories(settings).flatMap(directory -> socketIn(directory, config.listenPort()).stream()).findFirst());
+        return atAddresses(config).or(() -> directories(settings).flatMap(directory -> socketIn(directory, config).stream()).findFirst());
     }
 
     /** @throws OperationFailedException when another server has the port; what would be copied could not be started */
@@ -47,6 +53,45 @@ final class PortCheck {
         Optional<String> obstacle = obstacle(settings);
         if (obstacle.isPresent()) {
             throw new OperationFailedException(obstacle.get());
+        }
+    }
+
+    /**
+     * Removes the socket lock files that a dead server of this data directory left. PostgreSQL would refuse to start if their process id
+     * has been reused by a process of its own user. Must not be called while a server of this member runs.
+     */
+    void removeStaleLocks(ServerSettings settings) {
+        for (Path directory : directories(settings).toList()) {
+            Path lock = lockFile(directory, settings.local());
+            try {
+                if (Files.exists(lock) && namesOwnDataDirectory(Files.readAllLines(lock), settings.local()) && !hasListener(lock)) {
+                    Files.deleteIfExists(lock);
+                }
+            } catch (IOException e) {
+                LOG.warn("cannot check or remove the socket lock file {}: {}", lock, e.toString());
+            }
+        }
+    }
+
+    private static Path lockFile(Path directory, PostgresqlConfig config) {
+        return directory.resolve(".s.PGSQL." + config.listenPort() + LOCK);
+    }
+
+    private static boolean namesOwnDataDirectory(List<String> lines, PostgresqlConfig config) {
+        DataDirectory own = new DataDirectory(config.dataDir());
+        return lines.size() > 1 && (lines.get(1).equals(own.path().toString()) || lines.get(1).equals(own.realPath().toString()));
+    }
+
+    /** Checks the socket that belongs to a lock file. Only a missing socket or a refused connection proves that no server listens. */
+    private static boolean hasListener(Path lock) {
+        String name = lock.toString();
+        Path socket = Path.of(name.substring(0, name.length() - LOCK.length()));
+        try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            channel.configureBlocking(false);
+            channel.connect(UnixDomainSocketAddress.of(socket));
+            return true;
+        } catch (IOException e) {
+            return !(e instanceof ConnectException) && Files.exists(socket);
         }
     }
 
@@ -95,6 +140,13 @@ final class PortCheck {
 
     /** Debian's programs have another place for sockets than those of others. */
     private String builtIn() {
+        if (builtIn.isEmpty()) {
+            builtIn = describedByServer();
+        }
+        return builtIn;
+    }
+
+    private String describedByServer() {
         try {
             return programs.run("postgres", List.of("--describe-config"), Map.of(), TO_DESCRIBE).output().lines().map(line -> line.split("\t"))
                     .filter(fields -> fields[0].equals(SOCKETS) && fields.length > DEFAULT).map(fields -> fields[DEFAULT]).findFirst().orElse("");
@@ -105,13 +157,18 @@ final class PortCheck {
     }
 
     /** Whoever has the lock file of a socket keeps others from starting, as long as it lives. */
-    private static Optional<String> socketIn(Path directory, int port) {
-        Path lock = directory.resolve(".s.PGSQL." + port + ".lock");
+    private static Optional<String> socketIn(Path directory, PostgresqlConfig config) {
+        int port = config.listenPort();
+        Path lock = lockFile(directory, config);
         String owner;
         try {
             List<String> lines = Files.exists(lock) ? Files.readAllLines(lock) : List.of();
             if (lines.isEmpty() || !lines.get(0).matches("\\d{1,10}") || ProcessTable.look(Long.parseLong(lines.get(0))).isEmpty()) {
                 return Optional.empty();
+            }
+            boolean ofAnotherUser = !Files.getOwner(lock).equals(Files.getOwner(ProcessTable.PROC.resolve(lines.get(0))));
+            if ((ofAnotherUser || namesOwnDataDirectory(lines, config)) && !hasListener(lock)) {
+                return Optional.empty(); // the process id has been reused
             }
             owner = "of the PostgreSQL with the data directory " + (lines.size() > 1 ? lines.get(1) : "?") + ", process " + lines.get(0);
         } catch (AccessDeniedException e) {

@@ -11,7 +11,7 @@
  * <li>Long operations (one at a time, on a thread of their own): {@link OperationRunner}, {@link Work}, {@link Operations},
  * {@link Starter}, {@link Drain}, {@link Premises}, {@link RecoverySync}, {@link SlowArchive}, {@link OperationFailedException}
  * <li>New data (founded, or copied from another server): {@link Founding}, {@link ReplicaCreation}, {@link BaseBackup}, {@link ProgressOutput},
- * {@link CopyRoom}, {@link OuterDirectories}, {@link Mounts}, {@link Ruins}, {@link Orphans}
+ * {@link CopyRoom}, {@link OuterDirectories}, {@link AbandonedDirectories}, {@link Mounts}, {@link Ruins}, {@link Orphans}
  * <li>Data that has left the history of the leader (is rewound or made anew): {@link Rejoin}, {@link Divergence},
  * {@link CrashRecovery}, {@link Rewind}, {@link ReadyWal}
  * <li>Following (and being cut off from a former leader): {@link FollowedSource}, {@link UpstreamServer}, {@link ReceiverEnd},

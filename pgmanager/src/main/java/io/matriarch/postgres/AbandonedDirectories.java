@@ -1,0 +1,137 @@
+package io.matriarch.postgres;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles the WAL and tablespace directories that outlived a lost data directory. pg_basebackup needs them empty, so they are renamed,
+ * but only if they are known to belong to this member: another server on the host may use the same path.
+ */
+final class AbandonedDirectories {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AbandonedDirectories.class);
+    private static final String WALDIR = "--waldir=";
+    /** The offset of the system identifier in the first page of a WAL segment. */
+    private static final int SYSTEM_IDENTIFIER = 24;
+
+    private final DataDirectory dataDirectory;
+    private final String owner;
+
+    AbandonedDirectories(DataDirectory dataDirectory, ServerSettings settings) {
+        this.dataDirectory = dataDirectory;
+        this.owner = "member " + settings.me().value() + " of cluster " + settings.scope();
+    }
+
+    /** Records next to each WAL and tablespace directory that this member uses it. The record survives the loss of the data volume. */
+    void recordOwnership() {
+        try {
+            for (Path place : OuterDirectories.ends(List.of(dataDirectory.realPath()))) {
+                if (place.getParent() != null && Files.isWritable(place.getParent())) {
+                    DurableFiles.write(ownerFile(place), owner + "\n", false);
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot record the owner of the WAL and tablespace directories of {}: {}", dataDirectory.path(), e.toString());
+        }
+    }
+
+    /**
+     * Renames the directories that a base backup needs empty. They are linked from an otherwise empty {@code aside} directory, and so are
+     * kept and removed like those of a replaced data directory.
+     *
+     * @param options of pg_basebackup
+     * @throws OperationFailedException if a directory is not empty and cannot be renamed safely
+     */
+    void setAside(UpstreamServer source, List<String> options) throws IOException, OperationFailedException {
+        List<Path> places = new ArrayList<>();
+        for (String option : options) {
+            if (option.startsWith(WALDIR)) {
+                Path wal = OuterDirectories.end(Path.of(option.substring(WALDIR.length())));
+                if (!OuterDirectories.isVacant(wal)) {
+                    requireOwn(wal, holdsWalOf(wal, source.identify().systemIdentifier()));
+                    places.add(wal);
+                }
+            }
+        }
+        for (Path tablespace : BaseBackup.mapped(source.tablespaces(), options)) {
+            Path place = OuterDirectories.end(tablespace);
+            if (!OuterDirectories.isVacant(place)) {
+                requireOwn(place, false);
+                places.add(place);
+            }
+        }
+        if (!places.isEmpty()) {
+            LOG.warn("{} belonged to a data directory that no longer exists; renamed with the suffix of {}", places, dataDirectory.setAside(places));
+        }
+    }
+
+    /** @param walOfCluster whether this is the configured WAL directory and holds WAL of this cluster, which suffices if no owner is recorded */
+    private void requireOwn(Path place, boolean walOfCluster) throws IOException, OperationFailedException {
+        String recorded = place.getParent() == null ? null : DurableFiles.read(ownerFile(place));
+        Optional<Long> user = processUsing(place);
+        String obstacle;
+        if (user.isPresent()) {
+            obstacle = "is in use by process " + user.get();
+        } else if (recorded != null && !recorded.strip().equals(owner)) {
+            obstacle = "belongs to " + recorded.strip();
+        } else if (recorded == null && !walOfCluster) {
+            obstacle = "is not known to belong to this member";
+        } else if (!Files.getAttribute(place, "unix:dev").equals(Files.getAttribute(place.getParent(), "unix:dev")) || Mounts.isMountPoint(place)) {
+            obstacle = "is a mount point, which cannot be renamed";
+        } else if (!Files.isWritable(place.getParent())) {
+            obstacle = "cannot be renamed without permission to write to " + place.getParent();
+        } else {
+            return;
+        }
+        throw new OperationFailedException(place + " is not empty and " + obstacle + ". A base backup needs it empty: move its content away if no"
+                + " server needs it, or choose another directory with waldir or tablespace-mapping in postgresql.basebackup");
+    }
+
+    private static Path ownerFile(Path place) {
+        return place.resolveSibling("." + place.getFileName() + ".owner");
+    }
+
+    private static boolean holdsWalOf(Path place, String systemIdentifier) throws IOException {
+        try (DirectoryStream<Path> segments = Files.newDirectoryStream(place, file -> file.getFileName().toString().matches("[0-9A-F]{24}"))) {
+            for (Path segment : segments) {
+                try (var in = Files.newInputStream(segment)) {
+                    ByteBuffer header = ByteBuffer.wrap(in.readNBytes(SYSTEM_IDENTIFIER + Long.BYTES)).order(ByteOrder.nativeOrder());
+                    if (header.limit() == SYSTEM_IDENTIFIER + Long.BYTES && Long.toUnsignedString(header.getLong(SYSTEM_IDENTIFIER)).equals(systemIdentifier)) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Finds a process that runs in a data directory with a link to the given directory. */
+    private static Optional<Long> processUsing(Path place) {
+        return ProcessHandle.allProcesses().map(ProcessHandle::pid).filter(pid -> uses(pid, place)).findFirst();
+    }
+
+    private static boolean uses(long pid, Path place) {
+        Path directory = ProcessTable.PROC.resolve(pid + "/cwd");
+        try (DirectoryStream<Path> tablespaces = Files.newDirectoryStream(directory.resolve("pg_tblspc"))) {
+            List<Path> links = new ArrayList<>(List.of(directory.resolve("pg_wal")));
+            tablespaces.forEach(links::add);
+            for (Path link : links) {
+                if (Files.exists(link) && Files.isSameFile(link, place)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            return false; // not a server, exited, or of another user
+        }
+    }
+}

@@ -2,10 +2,8 @@ package io.matriarch.postgres;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +15,6 @@ import org.slf4j.LoggerFactory;
 record CrashRecovery(DataDirectory dataDirectory, ControlFile control, ConfigurationFiles files, Programs programs) {
 
     private static final Logger LOG = LoggerFactory.getLogger(CrashRecovery.class);
-    private static final Duration LONGEST = Duration.ofHours(12);
 
     /**
      * Does nothing to what a replica left, or a server that was shut down in order. A base backup that no server has recovered
@@ -66,7 +63,7 @@ record CrashRecovery(DataDirectory dataDirectory, ControlFile control, Configura
                 "--config-file=" + files.main()));
         settings.parameters().controlledFor(contents.limits()).forEach((name, value) -> arguments.add("--" + name + "=" + value));
         arguments.addAll(List.of("--archive_mode=on", "--archive_command=false", "template1"));
-        Programs.Result result = programs.run("postgres", arguments, dataDirectory.stalePid(), LONGEST);
+        Programs.Result result = programs.run("postgres", arguments, dataDirectory.stalePid(), Programs.UNLIMITED);
         if (!result.ok()) {
             throw new OperationFailedException("Crash recovery finished with code=" + result.exitCode() + ": " + result.complaint());
         }

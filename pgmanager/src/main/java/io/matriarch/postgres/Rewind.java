@@ -190,7 +190,8 @@ final class Rewind {
         Set<String> fetched = new HashSet<>();
         while (true) {
             work.goOn();
-            Programs.Result result = programs.copy(work, TaskProgress.Kind.REWIND, programs.command("pg_rewind", arguments), environment, LONGEST);
+            Programs.Result result = programs.copy(work, TaskProgress.Kind.REWIND, programs.command("pg_rewind", arguments), environment,
+                    Programs.UNLIMITED);
             Matcher missing = MISSING_WAL.matcher(result.errors());
             if (result.ok() || restore.isEmpty() || !missing.find() || !fetched.add(missing.group(1))
                     || !new ReadyWal(dataDirectory.path(), files, programs).restore(restore.get(), missing.group(1))) {

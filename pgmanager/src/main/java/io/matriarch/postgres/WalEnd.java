@@ -2,9 +2,8 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,11 +12,12 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds where the WAL on disk ends, with pg_waldump. */
+/** Finds where the WAL on disk ends, with pg_waldump. It reads from the last segment, so the cost does not grow with the amount of WAL. */
 final class WalEnd {
 
     private static final Logger LOG = LoggerFactory.getLogger(WalEnd.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    /** The exit code with which pg_waldump reports the first invalid record. */
+    private static final int AT_END_OF_WAL = 1;
     private static final Pattern RECORD =
             Pattern.compile("len \\(rec/tot\\):\\s*\\d+/\\s*(\\d+),.*?lsn: ([0-9A-F]{1,8}/[0-9A-F]{1,8}),");
     private static final int PAGE = 8192;
@@ -32,31 +32,31 @@ final class WalEnd {
         if (!programs.binaries().has("pg_waldump")) {
             return Optional.empty();
         }
+        WalSegments segments = new WalSegments(dataDir, segmentBytes);
         try {
-            // It ends with an error at the end of the WAL, whatever it has found. Without a limit it would wait seconds for
-            // the segment after the last one.
-            Path wal = dataDir.resolve("pg_wal");
-            Programs.Result result = programs.run("pg_waldump", List.of("-p", wal.toString(), "-t", timeline.toString(), "-s",
-                    checkpoint.toString(), "-e", endOfSegments(wal, timeline, checkpoint, segmentBytes).toString()), Map.of(), PATIENCE);
-            return lastRecordEnd(result.output(), segmentBytes);
-        } catch (OperationFailedException e) {
+            long first = checkpoint.value() / segmentBytes;
+            long last = first;
+            while (segments.isFilled(timeline, last + 1)) {
+                last++;
+            }
+            // Without an end position pg_waldump would wait seconds for the segment after the last one.
+            Lsn limit = new Lsn((last + 1) * segmentBytes);
+            for (long segment = last; segment >= first; segment--) { // the last record may begin in an earlier segment
+                Lsn start = new Lsn(segment * segmentBytes).max(checkpoint);
+                Programs.Result result = programs.run("pg_waldump", List.of("-p", segments.wal().toString(), "-t", timeline.toString(), "-s",
+                        start.toString(), "-e", limit.toString()), Map.of(), Programs.UNLIMITED);
+                if (result.exitCode() > AT_END_OF_WAL) {
+                    throw new OperationFailedException("pg_waldump failed: " + result.complaint());
+                }
+                Optional<Lsn> end = lastRecordEnd(result.output(), segmentBytes);
+                if (end.isPresent()) {
+                    return end;
+                }
+            }
+        } catch (IOException | OperationFailedException e) {
             LOG.info("cannot find the end of the WAL: {}", e.getMessage());
-            return Optional.empty();
         }
-    }
-
-    /** The end of the last segment that follows without a gap from the one of a position. */
-    static Lsn endOfSegments(Path wal, Timeline timeline, Lsn from, int segmentBytes) {
-        long segment = from.value() / segmentBytes;
-        while (Files.exists(wal.resolve(segmentName(timeline, segment, segmentBytes)))) {
-            segment++;
-        }
-        return new Lsn(Math.max(segment * segmentBytes, from.value() + 1));
-    }
-
-    private static String segmentName(Timeline timeline, long segment, int segmentBytes) {
-        long perFile = (1L << 32) / segmentBytes;
-        return String.format("%08X%08X%08X", timeline.value(), segment / perFile, segment % perFile);
+        return Optional.empty();
     }
 
     static Optional<Lsn> lastRecordEnd(String dump, int segmentBytes) {

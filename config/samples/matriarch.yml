@@ -70,6 +70,8 @@ restapi:
   authentication:
     username: matriarch
     password: change-this-one
+  # Whether /doctor, /events, /config and the console need these credentials, too.
+  authenticate_reads: false
 
 # The page at /console of this address shows the cluster to everybody who reaches it. With actions it can change it, too, for who has the
 # login of restapi.

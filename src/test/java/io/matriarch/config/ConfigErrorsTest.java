@@ -1,6 +1,7 @@
 package io.matriarch.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an operator is told: file, line, key, value and what is allowed; or a warning with the key that was meant. */
 class ConfigErrorsTest {
@@ -214,5 +216,15 @@ class ConfigErrorsTest {
         ConfigException e = assertThrows(ConfigException.class, () -> Configs.load(directory,
                 Configs.SMALLEST.replace("raft:\n", "raft:\n  certfile: /c\n")));
         assertTrue(e.getMessage().contains("raft.cafile: missing; required: certfile, keyfile and cafile together"), e::getMessage);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"password:Hunter2", "password Hunter2", "password=Hunter2", "Hunter2", "password: a,Hunter2", "password:Hunter2: x"})
+    void aMistypedPasswordIsNotQuotedAsAnUnknownKey(String typed) throws Exception {
+        String yaml = Configs.SMALLEST.replace("    superuser:", "    rewind: {username: r, " + typed + "}\n    superuser:");
+        List<String> warnings = Configs.warnings(directory, yaml);
+        assertEquals(1, warnings.size(), warnings.toString());
+        assertTrue(warnings.get(0).startsWith("m.yml:9: unknown key postgresql.authentication.rewind."), warnings.get(0));
+        assertFalse(warnings.get(0).contains("Hunter2"), warnings.get(0));
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.ConfigLoader;
+import io.matriarch.config.Credentials;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.KeyFiles;
 import io.matriarch.config.PeerTls;
@@ -148,6 +149,7 @@ class SecureClusterIT {
             assertTrue(checked.startsWith("Nothing stands in the way.") || checked.matches("the clock of this machine .*\n"), checked);
             strangersGetNowhere(before);
             strangersWithCertificatesGetNowhere(before, made);
+            commandsAndAgentsReadWithCredentials();
             switchOver();
             String after = await(list -> isWhole(list) && !leader(list).equals(before));
             // the votes of a failover are asked for over the REST APIs, which want a certificate for that
@@ -157,6 +159,16 @@ class SecureClusterIT {
             assertEquals("42\n", sql(last, "SELECT answer FROM written"));
         } finally {
             cluster.close();
+        }
+    }
+
+    /** The console of one agent has the state of the others only if they accept its credentials. */
+    private void commandsAndAgentsReadWithCredentials() throws Exception {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        String said = "";
+        while (!said.contains("checks on 3 members") || said.lines().filter(line -> line.contains("streaming")).count() < 2 || said.contains("does not answer")) {
+            assertTrue(System.nanoTime() < deadline, said);
+            said = Matriarch.run("-c", configuration(0), "doctor") + Matriarch.run("-c", configuration(0), "top");
         }
     }
 
@@ -179,7 +191,10 @@ class SecureClusterIT {
                 assertTrue(store.propose(put, Duration.ofSeconds(2)).get() instanceof ReplicatedStore.Outcome.Unknown);
             }
         }
-        String config = curl(rest + "/config");
+        assertEquals("no auth header received", curl(rest + "/config"));
+        Credentials login = ConfigLoader.load(Optional.of(Path.of(configuration(0))), Map.of()).config().restapi().authentication().orElseThrow();
+        Path credentials = Files.writeString(made.resolve("curlrc"), "user = \"" + login.username() + ":" + login.password().orElseThrow().reveal() + "\"\n");
+        String config = curl("--config", credentials.toString(), rest + "/config");
         assertTrue(config.contains("\"ttl\""), config);
         StringBuilder logs = new StringBuilder();
         for (LocalAgent agent : cluster.agents()) {

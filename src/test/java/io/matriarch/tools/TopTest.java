@@ -71,4 +71,12 @@ class TopTest {
         assertEquals(0, world.run("", "top"));
         assertTrue(world.out().contains("Cluster batman works."), world.out());
     }
+
+    @Test
+    void refusedCredentialsAreNamed() {
+        FakeWorld world = new FakeWorld();
+        List.of("a", "b", "c").forEach(member -> world.replies.put(member, new MemberApi.Reply(401, "no auth header received")));
+        assertEquals(1, world.run("", "top"));
+        assertTrue(world.err().contains("ctl.authentication"), world.err());
+    }
 }

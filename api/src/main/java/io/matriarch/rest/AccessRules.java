@@ -20,7 +20,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who may send requests that change something: clients on the allowlist with a certificate that know the password. */
+/**
+ * Who may send requests that change something: clients on the allowlist with a certificate that know the password. Reads that are protected need
+ * only the password, since a browser has no client certificate.
+ */
 final class AccessRules {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessRules.class);
@@ -31,6 +34,7 @@ final class AccessRules {
     private final boolean includeMembers;
     private final List<Network> allowed;
     private final boolean certificates;
+    private final boolean authenticateReads;
     private final Optional<byte[]> token;
     private final Supplier<Optional<ClusterView>> view;
 
@@ -46,6 +50,7 @@ final class AccessRules {
         this.allowed = networks(config.allowlist());
         this.certificates = config.tls().filter(tls -> tls.clients() != ClientCheck.NONE).isPresent();
         this.token = config.authentication().map(AccessRules::token);
+        this.authenticateReads = config.authenticateReads();
         this.view = view;
     }
 
@@ -72,6 +77,17 @@ final class AccessRules {
         }
     }
 
+    /** Returns whether credentials are configured and the header has them. Never waits. */
+    boolean isAuthenticated(Optional<String> authorization) {
+        return token.isPresent() && authorization.filter(given -> matches(given, token.get())).isPresent();
+    }
+
+    /** Returns the reply that refuses a read to which {@code restapi.authenticate_reads} applies; empty if it is allowed. Never waits. */
+    Optional<Reply> readRefusal(Optional<String> authorization) {
+        return !authenticateReads || isAuthenticated(authorization) ? Optional.empty()
+                : Optional.of(unauthorized(authorization.isEmpty() ? "no auth header received" : "not authenticated").reply());
+    }
+
     /** Whose password came with a request that was {@linkplain #check let in}; empty where none is asked for. */
     Optional<String> login(Request request) {
         return token.map(known -> new String(Base64.getDecoder().decode(known), StandardCharsets.UTF_8)).map(known -> known.substring(0, known.indexOf(':')))
@@ -82,12 +98,13 @@ final class AccessRules {
         if (header.isEmpty()) {
             throw unauthorized("no auth header received");
         }
-        String given = header.get();
-        boolean right = given.startsWith(SCHEME) && MessageDigest.isEqual(expected,
-                given.substring(SCHEME.length()).getBytes(StandardCharsets.UTF_8));
-        if (!right) {
+        if (!matches(header.get(), expected)) {
             throw unauthorized("not authenticated");
         }
+    }
+
+    private static boolean matches(String header, byte[] expected) {
+        return header.startsWith(SCHEME) && MessageDigest.isEqual(expected, header.substring(SCHEME.length()).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Members speak to each other in trouble, when nobody may know any more who they are: only the list counts for that. */

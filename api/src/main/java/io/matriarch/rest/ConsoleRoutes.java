@@ -31,12 +31,14 @@ final class ConsoleRoutes extends Handler.Wrapper {
 
     private final Optional<Console> console;
     private final Supplier<ReplyWriter> writer;
+    private final Supplier<Endpoints> endpoints;
     private final ConsoleFiles files = new ConsoleFiles();
 
-    ConsoleRoutes(Handler others, Optional<Console> console, Supplier<ReplyWriter> writer) {
+    ConsoleRoutes(Handler others, Optional<Console> console, Supplier<ReplyWriter> writer, Supplier<Endpoints> endpoints) {
         super(others);
         this.console = console;
         this.writer = writer;
+        this.endpoints = endpoints;
     }
 
     /** The reply with the headers of the console. */
@@ -61,6 +63,12 @@ final class ConsoleRoutes extends Handler.Wrapper {
         boolean head = request.getMethod().equals("HEAD");
         if (console.isEmpty() || (!head && !request.getMethod().equals("GET"))) {
             return super.handle(request, response, callback);
+        }
+        Optional<Reply> refusal = endpoints.get().readRefusal(Optional.ofNullable(request.getHeaders().get(HttpHeader.AUTHORIZATION)));
+        if (refusal.isPresent()) {
+            headers(refusal.get(), response);
+            response.write(true, head ? ByteBuffer.allocate(0) : ByteBuffer.wrap(refusal.get().bytes()), callback);
+            return true;
         }
         if (path.equals(PATH + "/")) { // the page names its files relative to /console, so that a proxy may add a prefix
             headers(new Reply(302, "text/plain", "", false, Map.of("Location", ".." + PATH)), response);

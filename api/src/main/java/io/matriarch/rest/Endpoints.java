@@ -1,9 +1,13 @@
 package io.matriarch.rest;
 
 import io.matriarch.config.RestApiConfig;
+import io.matriarch.doctor.FactsDocument;
+import io.matriarch.doctor.MemberFacts;
+import io.matriarch.doctor.PublicFacts;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.NodeStatus;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +24,8 @@ import java.util.stream.Stream;
 final class Endpoints {
 
     private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS");
+    /** The routes to which {@code restapi.authenticate_reads} applies. */
+    private static final Set<String> PROTECTED_READS = Set.of("GET doctor", "GET events", "GET config", "GET console");
     /** Has rules of its own for who is heard. */
     private static final String VOTE = "POST cut";
     /** How long a look at PostgreSQL is waited for where the client does not say; then the last status has to do. */
@@ -66,7 +72,7 @@ final class Endpoints {
                 Map.entry("GET cluster", r -> information.cluster()),
                 Map.entry("GET history", r -> information.history()),
                 Map.entry("GET config", r -> information.config()),
-                Map.entry("GET doctor", r -> Reply.json(200, probes.beside(ports.facts().get(), ports.ticker().now()))),
+                Map.entry("GET doctor", this::doctor),
                 Map.entry("GET events", new EventsEndpoint(new ClusterEvents(ports.journal(), ports.dcs(), ports.name()))::events),
                 Map.entry("GET console", console::get),
                 Map.entry("POST console", console::post),
@@ -91,6 +97,9 @@ final class Endpoints {
     Optional<Endpoint> slow(Request request) {
         String name = request.method() + " " + request.segment();
         Endpoint endpoint = name.equals("GET patroni") && millis(request, "max_age").isPresent() ? this::recent : slow.get(name);
+        if (PROTECTED_READS.contains(name)) {
+            return Optional.of(readRefusal(request.authorization()).<Endpoint>map(refusal -> r -> refusal).orElse(endpoint));
+        }
         if (endpoint == null || request.method().equals("GET")) {
             return Optional.ofNullable(endpoint);
         }
@@ -106,6 +115,19 @@ final class Endpoints {
             access.check(r);
             return operators.answer(r, access.login(r), endpoint);
         });
+    }
+
+    /** As {@link AccessRules#readRefusal}. */
+    Optional<Reply> readRefusal(Optional<String> authorization) {
+        return access.readRefusal(authorization);
+    }
+
+    private Reply doctor(Request request) {
+        Map<String, Object> document = new LinkedHashMap<>(ports.facts().get());
+        if (!access.isAuthenticated(request.authorization()) && document.get("facts") instanceof Map<?, ?> facts) {
+            document.put("facts", FactsDocument.write(PublicFacts.of(FactsDocument.read(MemberFacts.class, facts))));
+        }
+        return Reply.json(200, probes.beside(document, ports.ticker().now()));
     }
 
     /** Method and first segment of every endpoint but health checks. */

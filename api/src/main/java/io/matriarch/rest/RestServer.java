@@ -79,7 +79,7 @@ public final class RestServer implements AutoCloseable {
         AtOnceReplies handler = new AtOnceReplies(others, this::atOnce, () -> writer);
         PlainErrorPages errors = new PlainErrorPages(handler);
         others.setErrorHandler(errors);
-        jetty.setHandler(new ConsoleRoutes(new RoutePolls(handler, ports), ports.console(), () -> writer));
+        jetty.setHandler(new ConsoleRoutes(new RoutePolls(handler, ports), ports.console(), () -> writer, () -> endpoints));
         jetty.setErrorHandler(errors);
         jetty.setStopTimeout(0);
     }

@@ -130,11 +130,20 @@ final class Reading {
         block.entries().forEach((key, value) -> {
             String path = parent.isEmpty() ? key : parent + "." + key;
             if (!knownKeys.contains(path)) {
-                findings.hint(value.origin(), "unknown key " + path
+                findings.hint(value.origin(), "unknown key " + (mayHoldPassword(parent, key, value) ? path.substring(0, path.length() - key.length())
+                    + Redaction.MASK + " (not shown, since it may contain a password; write key: value, with a space, and quote the value)" : path)
                     + NearestKey.of(path, knownKeys).map(k -> ", did you mean " + k + "?").orElse(""));
             } else if (value instanceof Setting.Block inner && !freeKeys.contains(path) && !Redaction.isSecretKey(key)) {
                 warnOfUnknown(inner, path);
             }
         });
+    }
+
+    /** YAML reads {@code {password:x}}, {@code {password x}} and the end of {@code {password: a,x}} as a key without a value. */
+    private boolean mayHoldPassword(String parent, String key, Setting value) {
+        boolean valueless = value instanceof Setting.Scalar scalar && scalar.value() == null;
+        boolean nextToSecret = knownKeys.stream().anyMatch(known -> known.startsWith(parent + ".")
+            && known.indexOf('.', parent.length() + 1) < 0 && Redaction.isSecretKey(known.substring(parent.length())));
+        return (valueless && nextToSecret) || !key.matches("[\\w.-]*");
     }
 }

@@ -15,15 +15,24 @@ import java.util.OptionalInt;
  * @param tls            absent: plain HTTP
  * @param requestQueueSize connections that may wait to be accepted, where the file says so
  * @param consoleActions   whether the cluster can be changed from the console, as the section {@code console} says
+ * @param authenticateReads whether {@code GET} of {@code /doctor}, {@code /events}, {@code /config} and the console needs the credentials
  */
 public record RestApiConfig(HostPort listen, HostPort connectAddress, Optional<Credentials> authentication,
                             List<String> allowlist, boolean allowlistIncludeMembers,
                             Map<String, String> httpExtraHeaders, String serverTokens, Optional<ServerTls> tls,
-                            OptionalInt requestQueueSize, boolean consoleActions) {
+                            OptionalInt requestQueueSize, boolean consoleActions, boolean authenticateReads) {
 
     public RestApiConfig {
         allowlist = List.copyOf(allowlist);
         httpExtraHeaders = Map.copyOf(httpExtraHeaders);
+    }
+
+    /** With reads that need no credentials. */
+    public RestApiConfig(HostPort listen, HostPort connectAddress, Optional<Credentials> authentication, List<String> allowlist,
+                         boolean allowlistIncludeMembers, Map<String, String> httpExtraHeaders, String serverTokens,
+                         Optional<ServerTls> tls, OptionalInt requestQueueSize, boolean consoleActions) {
+        this(listen, connectAddress, authentication, allowlist, allowlistIncludeMembers, httpExtraHeaders, serverTokens, tls, requestQueueSize,
+            consoleActions, false);
     }
 
     /** With a console that only shows. */

@@ -55,8 +55,12 @@ final class RestApiReader {
         if (actions && login.isEmpty()) {
             section.findings().warn(console.origin("actions"), "console.actions has no effect: it needs a login, see restapi.authentication");
         }
+        boolean authenticateReads = section.flag("authenticate_reads", false);
+        if (authenticateReads && login.isEmpty()) {
+            section.bad("authenticate_reads", "false, unless restapi.authentication has a username and a password");
+        }
         return new RestApiConfig(listen, connect.orElse(listen), login, section.lists().texts("allowlist"),
-            section.flag("allowlist_include_members", false), headers, tokens, tls, queue, actions);
+            section.flag("allowlist_include_members", false), headers, tokens, tls, queue, actions, authenticateReads);
     }
 
     /** The login of unsafe requests; user name and password directly under {@code restapi} serve too. */

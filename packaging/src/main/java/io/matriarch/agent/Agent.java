@@ -74,6 +74,7 @@ final class Agent {
     private final SystemdNotices systemd;
     private final MemberDoctor doctor;
     private final LiveConsole console;
+    private final MemberCalls consoleCalls;
     private final Routing routing;
     private final Optional<EventFile> eventFile;
     private final Path dataDirectory;
@@ -139,8 +140,10 @@ final class Agent {
                 loop.control(), peers, config.scope(), config.name(), Version.SURFACE,
                 figures.andThen(own -> Stream.concat(own.stream(), routing.measurements().stream()).toList()), Optional.of(Version.PRODUCT),
                 doctor::document, events, Optional.empty(), () -> postgres.server().flatMap(LocalPostgres::hbaRules));
+        consoleCalls = new MemberCalls(ticker, memberTls);
+        consoleCalls.logInWith(login(config));
         console = new LiveConsole(ports, new LiveConsole.Sources(doctor::findings, () -> GroupPeers.of(store.group()),
-                () -> postgres.server().flatMap(LocalPostgres::progress), new MemberCalls(ticker, memberTls)));
+                () -> postgres.server().flatMap(LocalPostgres::progress), consoleCalls));
         rest = former.isPresent() ? former.get().replace(config.restapi(), ports.with(console), now -> keeper.hold().isValidAt(now)) : RestServer.start(config.restapi(), ports.with(console));
     }
 
@@ -148,6 +151,7 @@ final class Agent {
     private void reconfigure(AgentConfig config) {
         postgres.reconfigure(config);
         peers.logInWith(login(config));
+        consoleCalls.logInWith(login(config));
         rest.reconfigure(config.restapi());
         doctor.reconfigure(config);
         routing.reconfigure(config.router());

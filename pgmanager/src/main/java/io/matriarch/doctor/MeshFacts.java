@@ -15,7 +15,15 @@ public record MeshFacts(List<Link> links) {
      * @param replication why the replication user cannot log in
      * @param rewind      why the rewind user cannot
      * @param ahead       milliseconds by which its clock is ahead, at least; negative when it is behind; absent when it could not be asked
+     * @param replicationState the SQLSTATE with which the replication user is refused; empty if there is none
+     * @param rewindState      the same for the rewind user
      */
-    public record Link(String member, String rest, String raft, String postgres, String replication, String rewind, Optional<Long> ahead) {
+    public record Link(String member, String rest, String raft, String postgres, String replication, String rewind, Optional<Long> ahead,
+                       String replicationState, String rewindState) {
+
+        /** Without SQLSTATEs. */
+        public Link(String member, String rest, String raft, String postgres, String replication, String rewind, Optional<Long> ahead) {
+            this(member, rest, raft, postgres, replication, rewind, ahead, "", "");
+        }
     }
 }

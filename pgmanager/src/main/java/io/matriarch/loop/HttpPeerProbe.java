@@ -178,9 +178,13 @@ public final class HttpPeerProbe implements PeerProbe {
     }
 
     private String postHead(int length) {
-        String authorization = login.map(c -> "Authorization: Basic " + Base64.getEncoder().encodeToString((c.username()
-                + ":" + c.password().map(Secret::reveal).orElse("")).getBytes(StandardCharsets.UTF_8)) + "\r\n").orElse("");
-        return "Content-Type: application/json\r\nContent-Length: " + length + "\r\n" + authorization;
+        return "Content-Type: application/json\r\nContent-Length: " + length + "\r\n" + login.map(HttpPeerProbe::authorization).orElse("");
+    }
+
+    /** Returns the header line for Basic authentication. */
+    static String authorization(Credentials credentials) {
+        return "Authorization: Basic " + Base64.getEncoder().encodeToString((credentials.username()
+                + ":" + credentials.password().map(Secret::reveal).orElse("")).getBytes(StandardCharsets.UTF_8)) + "\r\n";
     }
 
     @Override

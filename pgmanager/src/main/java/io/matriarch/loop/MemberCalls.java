@@ -1,12 +1,16 @@
 package io.matriarch.loop;
 
+import io.matriarch.config.Credentials;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -22,6 +26,9 @@ public final class MemberCalls implements AutoCloseable {
     private final Ticker ticker;
     private final Supplier<SSLSocketFactory> tls;
     private final PeerConnections kept;
+    /** The URLs of the members that have answered 401. No other member is sent the password. */
+    private final Set<String> challenging = ConcurrentHashMap.newKeySet();
+    private volatile Optional<Credentials> credentials = Optional.empty();
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(0, MOST_THREADS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
         Thread thread = new Thread(task, "member-calls");
         thread.setDaemon(true);
@@ -35,12 +42,17 @@ public final class MemberCalls implements AutoCloseable {
         this.kept = new PeerConnections(ticker, tls);
     }
 
+    /** Sets the credentials that {@link #read} sends to a member that asks for them. */
+    public void logInWith(Optional<Credentials> wanted) {
+        credentials = wanted;
+    }
+
     /** An answer, whatever its status. */
     public record Answer(int status, String body) {
     }
 
     /**
-     * Reads a document, and does not wait for it. The future fails when no answer comes.
+     * Reads a document, and does not wait for it. The future fails when no answer comes, or the member refuses the credentials.
      *
      * @param apiUrl as the member publishes it
      * @param path   with a leading slash
@@ -50,7 +62,7 @@ public final class MemberCalls implements AutoCloseable {
         try {
             threads.execute(() -> {
                 try {
-                    answer.complete(kept.exchange(URI.create(apiUrl), "GET", path, "", "", patience).body());
+                    answer.complete(document(apiUrl, path, patience));
                 } catch (IOException | RuntimeException e) {
                     answer.completeExceptionally(e);
                 }
@@ -59,6 +71,19 @@ public final class MemberCalls implements AutoCloseable {
             answer.completeExceptionally(e);
         }
         return answer;
+    }
+
+    private String document(String apiUrl, String path, Duration patience) throws IOException {
+        Optional<Credentials> sent = credentials.filter(known -> challenging.contains(apiUrl));
+        HttpReply reply = kept.exchange(URI.create(apiUrl), "GET", path, sent.map(HttpPeerProbe::authorization).orElse(""), "", patience);
+        if (!reply.status().equals("401")) {
+            return reply.body();
+        }
+        if (sent.isPresent() || credentials.isEmpty()) {
+            throw new IOException(apiUrl + " refuses the credentials of this member");
+        }
+        challenging.add(apiUrl);
+        return document(apiUrl, path, patience);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.doctor.BackupFacts;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -75,6 +76,45 @@ final class BackupTool {
             return Optional.of(OffsetDateTime.parse(text).toInstant());
         } catch (DateTimeParseException e) {
             return Optional.empty();
+        }
+    }
+
+    /** Runs the backup tool at most once a minute for one {@code archive_command}, however often clients ask. Threads: any. */
+    static final class Polls {
+
+        private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+        private final Programs programs;
+        private Optional<Poll> last = Optional.empty();
+
+        Polls(Programs programs) {
+            this.programs = programs;
+        }
+
+        private record Poll(String command, Instant at, Optional<BackupFacts> facts, Optional<OperationFailedException> failure) {
+        }
+
+        /**
+         * Returns the result of the last run, as {@link #ask} gives it.
+         *
+         * @throws IOException if that run could not be started or timed out
+         */
+        synchronized Optional<BackupFacts> facts(String archiveCommand, Instant now) throws IOException {
+            Poll poll = last.filter(known -> known.command().equals(archiveCommand) && Duration.between(known.at(), now).abs().compareTo(INTERVAL) < 0)
+                    .orElseGet(() -> run(archiveCommand, now));
+            last = Optional.of(poll);
+            if (poll.failure().isPresent()) {
+                throw new IOException(poll.failure().get().getMessage(), poll.failure().get());
+            }
+            return poll.facts();
+        }
+
+        private Poll run(String archiveCommand, Instant now) {
+            try {
+                return new Poll(archiveCommand, now, ask(archiveCommand, programs, now), Optional.empty());
+            } catch (OperationFailedException e) {
+                return new Poll(archiveCommand, now, Optional.empty(), Optional.of(e));
+            }
         }
     }
 }

@@ -30,6 +30,7 @@ public final class PostgresFactFinder {
     private final Programs programs;
     private final PgPass pgpass;
     private final BooleanSupplier running;
+    private final BackupTool.Polls backups;
 
     PostgresFactFinder(Supplier<ServerSettings> settings, Supplier<Connections.Target> target, Programs programs, PgPass pgpass,
             BooleanSupplier running) {
@@ -38,6 +39,7 @@ public final class PostgresFactFinder {
         this.programs = programs;
         this.pgpass = pgpass;
         this.running = running;
+        this.backups = new BackupTool.Polls(programs);
     }
 
     /**
@@ -46,8 +48,15 @@ public final class PostgresFactFinder {
      * @param replication why the replication user may not; empty when it may
      * @param rewind      why the rewind user may not; empty when it may, or is not used
      * @param ahead       by how much the clock there is ahead, at least; empty when it could not be asked
+     * @param replicationState the SQLSTATE with which the replication user is refused; empty if there is none
+     * @param rewindState      the same for the rewind user
      */
-    public record Logins(String replication, String rewind, Optional<Duration> ahead) {
+    public record Logins(String replication, String rewind, Optional<Duration> ahead, String replicationState, String rewindState) {
+
+        /** Without SQLSTATEs. */
+        public Logins(String replication, String rewind, Optional<Duration> ahead) {
+            this(replication, rewind, ahead, "", "");
+        }
     }
 
     /** The facts of the local server, which need not run. */
@@ -62,13 +71,11 @@ public final class PostgresFactFinder {
         }
     }
 
-    /** What the backup tool says; empty when there is one that cannot be asked. */
+    /** What the backup tool said within the last minute; empty when there is one that cannot be asked. */
     public Optional<BackupFacts> backups() throws SQLException, IOException {
         try (Connection connection = Connections.openToLook(target.get(), "Matriarch doctor", PATIENCE, PATIENCE)) {
             String command = LocalSql.ask(connection, "SELECT CASE current_setting('archive_mode') WHEN 'off' THEN '' ELSE current_setting('archive_command') END").orElse("");
-            return BackupTool.ask(command, programs, Instant.now());
-        } catch (OperationFailedException e) {
-            throw new IOException(e.getMessage(), e);
+            return backups.facts(command, Instant.now());
         }
     }
 
@@ -76,16 +83,23 @@ public final class PostgresFactFinder {
     public Logins logIn(MemberName member, HostPort address) {
         UpstreamServer server = new UpstreamServer(new Upstream(member, address.host(), address.port(), Optional.empty(), 0), settings.get(), pgpass);
         String replication = "";
+        String replicationState = "";
         try (Connection connection = server.connectForReplication()) {
             replication = connection.isClosed() ? "the session ended at once" : "";
         } catch (SQLException e) {
             replication = refusal(e);
+            replicationState = state(replication, e);
         }
         try (Connection connection = server.connect()) {
-            return new Logins(replication, "", Optional.of(ahead(connection)));
+            return new Logins(replication, "", Optional.of(ahead(connection)), replicationState, "");
         } catch (SQLException e) {
-            return new Logins(replication, settings.get().tools().usePgRewind() ? refusal(e) : "", Optional.empty());
+            String rewind = settings.get().tools().usePgRewind() ? refusal(e) : "";
+            return new Logins(replication, rewind, Optional.empty(), replicationState, state(rewind, e));
         }
+    }
+
+    private static String state(String refusal, SQLException e) {
+        return refusal.isEmpty() || e.getSQLState() == null ? "" : e.getSQLState();
     }
 
     /** By how much the clock there is outside of the time that the question took. */

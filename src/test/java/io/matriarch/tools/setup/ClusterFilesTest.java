@@ -64,6 +64,11 @@ class ClusterFilesTest {
     }
 
     @Test
+    void readsNeedCredentials() throws Exception {
+        assertTrue(read(files("main", List.of()).ofNode(ADDRESS)).restapi().authenticateReads());
+    }
+
+    @Test
     void aWitnessHasItsPartners() throws Exception {
         LoadedWitness loaded = ConfigLoader.loadWitness(Optional.empty(), Map.of("PATRONI_CONFIGURATION", files("main", List.of()).ofWitness(WITNESS)));
         assertEquals(List.of(), loaded.warnings());

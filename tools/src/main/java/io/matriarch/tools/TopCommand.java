@@ -61,7 +61,9 @@ final class TopCommand implements Callable<Integer> {
         try (CtlSession session = CtlSession.open(root, cluster)) {
             List<String> urls = urls(session);
             source = new TopSource(session.cluster(), session.api(), urls);
-            first = source.read().orElseThrow(() -> new CtlError("no agent serves the console of cluster " + session.cluster() + " (asked: "
+            first = source.read().orElseThrow(() -> new CtlError(source.wasRefused()
+                    ? "the console of cluster " + session.cluster() + " needs credentials. Set ctl.authentication to the username and password of restapi.authentication"
+                    : "no agent serves the console of cluster " + session.cluster() + " (asked: "
                     + (urls.isEmpty() ? "none, the store knows no member" : String.join(", ", urls)) + "). 'matriarch explain' works without one"));
         }
         Terminal terminal = root.context().terminal();

@@ -25,6 +25,7 @@ final class TopSource {
     private final MemberApi api;
     private final List<String> urls;
     private final ObjectMapper json = new ObjectMapper();
+    private volatile boolean refused;
 
     /** @param urls of the members, as they publish them, the preferred one first */
     TopSource(String cluster, MemberApi api, List<String> urls) {
@@ -45,8 +46,19 @@ final class TopSource {
         return Optional.empty();
     }
 
+    /** Returns whether an agent has refused the credentials. */
+    boolean wasRefused() {
+        return refused;
+    }
+
     private Optional<JsonNode> read(String url) {
-        FutureTask<JsonNode> request = new FutureTask<>(() -> json.readTree(api.send("GET", url, "console/state", Map.of()).text()));
+        FutureTask<JsonNode> request = new FutureTask<>(() -> {
+            MemberApi.Reply reply = api.send("GET", url, "console/state", Map.of());
+            if (reply.status() == 401) {
+                refused = true;
+            }
+            return json.readTree(reply.text());
+        });
         Thread thread = new Thread(request, "top-request");
         thread.setDaemon(true);
         thread.start();

@@ -13,6 +13,7 @@ import io.matriarch.doctor.FactsDocument;
 import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.MemberFacts;
 import io.matriarch.doctor.MeshFacts;
+import io.matriarch.doctor.PublicFacts;
 import io.matriarch.doctor.RoundPace;
 import io.matriarch.doctor.ServerFacts;
 import io.matriarch.doctor.Severity;
@@ -133,7 +134,8 @@ public final class MemberDoctor implements AutoCloseable {
         if (view.isPresent() && pace.isDue(view.get(), means.ticker().now())) {
             MemberName me = status.get().settings().me();
             Map<MemberName, PeerReport> reports = status.get().isLeaderAt(means.ticker().now()) ? reports(view.get()) : Map.of();
-            List<Finding> found = Examination.toldBy(me, new ClusterFacts(config.scope(), view.get(), reports, Map.of(me, facts(false)), Instant.now()));
+            MemberFacts own = PublicFacts.of(facts(false)); // the console of any member shows the findings
+            List<Finding> found = Examination.toldBy(me, new ClusterFacts(config.scope(), view.get(), reports, Map.of(me, own), Instant.now()));
             findings = Examination.lasting(lastRound, found);
             lastRound = found;
             pace.found(found, view.get(), means.ticker().now());

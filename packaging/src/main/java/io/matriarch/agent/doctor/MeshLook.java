@@ -42,7 +42,8 @@ final class MeshLook {
         Link link() {
             Optional<Logins> found = logins.flatMap(look -> look.await(PATIENCE, new TreeMap<>()));
             return new Link(to.value(), problem(rest), problem(raft), problem(postgres), found.map(Logins::replication).orElse(""),
-                    found.map(Logins::rewind).orElse(""), found.flatMap(Logins::ahead).map(Duration::toMillis));
+                    found.map(Logins::rewind).orElse(""), found.flatMap(Logins::ahead).map(Duration::toMillis),
+                    found.map(Logins::replicationState).orElse(""), found.map(Logins::rewindState).orElse(""));
         }
 
         /** What this machine was too busy to find out is no problem of the way. */

@@ -28,6 +28,8 @@ restapi:
   authentication:
     username: matriarch
     password: {{restPassword}}
+  # /doctor, /events, /config and the console need these credentials, too.
+  authenticate_reads: true
 
 # How members and the command line reach the REST APIs.
 ctl:

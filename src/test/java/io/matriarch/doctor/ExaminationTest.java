@@ -56,8 +56,8 @@ class ExaminationTest {
                 voter("c", true), voter("d", true)))));
         all.put(Check.QUORUM_MARGIN, new Fault(CRITICAL, "2 of 3 answer, 2 are needed, and b:1 is silent",
                 p -> p.plant("a", "peer.voters.1.answers", false)));
-        all.put(Check.PEERS_DIFFER, new Fault(WARNING, "(a: a:1 b:1 c:1; b: a:1 b:1; c: a:1 b:1 c:1)",
-                p -> p.plant("b", "peer.listed", List.of("a:1", "b:1"))));
+        all.put(Check.PEERS_DIFFER, new Fault(WARNING, "names no other voter of the Raft group (a:1 b:1 c:1)",
+                p -> p.plant("a", "peer.listed", List.of("a:1", "z:1"))));
         all.put(Check.NET_PARTIAL, new Fault(CRITICAL, "It cannot reach the Raft port of b, which others reach: no connection to b:1",
                 p -> p.plant("a", "mesh.links.0.raft", "no connection to b:1")));
         all.put(Check.RAFT_FSYNC, new Fault(WARNING, "takes 90 ms", p -> p.plant("a", "disks.sync_millis", 90)));
@@ -147,6 +147,11 @@ class ExaminationTest {
                 + 200_000)));
         all.put(Check.PG_BINARY_NEWER, new Fault(WARNING, "PostgreSQL 15.4 runs, and its programs on disk are 15.6",
                 p -> p.plant("a", "server.programs", "15.6")));
+        all.put(Check.PASSWORD_REJECTED, new Fault(CRITICAL, "rejects the password of the replication user (b to a)", p -> rejectPassword(p, "b")));
+        all.put(Check.REPLAY_PAUSED, new Fault(WARNING, "paused, with 60 MB received", p -> {
+            p.plant("b", "server.settings.replay_paused", "on");
+            p.plant("b", "server.unreplayed", 60L << 20);
+        }));
         return all;
     }
 
@@ -165,7 +170,8 @@ class ExaminationTest {
 
     @TestFactory
     Stream<DynamicTest> eachCheckFindsItsFault() {
-        return Stream.of(Check.values()).map(check -> DynamicTest.dynamicTest(check.id(), () -> {
+        // the command reads the keys of a roll itself: DoctorCommandTest
+        return Stream.of(Check.values()).filter(check -> check != Check.ROLL_UNFINISHED).map(check -> DynamicTest.dynamicTest(check.id(), () -> {
             Fault fault = FAULTS.get(check);
             assertTrue(fault != null, "no fault is planted for " + check.id());
             Patient patient = new Patient();
@@ -219,6 +225,70 @@ class ExaminationTest {
         List.of("rest", "raft", "postgres").forEach(port -> patient.plant("a", "mesh.links.0." + port, "no connection to b:" + port));
         assertEquals(List.of("It cannot reach the REST API, the Raft port and PostgreSQL of b, which others reach: no connection to b:rest, b:raft, b:postgres."),
                 patient.examine().stream().map(Finding::meaning).toList());
+    }
+
+    @Test
+    void aCutLinkIsFoundFromOneOfItsEnds() {
+        Patient patient = new Patient();
+        patient.silence("b");
+        patient.tag("c", Map.of("nofailover", true));
+        patient.plant("a", "mesh.links.0.rest", "no connection to b:8008");
+        patient.plant("c", "mesh", "{\"links\": [{\"member\": \"b\", \"answers\": true}]}");
+        assertEquals(List.of(Check.NET_PARTIAL), patient.examine().stream().map(Finding::check).toList(), "b is neither down nor known to be unfit");
+
+        patient.plant("c", "mesh.links.0.answers", false);
+        assertEquals(List.of(Check.FAILOVER_NOBODY, Check.REPLICA_DOWN), patient.examine().stream().map(Finding::check).toList());
+    }
+
+    @Test
+    void theSlotOfAnAbsentMemberIsNotUnbounded() {
+        Patient patient = new Patient();
+        patient.plant("a", "server.slots.0.name", "d");
+        assertEquals(List.of("a"), membersWith(Check.SLOT_UNBOUNDED, patient));
+        patient.retainedSlots = List.of("d");
+        assertEquals(List.of(), patient.examine());
+    }
+
+    @Test
+    void theFilesMayDifferAfterANodeWasReplaced() {
+        Patient patient = new Patient();
+        patient.plant("a", "peer.listed", List.of("a:1", "b:1", "dead:1"));
+        patient.plant("b", "peer.listed", List.of("a:1", "b:1", "dead:1"));
+        assertEquals(List.of(), patient.examine());
+
+        List.of("a", "b", "c").forEach(member -> patient.plant(member, "peer.voters", List.of()));
+        assertEquals(List.of(Check.PEERS_DIFFER), patient.examine().stream().map(Finding::check).toList(), "a new group needs equal lists");
+    }
+
+    @Test
+    void aChangedPasswordIsOneFindingAndNoReasonToReinitialize() {
+        Patient patient = new Patient();
+        for (String replica : List.of("b", "c")) {
+            rejectPassword(patient, replica);
+            patient.publish(replica, "", Map.of(), Map.of());
+        }
+        patient.reports.put(new MemberName("a"), new PeerReport(new Tick(0), true, PostgresRole.PRIMARY, new Lsn(0x3000060), new Timeline(2), false, Map.of()));
+        List<Finding> findings = patient.examine().stream().filter(finding -> finding.check() != Check.FAILOVER_NOBODY).toList();
+        assertEquals(List.of("password-rejected"), findings.stream().map(finding -> finding.check().id()).toList());
+        assertTrue(findings.get(0).remedy().contains("postgresql.authentication.replication.password"), findings.get(0).remedy());
+
+        patient.stopAt("c", 0x1FFFF00);
+        assertTrue(patient.examine().stream().filter(finding -> finding.check() == Check.WAL_GONE).findFirst().orElseThrow().remedy()
+                .contains("once its replication password is accepted"));
+    }
+
+    private static void rejectPassword(Patient patient, String member) {
+        patient.plant(member, "mesh", "{\"links\": [{\"member\": \"a\", \"replication\": \"refused\", \"replication_state\": \"28P01\"}]}");
+    }
+
+    @Test
+    void pausedReplayIsFoundWithAnyBacklog() {
+        Patient patient = new Patient();
+        patient.plant("b", "server.settings.replay_paused", "on");
+        for (long backlog : List.of(0L, 60L << 20, 2 * GIB)) {
+            patient.plant("b", "server.unreplayed", backlog);
+            assertEquals(List.of("replay-paused"), patient.examine().stream().map(finding -> finding.check().id()).toList());
+        }
     }
 
     private static List<String> membersWith(Check check, Patient patient) {

@@ -59,6 +59,7 @@ final class Patient {
     final Map<MemberName, MemberRecord> records = new TreeMap<>();
     private final Map<MemberName, Map<String, Object>> facts = new TreeMap<>();
     Optional<SyncState> sync = Optional.empty();
+    List<String> retainedSlots = List.of();
 
     Patient() {
         for (String letter : List.of("a", "b", "c")) {
@@ -156,7 +157,7 @@ final class Patient {
         ClusterView view = new ClusterView(new Revision(7), Optional.of("42"),
                 Optional.of(new LeaderLock(new MemberName("a"), new LeaseId(1), new Revision(2))),
                 members, new DynamicConfig(Map.copyOf(config), new Revision(5)), Optional.empty(), TimelineHistory.ABSENT,
-                new ClusterStatus(new Lsn(POSITION), Map.of(), List.of()), sync, Map.of());
+                new ClusterStatus(new Lsn(POSITION), Map.of(), retainedSlots), sync, Map.of());
         Map<MemberName, MemberFacts> known = new TreeMap<>();
         facts.forEach((name, document) -> known.put(name, FactsDocument.read(MemberFacts.class, document)));
         return new ClusterFacts("main", view, reports, known, NOW);

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.matriarch.agent.doctor.ConfigurationRemarks;
 import io.matriarch.agent.doctor.MemberDoctor;
@@ -31,6 +32,9 @@ import io.matriarch.loop.StatusBoard;
 import io.matriarch.loop.Ticker;
 import io.matriarch.rest.Diagnosis;
 import io.matriarch.rest.JsonText;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,6 +45,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /** One member on a real server examines itself and the way to another, and the doctor makes findings of that. */
 @Tag(Part.TIMING)
@@ -72,10 +77,15 @@ class MemberDoctorIT extends TwoMembers {
                 new ClusterStatus(Lsn.ZERO, Map.of(), List.of()), Optional.empty(), Map.of());
     }
 
-    private NodeStatus status(Ticker ticker) {
+    private static ClusterView withoutPrimary(ClusterView view) {
+        return new ClusterView(view.revision(), view.initialize(), Optional.empty(), new TreeMap<>(Map.of(ME, view.members().get(ME))), view.config(),
+                view.failover(), view.history(), view.status(), view.sync(), view.failsafe());
+    }
+
+    private NodeStatus status(Ticker ticker, ClusterView view, Duration age) {
         HaSettings settings = HaSettings.of(ME, s -> { });
         Tick now = ticker.now();
-        return new NodeStatus(now, Optional.of(view()), now, Instant.now(), LockHold.NONE, Optional.empty(), b.look(), Optional.empty(), settings, Map.of(),
+        return new NodeStatus(now, Optional.of(view), now.plus(age.negated()), Instant.now(), LockHold.NONE, Optional.empty(), b.look(), Optional.empty(), settings, Map.of(),
                 Optional.empty(), now, new LeaseFit.Fitted(Duration.ofMillis(2500), Duration.ofMillis(2500), Optional.empty()));
     }
 
@@ -86,7 +96,7 @@ class MemberDoctorIT extends TwoMembers {
         b.awaitStatus("replica", PostgresStatus::isRunningReplica);
         Ticker ticker = Ticker.system();
         StatusBoard board = new StatusBoard(() -> LockHold.NONE);
-        board.publish(status(ticker));
+        board.publish(status(ticker, view(), Duration.ZERO));
         HttpPeerProbe peers = new HttpPeerProbe(ticker, () -> null);
         try (MemberDoctor doctor = new MemberDoctor(config(), new MemberDoctor.Means("0.1.0", Optional.empty(), board, ticker,
                 () -> Optional.of(b.postgres), Optional::empty, peers, now -> new ConfigurationRemarks(List.of(), List.of(), List.of())))) {
@@ -95,6 +105,49 @@ class MemberDoctorIT extends TwoMembers {
 
             a.sql("ALTER ROLE stream NOLOGIN");
             TestMember.await("the refused login is found", () -> ids(diagnosis(doctor)).contains("hba-mesh"));
+        }
+    }
+
+    private void withReplica(ClusterView view, Duration age, ThrowingConsumer<MemberDoctor> test) throws Throwable {
+        a.mustRun(new Operation.Bootstrap());
+        b.mustRun(new Operation.CloneFrom(a.asUpstream(), true));
+        b.awaitStatus("replica", PostgresStatus::isRunningReplica);
+        Ticker ticker = Ticker.system();
+        StatusBoard board = new StatusBoard(() -> LockHold.NONE);
+        board.publish(status(ticker, view, age));
+        try (MemberDoctor doctor = new MemberDoctor(config(), new MemberDoctor.Means("0.1.0", Optional.empty(), board, ticker, () -> Optional.of(b.postgres),
+                Optional::empty, new HttpPeerProbe(ticker, () -> null), now -> new ConfigurationRemarks(List.of(), List.of(), List.of())))) {
+            TestMember.await("all groups of facts", () -> diagnosis(doctor).unexamined().isEmpty());
+            test.accept(doctor);
+        }
+    }
+
+    /** A member at a cut link may have lost the store, too. */
+    @Test
+    void aChangedPasswordAndPausedReplayAreFoundWithAnOldViewOfTheCluster() throws Throwable {
+        withReplica(view(), Duration.ofHours(1), doctor -> {
+            a.sql("ALTER ROLE stream PASSWORD 'another'");
+            b.sql("SELECT pg_wal_replay_pause()");
+            TestMember.await("both are found", () -> ids(diagnosis(doctor)).equals(Set.of("password-rejected", "replay-paused")));
+        });
+    }
+
+    @Test
+    void thePasswordFileIsSharedOnlyIfAnotherProcessWroteIt() throws Throwable {
+        withReplica(withoutPrimary(view()), Duration.ZERO, doctor -> {
+            assertEquals(Set.of(), ids(diagnosis(doctor)));
+            Files.writeString(b.postgres.facts().pgpass(), "other:5432:*:user:password\n");
+            TestMember.await("the other writer is found", () -> ids(diagnosis(doctor)).contains("pgpass-shared"));
+        });
+    }
+
+    @Test
+    void aSlowQueryIsUnknownAndNoSilentPostmaster() throws Exception {
+        a.mustRun(new Operation.Bootstrap());
+        try (Connection connection = a.connect(); Statement statement = connection.createStatement()) {
+            connection.setAutoCommit(false);
+            statement.execute("LOCK TABLE pg_stat_archiver");
+            assertThrows(IllegalStateException.class, () -> a.postgres.facts().server());
         }
     }
 

@@ -3,10 +3,17 @@ package io.matriarch.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.ClusterKeys;
+import io.matriarch.store.Bytes;
+import io.matriarch.store.Command;
+import io.matriarch.tools.roll.RollStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code doctor} prints, and with which exit code. */
 class DoctorCommandTest {
@@ -68,9 +75,52 @@ class DoctorCommandTest {
 
     @Test
     void withoutAMajorityOfTheGroup() {
-        world.storeDown = true;
+        world.majority = false;
         assertEquals(2, world.run("", "doctor"));
-        assertTrue(world.out().contains("CRITICAL  quorum-margin\n  Too few peers answer, so nobody can lead or take over: the store did not answer.\n"), world.out());
+        assertTrue(world.out().contains("CRITICAL  quorum-margin\n"), world.out());
+    }
+
+    @Test
+    void aStoreThatCannotBeReachedProvesNothing() {
+        world.storeDown = true;
+        assertEquals(3, world.run("", "doctor"));
+        assertEquals("""
+                Cluster batman: UNKNOWN. No member could be examined.
+
+                Not examined:
+                  the store: the store did not answer
+                """, world.out());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nothingIsKnownIfNoMemberAnswers(boolean majority) {
+        world.majority = majority;
+        world.apiDown = true;
+        assertEquals(3, world.run("", "doctor"));
+        assertTrue(world.out().startsWith("Cluster batman: UNKNOWN. No member could be examined.\n"), world.out());
+        assertTrue(world.out().contains("  b: cannot be reached from here: connection refused\n"), world.out());
+    }
+
+    @Test
+    void refusedCredentialsAreNamed() {
+        world.replies.put("b/doctor", new MemberApi.Reply(401, "no auth header received"));
+        assertEquals(3, world.run("", "doctor"));
+        assertTrue(world.out().startsWith("Cluster batman: UNKNOWN for b; nothing found by "), world.out());
+        assertTrue(world.out().contains("ctl.authentication"), world.out());
+    }
+
+    @Test
+    void anUnfinishedRollIsFoundOnceItsCommandHasEnded() {
+        ClusterKeys keys = ClusterKeys.of("/service", "batman");
+        world.replicated.propose(new Command.Put(Bytes.of(keys.prefix() + "roll/progress"), Bytes.of("""
+                {"kind": "reboot", "since": "2026-11-19T22:00:00Z", "members": ["a", "b", "c"], "done": ["c"]}"""), 0, false), Duration.ofSeconds(1)).join();
+        try (RollStore running = new RollStore(world.replicated, keys, 7)) {
+            running.lock("roll reboot");
+            assertEquals(0, world.run("", "doctor"));
+        }
+        assertEquals(1, world.run("", "doctor"));
+        assertTrue(world.out().contains("WARNING  roll-unfinished\n  The roll reboot that began at 2026-11-19T22:00:00Z is unfinished"), world.out());
     }
 
     @Test

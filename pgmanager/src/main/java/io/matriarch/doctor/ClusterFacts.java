@@ -46,6 +46,21 @@ public record ClusterFacts(String cluster, ClusterView view, Map<MemberName, Pee
         each(facts -> facts.server().filter(ServerFacts::answers), look);
     }
 
+    /** Returns whether the agent of a member answers another member, whether or not it answers the client that gathered these facts. */
+    boolean answersOthers(MemberName name) {
+        return members.keySet().stream().anyMatch(from -> link(from, name).filter(MeshFacts.Link::answers).isPresent());
+    }
+
+    /** Returns whether the primary rejects the replication password of a member. A base backup would fail, too. */
+    boolean isPasswordRejected(MemberName name) {
+        return leader().flatMap(leader -> link(name, leader)).filter(link -> link.replicationState().equals(MeshChecks.INVALID_PASSWORD)).isPresent();
+    }
+
+    private Optional<MeshFacts.Link> link(MemberName from, MemberName to) {
+        return Optional.ofNullable(members.get(from)).flatMap(MemberFacts::mesh).stream().flatMap(mesh -> mesh.links().stream())
+                .filter(link -> link.member().equals(to.value())).findFirst();
+    }
+
     /** The document of the config key. */
     Map<String, Object> dynamic() {
         return view.config().document();

@@ -33,7 +33,8 @@ final class FailoverChecks {
     }
 
     static void look(ClusterFacts cluster, Findings found) {
-        if (!cluster.reports().isEmpty()) {
+        boolean hidden = cluster.view().members().keySet().stream().anyMatch(name -> !cluster.reports().containsKey(name) && cluster.answersOthers(name));
+        if (!cluster.reports().isEmpty() && !hidden) { // a member that only this client cannot reach may be the successor
             Succession.Outlook outlook = Succession.without(cluster.leader(), unpaused(cluster.view()), cluster.reports(), NOW, cluster.now());
             if (outlook.successors().isEmpty()) {
                 nobody(cluster, outlook.obstacles(), found);
@@ -95,7 +96,10 @@ final class FailoverChecks {
         cluster.servers((name, server) -> {
             Duration takes = Duration.ofMillis((long) (1000 * REPLAY_SECONDS_PER_GIB * server.unreplayed() / Words.GIB));
             boolean delayed = server.number("recovery_min_apply_delay").orElse(0L) > 0;
-            if (server.replica() && !delayed && takes.compareTo(LONG_REPLAY) > 0) {
+            if (server.replica() && server.isOn("replay_paused")) {
+                found.add(Check.REPLAY_PAUSED, Severity.WARNING, name, "WAL replay is paused, with " + Words.bytes(server.unreplayed())
+                        + " received and not replayed: queries return old data, and WAL accumulates.", "In PostgreSQL on " + name + ": SELECT pg_wal_replay_resume()");
+            } else if (server.replica() && !delayed && takes.compareTo(LONG_REPLAY) > 0) {
                 found.add(Check.FAILOVER_REPLAY, Severity.WARNING, name, "It has " + Words.bytes(server.unreplayed())
                         + " of WAL to replay before it could lead, which takes about " + Words.time(takes) + ".",
                         "See what holds the replay up: SELECT pid, query FROM pg_stat_activity WHERE state <> 'idle' ORDER BY xact_start");

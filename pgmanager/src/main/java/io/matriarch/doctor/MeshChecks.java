@@ -5,13 +5,18 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.doctor.MeshFacts.Link;
 import io.matriarch.ha.PeerReport;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Whether the members reach each other. Who answers nobody is no matter of the network. */
 final class MeshChecks {
 
+    /** PostgreSQL's SQLSTATE {@code invalid_password}. */
+    static final String INVALID_PASSWORD = "28P01";
     private static final Duration EXACT = Duration.ofSeconds(1);
 
     private MeshChecks() {
@@ -19,19 +24,34 @@ final class MeshChecks {
 
     static void look(ClusterFacts cluster, Findings found) {
         cluster.each(MemberFacts::mesh, (name, mesh) -> mesh.links().stream()
-                .filter(link -> cluster.members().containsKey(new MemberName(link.member())))
+                .filter(link -> cluster.members().containsKey(new MemberName(link.member())) || cluster.answersOthers(new MemberName(link.member())))
                 .forEach(link -> {
                     boolean runs = runs(cluster, new MemberName(link.member()));
                     ports(name, link, runs, found);
                     if (runs && link.postgres().isEmpty()) {
-                        login(name, link, "replication", link.replication(), found);
-                        login(name, link, "rewind", link.rewind(), found);
+                        login(name, link, "replication", link.replication(), link.replicationState(), found);
+                        login(name, link, "rewind", link.rewind(), link.rewindState(), found);
                     }
                     link.ahead().map(Duration::ofMillis).filter(ahead -> ahead.compareTo(EXACT) > 0).ifPresent(ahead ->
                             found.add(Check.CLOCK_OFFSET, Severity.WARNING, new MemberName(link.member()), "Its clock is " + Words.time(ahead)
                             + " ahead of that of "
                                     + name + ".", "On both machines: timedatectl set-ntp true"));
                 }));
+        password(cluster, "replication", Link::replicationState, found);
+        password(cluster, "rewind", Link::rewindState, found);
+    }
+
+    /** Reports one finding for all links, since a role has one password in the whole cluster. */
+    private static void password(ClusterFacts cluster, String user, Function<Link, String> sqlState, Findings found) {
+        List<String> rejections = new ArrayList<>();
+        cluster.each(MemberFacts::mesh, (name, mesh) -> mesh.links().stream().filter(link -> sqlState.apply(link).equals(INVALID_PASSWORD))
+                .forEach(link -> rejections.add(name + " to " + link.member())));
+        if (!rejections.isEmpty()) {
+            found.add(Check.PASSWORD_REJECTED, Severity.CRITICAL, "PostgreSQL rejects the password of the " + user + " user (" + String.join(", ", rejections)
+                    + "), so " + (user.equals("rewind") ? "pg_rewind fails after a failover." : "a replica can neither reconnect nor be reinitialized."),
+                    "Set postgresql.authentication." + user + ".password to the role's password in the file of every member, then: matriarch reload "
+                    + Words.shell(cluster.cluster()));
+        }
     }
 
     private static boolean runs(ClusterFacts cluster, MemberName name) {
@@ -53,8 +73,8 @@ final class MeshChecks {
         }
     }
 
-    private static void login(MemberName name, Link link, String user, String problem, Findings found) {
-        if (!problem.isEmpty()) {
+    private static void login(MemberName name, Link link, String user, String problem, String sqlState, Findings found) {
+        if (!problem.isEmpty() && !sqlState.equals(INVALID_PASSWORD)) {
             found.add(Check.HBA_MESH, Severity.CRITICAL, name, "Its " + user + " user may not log in to " + link.member()
                     + ", which it needs after a failover: "
                     + problem + ".", "Let it in under postgresql.pg_hba, for all members: matriarch edit-config");

@@ -17,13 +17,14 @@ public record MeshFacts(List<Link> links) {
      * @param ahead       milliseconds by which its clock is ahead, at least; negative when it is behind; absent when it could not be asked
      * @param replicationState the SQLSTATE with which the replication user is refused; empty if there is none
      * @param rewindState      the same for the rewind user
+     * @param answers     whether its agent has answered; false also if the check timed out
      */
     public record Link(String member, String rest, String raft, String postgres, String replication, String rewind, Optional<Long> ahead,
-                       String replicationState, String rewindState) {
+                       String replicationState, String rewindState, boolean answers) {
 
-        /** Without SQLSTATEs. */
+        /** Without SQLSTATEs and without an answer. */
         public Link(String member, String rest, String raft, String postgres, String replication, String rewind, Optional<Long> ahead) {
-            this(member, rest, raft, postgres, replication, rewind, ahead, "", "");
+            this(member, rest, raft, postgres, replication, rewind, ahead, "", "", false);
         }
     }
 }

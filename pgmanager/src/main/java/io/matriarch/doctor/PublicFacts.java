@@ -43,7 +43,7 @@ public final class PublicFacts {
 
     private static Link link(Link link) {
         return new Link(link.member(), link.rest(), link.raft(), link.postgres(), refusal(link.replication(), link.replicationState()),
-                refusal(link.rewind(), link.rewindState()), link.ahead(), link.replicationState(), link.rewindState());
+                refusal(link.rewind(), link.rewindState()), link.ahead(), link.replicationState(), link.rewindState(), link.answers());
     }
 
     private static String refusal(String text, String sqlState) {

@@ -26,7 +26,7 @@ final class QuorumChecks {
                 margin(peer, found);
             }
         });
-        lists(cluster, found);
+        leading.ifPresentOrElse(peer -> partners(cluster, peer, found), () -> lists(cluster, found));
     }
 
     private static void even(PeerFacts peer, Findings found) {
@@ -50,6 +50,20 @@ final class QuorumChecks {
         }
     }
 
+    /** The files of a formed group may differ, since adding a node changes no other file. Each must still lead to the group. */
+    private static void partners(ClusterFacts cluster, PeerFacts group, Findings found) {
+        List<String> voters = group.voters().stream().map(Voter::address).sorted().toList();
+        cluster.each(MemberFacts::peer, (name, peer) -> {
+            List<String> others = voters.stream().filter(voter -> !voter.equals(peer.self())).toList();
+            if (!others.isEmpty() && others.stream().noneMatch(peer.listed()::contains)) {
+                found.add(Check.PEERS_DIFFER, Severity.WARNING, name, "Its raft.partner_addrs names no other voter of the Raft group (" + String.join(" ", voters)
+                        + "), so it would not find the group after the loss of its disk.",
+                        "Set raft.partner_addrs to the other voters in the file of " + name + "; to list them: matriarch raft members");
+            }
+        });
+    }
+
+    /** A new group forms only if all files list the same addresses. */
     private static void lists(ClusterFacts cluster, Findings found) {
         Set<Set<String>> different = cluster.members().values().stream().flatMap(facts -> facts.peer().stream())
                 .map(peer -> (Set<String>) new TreeSet<>(peer.listed())).collect(Collectors.toSet());

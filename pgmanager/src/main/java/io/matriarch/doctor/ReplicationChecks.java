@@ -46,6 +46,9 @@ final class ReplicationChecks {
         PeerReport report = cluster.reports().get(member.name());
         boolean leads = cluster.leader().equals(Optional.of(member.name()));
         boolean coming = COMING.stream().anyMatch(state -> state.wire().equals(member.record().state()));
+        if (report == null && cluster.answersOthers(member.name())) {
+            return;
+        }
         if (report == null) {
             found.add(Check.REPLICA_DOWN, leads ? Severity.CRITICAL : Severity.WARNING, member.name(), (leads ? "It holds the leader lock and" : "It")
                     + " does not answer.", "On " + member.name() + ": systemctl start matriarch");
@@ -53,7 +56,7 @@ final class ReplicationChecks {
             found.add(Check.REPLICA_DOWN, leads ? Severity.CRITICAL : Severity.WARNING, member.name(), "Its PostgreSQL does not run: "
                     + member.record().extra().getOrDefault("problem", member.record().state()) + ".", "On " + member.name()
                     + ": journalctl -u matriarch -n 50");
-        } else if (report.running() && !leads && member.record().replicationState().isEmpty()) {
+        } else if (report.running() && !leads && member.record().replicationState().isEmpty() && !cluster.isPasswordRejected(member.name())) {
             found.add(Check.REPLICA_DOWN, Severity.WARNING, member.name(), "It runs and gets no WAL.", "On " + member.name()
                     + ": journalctl -u matriarch -n 50");
         }
@@ -63,7 +66,8 @@ final class ReplicationChecks {
         Optional<Timeline> right = cluster.leader().map(cluster.reports()::get).filter(PeerReport::running).map(PeerReport::timeline)
                 .filter(Timeline::isKnown);
         cluster.reports().forEach((name, report) -> {
-            if (right.filter(timeline -> report.running() && report.timeline().isKnown() && report.timeline().compareTo(timeline) < 0).isPresent()) {
+            if (right.filter(timeline -> report.running() && report.timeline().isKnown() && report.timeline().compareTo(timeline) < 0).isPresent()
+                    && !cluster.isPasswordRejected(name)) {
                 found.add(Check.TIMELINE_BEHIND, Severity.WARNING, name, "It is on timeline " + report.timeline().value() + ", and the primary on "
                         + right.get().value() + ".", "If that lasts: matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(name));
             }

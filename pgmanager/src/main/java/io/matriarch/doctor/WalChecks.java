@@ -79,7 +79,8 @@ final class WalChecks {
     /** The slots of members are removed when the member stays away, those of others are not. */
     private static void unbounded(ClusterFacts cluster, MemberName member, ServerFacts server, Findings found) {
         Set<String> own = cluster.view().members().keySet().stream().map(SlotName::of).collect(Collectors.toSet());
-        Optional<Slot> foreign = server.slots().stream().filter(slot -> slot.logical() || !own.contains(slot.name())).findFirst();
+        Optional<Slot> foreign = server.slots().stream().filter(slot -> slot.logical()
+                || (!own.contains(slot.name()) && !cluster.view().status().retainSlots().contains(slot.name()))).findFirst();
         if (foreign.isPresent() && !server.replica() && server.number("max_slot_wal_keep_size").filter(size -> size < 0).isPresent()) {
             found.add(Check.SLOT_UNBOUNDED, Severity.WARNING, member, "Once nobody reads from the slot " + foreign.get().name()
                     + ", the WAL that it keeps fills the disk: max_slot_wal_keep_size is -1.",
@@ -101,7 +102,8 @@ final class WalChecks {
     }
 
     private static String reinit(ClusterFacts cluster, MemberName replica) {
-        return "matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(replica);
+        return (cluster.isPasswordRejected(replica) ? "once its replication password is accepted: " : "")
+                + "matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(replica);
     }
 
     /** Whether a replica does not stream, and the primary has its next segment no more. */

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The password file of libpq, written whole for the servers in use. Only place where passwords are on disk. */
@@ -21,6 +22,7 @@ final class PgPass {
     private final Path file;
     /** Lines of each server, the latest at the end: a replica reads those of its source long after another server was asked. */
     private final Map<String, String> lines = new LinkedHashMap<>();
+    private Optional<String> written = Optional.empty();
 
     PgPass(Path file) {
         this.file = file;
@@ -42,6 +44,17 @@ final class PgPass {
         List<String> latestFirst = new ArrayList<>(lines.values()); // libpq takes the first line that fits
         Collections.reverse(latestFirst);
         DurableFiles.write(file, String.join("", latestFirst), false);
+        written = Optional.of(String.join("", latestFirst));
+    }
+
+    /** Returns whether the file has changed since this process last wrote it. Reads without the lock, so that it delays no writer. */
+    boolean isOverwritten() throws IOException {
+        Optional<String> before = written();
+        return before.isPresent() && Files.isReadable(file) && !Files.readString(file).equals(before.get()) && written().equals(before);
+    }
+
+    private synchronized Optional<String> written() {
+        return written;
     }
 
     static String content(String host, int port, List<Credentials> logins) {

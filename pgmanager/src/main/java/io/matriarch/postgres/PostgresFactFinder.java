@@ -59,7 +59,11 @@ public final class PostgresFactFinder {
         }
     }
 
-    /** The facts of the local server, which need not run. */
+    /**
+     * The facts of the local server, which need not run.
+     *
+     * @throws IllegalStateException if the server accepts the session and the query then fails or times out, so that nothing is known
+     */
     public ServerFacts server() {
         if (!running.getAsBoolean()) {
             return ServerLook.without(false, "");
@@ -123,6 +127,11 @@ public final class PostgresFactFinder {
     /** Its first line, without the word with which the server begins it. */
     private static String told(SQLException e) {
         return String.valueOf(e.getMessage()).lines().findFirst().orElse("").replaceFirst("^(FATAL|ERROR): +", "");
+    }
+
+    /** Returns whether another process has written the password file since this agent did. */
+    public boolean isPgpassOverwritten() throws IOException {
+        return pgpass.isOverwritten();
     }
 
     /** The password file that the agent writes. */

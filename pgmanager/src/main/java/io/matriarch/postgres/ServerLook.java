@@ -29,7 +29,8 @@ final class ServerLook {
                'max_wal_senders', 'max_prepared_transactions', 'max_locks_per_transaction', 'max_replication_slots', 'max_slot_wal_keep_size',
                'superuser_reserved_connections', 'shared_buffers', 'work_mem', 'data_checksums', 'wal_log_hints', 'wal_segment_size',
                'tcp_keepalives_idle', 'recovery_min_apply_delay'))
-              || jsonb_build_object('restores', CASE current_setting('restore_command') WHEN '' THEN 'off' ELSE 'on' END),
+              || jsonb_build_object('restores', CASE current_setting('restore_command') WHEN '' THEN 'off' ELSE 'on' END,
+                'replay_paused', CASE WHEN NOT pg_is_in_recovery() THEN 'off' WHEN pg_is_wal_replay_paused() THEN 'on' ELSE 'off' END),
              'slots', (SELECT jsonb_agg(jsonb_build_object('name', slot_name, 'logical', slot_type = 'logical', 'active', active,
                'retained', greatest(0, coalesce(pg_wal_lsn_diff((SELECT lsn FROM here), restart_lsn), 0)), 'status', wal_status,
                'kept', coalesce((to_jsonb(s) ->> 'failover')::bool, false))) FROM pg_replication_slots s WHERE NOT temporary),
@@ -52,17 +53,18 @@ final class ServerLook {
     private ServerLook() {
     }
 
-    /** The facts, or why there are none. */
+    /** Returns the facts. An {@link SQLException} means that no session could be opened. */
     static ServerFacts at(Connections.Target target, PostgresBinaries programs) throws SQLException {
-        try (Connection connection = Connections.openToLook(target, "Matriarch doctor", PATIENCE, PATIENCE)) {
+        Connection connection = Connections.openToLook(target, "Matriarch doctor", PATIENCE, PATIENCE);
+        try (connection) {
             boolean modern = connection.getMetaData().getDatabaseMajorVersion() >= HAS_DATABASE_COLLATIONS;
             Optional<String> answer = LocalSql.ask(connection, QUESTION.replace("DATABASE_VERSION",
                     modern ? "pg_database_collation_actual_version(oid)" : "NULL"));
             Map<String, Object> facts = JSON.readerForMapOf(Object.class).readValue(answer.orElse("{}"));
             facts.put("programs", onDisk(programs));
             return FactsDocument.read(ServerFacts.class, facts);
-        } catch (JsonProcessingException e) {
-            throw new SQLException("the answer of the server cannot be read", e);
+        } catch (JsonProcessingException | SQLException e) {
+            throw new IllegalStateException("PostgreSQL accepts sessions, but the query failed: " + String.valueOf(e.getMessage()).lines().findFirst().orElse(""), e);
         }
     }
 

@@ -4,6 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.ClusterStatus;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.DynamicConfig;
+import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
@@ -120,7 +125,7 @@ class LooksTest {
 
     @Test
     void whoMaySendOrders() throws Exception {
-        AgentLook look = new AgentLook(Optional.empty(), now -> new ConfigurationRemarks(List.of("/m.yml"), List.of("odd"), List.of()));
+        AgentLook look = new AgentLook(config("listen: 127.0.0.1:8008"), now -> new ConfigurationRemarks(List.of("/m.yml"), List.of("odd"), List.of()));
         AgentFacts open = look.look(config("{listen: '0.0.0.0:8008', connect_address: '10.0.0.1:8008'}"), Optional.empty(), Optional.empty(),
                 Optional.of(5L));
         assertEquals(Optional.of("10.0.0.1:8008"), open.open());
@@ -130,6 +135,18 @@ class LooksTest {
                 "{listen: '0.0.0.0:8008', connect_address: '10.0.0.1:8008', authentication: {username: u, password: p}}")) {
             assertEquals(Optional.empty(), look.look(config(closed), Optional.empty(), Optional.empty(), Optional.empty()).open(), closed);
         }
+    }
+
+    @Test
+    void bootstrapSettingsDifferOnlyIfTheyWereEdited() throws Exception {
+        String later = "listen: 127.0.0.1:8008\nbootstrap: {dcs: {ttl: 40, loop_wait: %d}}";
+        ClusterView view = new ClusterView(new Revision(3), Optional.of("7000000000000000000"), Optional.empty(), new TreeMap<>(),
+                new DynamicConfig(Map.of("ttl", 30, "loop_wait", 10), new Revision(1)), Optional.empty(), TimelineHistory.ABSENT, ClusterStatus.EMPTY,
+                Optional.empty(), Map.of());
+        AgentConfig ofAddedNode = config(later.formatted(10));
+        AgentLook look = new AgentLook(ofAddedNode, now -> new ConfigurationRemarks(List.of(), List.of(), List.of()));
+        assertEquals(List.of(), look.founding(ofAddedNode, view));
+        assertEquals(List.of("loop_wait"), look.founding(config(later.formatted(5)), view));
     }
 
     @Test

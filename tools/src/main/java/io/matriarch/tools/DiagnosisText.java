@@ -11,8 +11,29 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What the doctor found, for people and for programs. Pure. */
-record DiagnosisText(String cluster, Diagnosis diagnosis) {
+/**
+ * What the doctor found, for people and for programs. Pure.
+ *
+ * @param unanswered the members that did not answer the request for their facts
+ */
+record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unanswered) {
+
+    private static final int UNKNOWN = 3;
+
+    /** Returns 2 for a critical finding, 1 for a warning, and 0 only if every member has answered. */
+    int exitCode() {
+        if (has(Severity.CRITICAL)) {
+            return 2;
+        }
+        if (diagnosis.examined() == 0) {
+            return UNKNOWN;
+        }
+        return has(Severity.WARNING) ? 1 : unanswered.isEmpty() ? 0 : UNKNOWN;
+    }
+
+    private boolean has(Severity severity) {
+        return diagnosis.findings().stream().anyMatch(finding -> finding.severity() == severity);
+    }
 
     /** The whole text, ended by a line feed. */
     String render(OutputFormat format) {
@@ -73,7 +94,11 @@ record DiagnosisText(String cluster, Diagnosis diagnosis) {
             }
         }
         int members = diagnosis.examined();
-        return (counts.isEmpty() ? "nothing found" : String.join(", ", counts)) + " by " + Check.values().length + " checks on " + members
+        if (members == 0) {
+            return (has(Severity.CRITICAL) ? String.join(", ", counts) : "UNKNOWN") + ". No member could be examined.";
+        }
+        String unknown = exitCode() == UNKNOWN ? "UNKNOWN for " + String.join(", ", unanswered.stream().map(MemberName::value).toList()) + "; " : "";
+        return unknown + (counts.isEmpty() ? "nothing found" : String.join(", ", counts)) + " by " + Check.values().length + " checks on " + members
                 + (members == 1 ? " member." : " members.");
     }
 }

@@ -1,10 +1,22 @@
 package io.matriarch.tools;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.doctor.Check;
+import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.Severity;
+import io.matriarch.doctor.Words;
 import io.matriarch.rest.Diagnosis;
+import io.matriarch.tools.roll.RollException;
+import io.matriarch.tools.roll.RollProgress;
+import io.matriarch.tools.roll.RollStore;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,7 +27,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "doctor", description = "Look for what is wrong in a cluster, or will be, and say what to type. Changes nothing.",
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:nothing above a hint", "1:a warning", "2:a critical finding"},
+        exitCodeList = {"0:nothing above a hint", "1:a warning", "2:a critical finding", "3:unknown: no member, or not every member, could be examined"},
         footer = "%nExample: ${COMMAND-FULL-NAME}")
 final class DoctorCommand implements Callable<Integer> {
 
@@ -43,23 +55,48 @@ final class DoctorCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (CtlSession session = CtlSession.open(root, cluster)) {
-            Diagnosis diagnosis = examined(session);
-            session.terminal().print(new DiagnosisText(session.cluster(), diagnosis).render(format));
-            return diagnosis.findings().stream().map(finding -> finding.severity()).min(Severity::compareTo)
-                    .map(worst -> worst == Severity.CRITICAL ? 2 : worst == Severity.WARNING ? 1 : 0).orElse(0);
+            DiagnosisText result = examined(session);
+            session.terminal().print(result.render(format));
+            return result.exitCode();
         }
     }
 
-    private Diagnosis examined(CtlSession session) {
-        ClusterView view;
+    private DiagnosisText examined(CtlSession session) {
+        ClusterAccess.Known known;
         try {
-            view = session.store().readLast();
+            known = session.store().readKnown();
         } catch (CtlError e) {
-            return Diagnosis.withoutStore(e.getMessage());
+            return new DiagnosisText(session.cluster(), new Diagnosis(List.of(), 0, Map.of("the store", e.getMessage())), List.of());
         }
+        ClusterView view = known.view();
         MemberApi api = session.api();
-        MemberAnswers facts = new MemberAnswers(view, api, "doctor");
-        MemberAnswers status = new MemberAnswers(view, api, "patroni");
-        return Diagnosis.of(session.cluster(), view, status.within(STATUS), facts.within(FACTS), root.context().clock().instant());
+        MemberAnswers askedFacts = new MemberAnswers(view, api, "doctor");
+        Map<MemberName, String> status = new MemberAnswers(view, api, "patroni").within(STATUS);
+        Map<MemberName, String> facts = askedFacts.within(FACTS);
+        if (!known.current() && !status.isEmpty()) {
+            return new DiagnosisText(session.cluster(), Diagnosis.withoutStore("no peer that this command reaches has a majority"), List.of());
+        }
+        Diagnosis ofMembers = Diagnosis.of(session.cluster(), view, status, facts, root.context().clock().instant());
+        List<Finding> findings = new ArrayList<>(known.current() ? ofMembers.findings() : List.of());
+        Map<String, String> unexamined = new TreeMap<>(ofMembers.unexamined());
+        List<MemberName> unanswered = view.members().keySet().stream().filter(name -> !facts.containsKey(name)).toList();
+        askedFacts.failures().forEach((name, why) -> unexamined.put(name.value(), why));
+        if (known.current()) {
+            try (RollStore roll = new RollStore(session.store().replicated(), session.keys(), 1)) { // the lease is not used for reading
+                roll.abandoned().map(progress -> unfinished(progress, session.cluster())).ifPresent(findings::add);
+            } catch (RollException e) {
+                unexamined.put("the roll", e.getMessage());
+            }
+        } else {
+            unexamined.put("the store", "no majority answers, so the list of members may be out of date");
+        }
+        findings.sort(Comparator.comparing(Finding::severity));
+        return new DiagnosisText(session.cluster(), new Diagnosis(findings, ofMembers.examined(), unexamined), unanswered);
+    }
+
+    private static Finding unfinished(RollProgress roll, String cluster) {
+        return new Finding(Check.ROLL_UNFINISHED, Severity.WARNING, Optional.empty(), "The roll " + roll.kind() + " that began at " + roll.since()
+                + " is unfinished (" + roll.done().size() + " of " + roll.members().size() + " members done), and no command is running it.",
+                "Repeat its command to resume it, or: matriarch roll cancel " + Words.shell(cluster));
     }
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -20,12 +21,13 @@ final class MemberAnswers {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAnswers.class);
 
     private final Map<MemberName, CompletableFuture<Optional<String>>> asked = new TreeMap<>();
+    private final Map<MemberName, String> failures = new ConcurrentHashMap<>();
     private final long begun = System.nanoTime();
 
     /** Asks, and does not wait. */
     MemberAnswers(ClusterView view, MemberApi api, String path) {
         view.members().forEach((name, member) -> member.record().apiUrl().ifPresent(url ->
-                asked.put(name, CompletableFuture.supplyAsync(() -> ask(api, url, path), MemberAnswers::onThreadOfItsOwn))));
+                asked.put(name, CompletableFuture.supplyAsync(() -> ask(api, name, url, path), MemberAnswers::onThreadOfItsOwn))));
     }
 
     /** The answers that have come, at most so long after the question. */
@@ -41,16 +43,27 @@ final class MemberAnswers {
         return Optional.ofNullable(asked.get(member)).flatMap(answer -> await(answer, begun + patience.toNanos()));
     }
 
+    /** Returns why requests have failed so far. A member whose request is still under way is absent. */
+    Map<MemberName, String> failures() {
+        return Map.copyOf(failures);
+    }
+
     private static void onThreadOfItsOwn(Runnable question) {
         Thread thread = new Thread(question, "question");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private static Optional<String> ask(MemberApi api, String url, String path) {
+    private Optional<String> ask(MemberApi api, MemberName name, String url, String path) {
         try {
-            return Optional.of(api.send("GET", url, path, Map.of()).text());
+            MemberApi.Reply reply = api.send("GET", url, path, Map.of());
+            if (reply.status() == 401) {
+                failures.put(name, "it needs credentials; set ctl.authentication to the username and password of its restapi.authentication");
+                return Optional.empty();
+            }
+            return Optional.of(reply.text());
         } catch (IOException e) {
+            failures.put(name, "cannot be reached from here: " + (e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage()));
             LOG.debug("{} does not answer", url, e);
             return Optional.empty();
         }

@@ -15,7 +15,6 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,16 +26,14 @@ import java.util.function.Function;
 /** What became of the configuration of this agent. */
 final class AgentLook {
 
-    /** The upper half of a system identifier is the second in which the cluster was founded. */
-    private static final int SECONDS = 32;
     private static final int USUAL_PORT = 5432;
 
-    private final Optional<Path> file;
+    private final AgentConfig started;
     private final Function<AgentConfig, ConfigurationRemarks> remarks;
 
-    /** @param file the configuration of the agent; empty when it is in the environment alone */
-    AgentLook(Optional<Path> file, Function<AgentConfig, ConfigurationRemarks> remarks) {
-        this.file = file;
+    /** @param started the configuration with which the agent started */
+    AgentLook(AgentConfig started, Function<AgentConfig, ConfigurationRemarks> remarks) {
+        this.started = started;
         this.remarks = remarks;
     }
 
@@ -44,10 +41,11 @@ final class AgentLook {
         ConfigurationRemarks known = remarks.apply(config);
         Optional<ClusterView> view = status.flatMap(NodeStatus::cluster);
         Optional<Path> pgpass = server.map(local -> local.facts().pgpass());
+        boolean overwritten = server.isPresent() && server.get().facts().isPgpassOverwritten();
         return new AgentFacts(open(config.restapi()), known.readable(), known.ignored(),
                 server.filter(local -> local.isRunning() && !local.isGuarded()).isPresent(), status.flatMap(s -> s.postgres().guard().trouble())
                 .orElse(""),
-                view.isPresent() && pgpass.isPresent() ? strangers(pgpass.get(), config, view.get()) : List.of(), pgpass.map(Path::toString)
+                view.isPresent() && overwritten ? strangers(pgpass.orElseThrow(), config, view.get()) : List.of(), pgpass.map(Path::toString)
                 .orElse(""),
                 view.isPresent() ? founding(config, view.get()) : List.of(), pausedFor, known.certificates());
     }
@@ -87,16 +85,17 @@ final class AgentLook {
         return found.stream().anyMatch(own::contains) ? List.of() : List.copyOf(found);
     }
 
-    /** Keys of {@code bootstrap.dcs} with another value than the cluster has, in a file that was changed after the founding. */
-    private List<String> founding(AgentConfig config, ClusterView view) throws IOException {
-        Optional<Instant> founded = view.initialize().filter(id -> id.matches("\\d{19}"))
-                .map(id -> Instant.ofEpochSecond(Long.parseLong(id) >>> SECONDS));
-        if (file.isEmpty() || founded.isEmpty() || !Files.getLastModifiedTime(file.get()).toInstant().isAfter(founded.get())) {
-            return List.of();
-        }
+    /**
+     * Returns the keys of {@code bootstrap.dcs} that were edited since this agent started and differ from the cluster's. Other differences are
+     * normal: the dynamic configuration changes, and the files stay.
+     */
+    List<String> founding(AgentConfig config, ClusterView view) {
+        List<String> edited = new ArrayList<>();
+        compare("", config.bootstrap().dcs(), started.bootstrap().dcs(), edited);
         List<String> different = new ArrayList<>();
         compare("", config.bootstrap().dcs(), view.config().document(), different);
-        return different;
+        different.retainAll(edited);
+        return view.initialize().isPresent() ? different : List.of();
     }
 
     private static void compare(String above, Map<?, ?> written, Map<?, ?> stored, List<String> different) {

@@ -85,7 +85,7 @@ public final class MemberDoctor implements AutoCloseable {
         this.config = config;
         this.means = means;
         this.disks = new DiskLook(means.ticker());
-        this.agent = new AgentLook(means.file(), means.remarks());
+        this.agent = new AgentLook(config, means.remarks());
         this.mesh = new MeshLook(looks, means.peers());
     }
 
@@ -162,7 +162,7 @@ public final class MemberDoctor implements AutoCloseable {
         var machine = looks.begin("host", () -> host.look(now, status));
         var own = looks.begin("agent", () -> agent.look(now, status, local, pausedFor));
         Optional<GroupStatus> group = means.group().get();
-        Optional<ClusterView> view = status.flatMap(s -> s.freshCluster(means.ticker().now())).filter(v -> everything);
+        Optional<ClusterView> view = status.flatMap(NodeStatus::cluster).filter(v -> everything); // of any age: a cut link may hide the store, too
         Optional<Looks.Look<MeshFacts>> reached = view.map(v -> looks.begin("mesh", () -> mesh.look(AgentLook.name(now), v, addresses(group),
                 local.map(LocalPostgres::facts))));
         boolean leads = status.filter(s -> s.isLeaderAt(means.ticker().now())).isPresent();

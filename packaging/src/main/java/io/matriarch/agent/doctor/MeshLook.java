@@ -35,15 +35,20 @@ final class MeshLook {
         this.peers = peers;
     }
 
+    /** The result of a request to a REST API. A slow member has neither answered nor a problem. */
+    private record Rest(boolean answers, String problem) {
+    }
+
     /** The looks at one member. */
-    private record Ways(MemberName to, Looks.Look<String> rest, Looks.Look<String> raft, Looks.Look<String> postgres,
+    private record Ways(MemberName to, Looks.Look<Rest> rest, Looks.Look<String> raft, Looks.Look<String> postgres,
             Optional<Looks.Look<Logins>> logins) {
 
         Link link() {
             Optional<Logins> found = logins.flatMap(look -> look.await(PATIENCE, new TreeMap<>()));
-            return new Link(to.value(), problem(rest), problem(raft), problem(postgres), found.map(Logins::replication).orElse(""),
+            Rest api = rest.await(PATIENCE, new TreeMap<>()).orElse(new Rest(false, ""));
+            return new Link(to.value(), api.problem(), problem(raft), problem(postgres), found.map(Logins::replication).orElse(""),
                     found.map(Logins::rewind).orElse(""), found.flatMap(Logins::ahead).map(Duration::toMillis),
-                    found.map(Logins::replicationState).orElse(""), found.map(Logins::rewindState).orElse(""));
+                    found.map(Logins::replicationState).orElse(""), found.map(Logins::rewindState).orElse(""), api.answers());
         }
 
         /** What this machine was too busy to find out is no problem of the way. */
@@ -71,16 +76,16 @@ final class MeshLook {
     }
 
     /** A member that is slow is reached; one that gives no answer at once speaks another protocol, or shows a certificate of a stranger. */
-    private String rest(Member member, Optional<HostPort> address) {
+    private Rest rest(Member member, Optional<HostPort> address) {
         Map<MemberName, String> urls = member.record().apiUrl().map(url -> Map.of(member.name(), url)).orElse(Map.of());
         String closed = closed(address.map(List::of).orElse(List.of()));
         if (urls.isEmpty() || !closed.isEmpty()) {
-            return closed;
+            return new Rest(false, closed);
         }
         long begun = System.nanoTime();
         boolean answers = peers.ask(urls, urls.keySet(), Set.of(), TO_CONNECT).containsKey(member.name());
         boolean late = System.nanoTime() - begun >= TO_CONNECT.toNanos();
-        return answers || late ? "" : urls.get(member.name()) + " gives no proper answer";
+        return new Rest(answers, answers || late ? "" : urls.get(member.name()) + " gives no proper answer");
     }
 
     private static String closed(List<HostPort> addresses) {

@@ -68,6 +68,11 @@ public final class RollStore implements AutoCloseable {
         return read(progressKey).map(key -> parse(key.value().utf8()));
     }
 
+    /** Returns the progress of a roll that is unfinished and that no command is running. */
+    public Optional<RollProgress> abandoned() {
+        return progress().filter(found -> read(lockKey).isEmpty()).flatMap(found -> progress()); // read again: the roll may just have finished
+    }
+
     private RollProgress parse(String text) {
         try {
             if (JsonText.read(text) instanceof Map<?, ?> document) {

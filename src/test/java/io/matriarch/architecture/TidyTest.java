@@ -29,13 +29,15 @@ class TidyTest {
             Map.entry("etcd", Set.of("tls", "dcs", "store", "cluster", "config")),
             Map.entry("ha", Set.of("cluster", "config")),
             Map.entry("doctor", Set.of("ha", "cluster", "config")),
+            Map.entry("explain", Set.of("doctor", "ha", "cluster", "config")),
             Map.entry("postgres", Set.of("doctor", "ha", "cluster", "config")),
             Map.entry("loop", Set.of("ha", "postgres", "dcs", "cluster", "config")),
-            Map.entry("rest", Set.of("tls", "doctor", "loop", "ha", "dcs", "cluster", "config")),
-            Map.entry("rest.console", Set.of("rest", "doctor", "loop", "ha", "dcs", "cluster", "config")),
+            Map.entry("rest", Set.of("tls", "explain", "doctor", "loop", "ha", "dcs", "cluster", "config")),
+            Map.entry("rest.console", Set.of("rest", "explain", "doctor", "loop", "ha", "dcs", "cluster", "config")),
             Map.entry("router", Set.of("loop", "ha", "dcs", "cluster", "config")),
             Map.entry("etcdapi", Set.of("tls", "dcs", "store", "cluster", "config")),
-            Map.entry("tools", Set.of("tls", "tools.drill", "tools.bench", "tools.migrate", "tools.roll", "tools.setup", "doctor", "rest.console", "rest", "raft", "etcd", "dcs",
+            Map.entry("tools", Set.of("tls", "tools.drill", "tools.bench", "tools.migrate", "tools.roll", "tools.setup", "explain", "doctor",
+                    "rest.console", "rest", "raft", "etcd", "dcs",
                     "store", "cluster", "config")),
             Map.entry("tools.bench", Set.of("tools.drill")),
             Map.entry("tools.roll", Set.of("doctor", "rest", "raft", "dcs", "store", "cluster", "config")),
@@ -46,7 +48,7 @@ class TidyTest {
             Map.entry("agent", Set.of("tls", "agent.doctor", "doctor", "tools", "rest.console", "rest", "router", "etcdapi", "loop", "postgres", "ha", "raft", "etcd",
                     "dcs", "store", "cluster", "config")));
 
-    private static final Set<String> PURE = Set.of("cluster", "store", "ha", "doctor");
+    private static final Set<String> PURE = Set.of("cluster", "store", "ha", "doctor", "explain");
 
     private static final Map<String, String> BANNED_IN_PURE = Map.ofEntries(
             Map.entry("System\\.(nanoTime|currentTimeMillis|getenv|getProperty|out|err|exit)", "pass it in"),

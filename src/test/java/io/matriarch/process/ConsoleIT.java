@@ -230,7 +230,8 @@ class ConsoleIT {
         try {
             browser.run("picture", "partition", cut.name() + " does not reach " + primary.name(), primary.name() + " does not reach " + cut.name());
             open(cut);
-            browser.run("picture", "partition-inside", cut.name() + " does not reach " + primary.name() + ", which holds the leader lock");
+            browser.run("picture", "partition-inside", "UNKNOWN FROM HERE",
+                    cut.name() + " cannot reach " + primary.name() + ", which holds the leader lock");
         } finally {
             network.unblock();
         }
@@ -245,7 +246,7 @@ class ConsoleIT {
                     + agent.site().raftPort() + " drop");
         }
         try {
-            browser.run("picture", "no-quorum", "have no majority", "cannot reach a majority of the agents; what follows is of");
+            browser.run("picture", "no-quorum", "no majority of the store is reachable", "cannot reach a majority of the agents; what follows is of");
             assertEquals("false", browser.run("enabled", "Pause"));
         } finally {
             for (LocalAgent agent : running.cluster().agents()) {
@@ -277,7 +278,7 @@ class ConsoleIT {
         primary.killNode();
         browser.run("picture", "no-primary", "has NO PRIMARY", "No writes for \\d", "systemctl start matriarch", "<img src=x");
         replicas.get(1).killNode();
-        browser.run("picture", "alone", replicas.get(0).name() + " does not reach node. and node.");
+        browser.run("picture", "alone", replicas.get(0).name() + " cannot reach node. and node.");
         replicas.get(0).freeze();
         try {
             browser.run("picture", "stale", "No news from " + replicas.get(0).name(), "\\d+ s old", "LAST KNOWN STATE");

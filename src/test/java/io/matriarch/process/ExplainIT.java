@@ -111,7 +111,7 @@ class ExplainIT {
         LocalAgent primary = running.primary();
         Matriarch.run("-c", primary.site().configFile().toString(), "edit-config", "--set", "pause=true", "--force");
         awaitWords(primary, 1, "management is paused since ", " by " + System.getenv().getOrDefault("SUDO_USER", System.getProperty("user.name")) + " from ",
-                "nobody takes over", "matriarch resume");
+                "no automatic failover", "matriarch resume");
         running.changeConfig(Map.of("pause", false));
         awaitWords(primary, 0, "Cluster demo works. " + primary.name() + " is the primary");
         for (LocalAgent replica : replicas()) {
@@ -119,13 +119,13 @@ class ExplainIT {
             Files.writeString(file, Files.readString(file) + "tags: {nofailover: true}\n");
             replica.rest().post("/reload", Map.of());
         }
-        awaitWords(primary, 1, "nobody can take over", "tag nofailover", "matriarch reload demo ");
+        awaitWords(primary, 1, "no member can take over", "tag nofailover", "matriarch reload demo ");
         for (LocalAgent replica : replicas()) {
             Path file = replica.site().configFile();
             Files.writeString(file, Files.readString(file).replace("tags: {nofailover: true}\n", ""));
             replica.rest().post("/reload", Map.of());
         }
-        awaitWords(primary, 0, "leads after about 3 s");
+        awaitWords(primary, 0, "leads after about 10 s. ");
     }
 
     @Test
@@ -133,12 +133,13 @@ class ExplainIT {
     void aPostmasterThatCrashedAndAWrongPassword() {
         LocalAgent primary = running.primary();
         primary.killPostmaster();
-        awaitWords(primary, 0, "PostgreSQL of " + primary.name() + " ended by itself", "no write was acknowledged for about");
+        awaitWords(primary, 0, "PostgreSQL on " + primary.name() + " exited while its agent held the leader lock", "no write was acknowledged for about");
         running.awaitWhole();
         String secret = PatientSql.run(primary.sql(), "select rolpassword from pg_authid where rolname = 'replicator'").get(0);
         alter(primary, "another");
         PatientSql.run(primary.sql(), "select count(pg_terminate_backend(pid)) from pg_stat_replication");
-        awaitWords(primary, 1, "password authentication failed for user \"replicator\"", "No data is lost by that", "give it the passwords of the others");
+        String told = awaitWords(primary, 1, "needs attention", "password authentication failed for user \"replicator\"", "postgresql.authentication");
+        assertEquals(-1, told.indexOf("reinit"), told);
         alter(primary, secret);
         running.awaitWhole();
     }
@@ -154,11 +155,12 @@ class ExplainIT {
         LocalAgent asked = running.replica();
         lost.killNode();
         running.awaitWrites();
-        awaitWords(asked, 1, "until then it was " + lost.name(), "stopped renewing the leader lock", "may be lost", "bring " + lost.name() + " back");
+        awaitWords(asked, 1, "until then it was " + lost.name(), "stopped renewing the leader lock", "replication is asynchronous",
+                "start " + lost.name() + " if it is down", "no majority of the Raft voters would be left");
         LocalAgent other = running.primary();
         LocalAgent alone = replicas().stream().filter(agent -> agent != lost).findFirst().orElseThrow();
         other.killNode();
-        awaitWords(alone, 2, "has NO PRIMARY", "no majority", "start " + lost.name(), "start " + other.name());
+        awaitWords(alone, 3, "It is UNKNOWN", "no majority", "start " + lost.name(), "start " + other.name(), "force-new-cluster --help");
         lost.start();
         other.start();
         running.awaitWhole();
@@ -177,7 +179,7 @@ class ExplainIT {
         running.await("the store knows how far the primary is", () -> primary.rest().get("/cluster").filter(reply -> reply.text().contains("\"lag\": 3")).isPresent()
                 || primary.rest().get("/cluster").filter(reply -> reply.text().matches("(?s).*\"lag\": \\d{7,}.*")).isPresent());
         primary.killNode();
-        String told = awaitWords(replicas.get(0), 2, "has NO PRIMARY", "maximum_lag_on_failover is 1048576", "start " + primary.name() + ", which loses nothing");
+        String told = awaitWords(replicas.get(0), 2, "has NO PRIMARY", "maximum_lag_on_failover is 1048576", "start " + primary.name() + " if it is down");
         assertEquals(-1, told.indexOf("wait a few seconds"), told);
         primary.start();
         running.awaitWrites();
@@ -196,8 +198,8 @@ class ExplainIT {
         NamespaceNetwork links = (NamespaceNetwork) network;
         links.block(running.cluster().agents().indexOf(primary), running.cluster().agents().indexOf(cut));
         try {
-            awaitWords(third, 1, "Cluster demo works.", cut.name() + ": It cannot reach the REST API, the Raft port and PostgreSQL of "
-                    + primary.name() + ", which others reach", "No data is lost by that", "matriarch setup --check");
+            awaitWords(third, 1, "Cluster demo accepts writes, but needs attention.", cut.name() + ": It cannot reach the REST API, the Raft port and PostgreSQL of "
+                    + primary.name() + ", which others reach", "matriarch setup --check");
         } finally {
             links.unblock();
         }
@@ -224,7 +226,7 @@ class ExplainIT {
             return primary.sql().ask("select slot_name from pg_replication_slots where wal_status = 'lost'").equals(Optional.of(List.of(replica.name())));
         });
         signal("CONT", startup);
-        awaitWords(primary, 1, primary.name() + " has removed the WAL that follows: it cannot catch up", "No data is lost by that",
+        awaitWords(primary, 1, primary.name() + " has removed the WAL that follows: it cannot catch up",
                 replica.name() + ": Copy it anew: matriarch reinit demo " + replica.name());
         running.changeConfig(Map.of("pause", false, "postgresql", Map.of("parameters", Map.of("max_slot_wal_keep_size", "-1", "wal_keep_size", "128MB"))));
         Matriarch.run("-c", primary.site().configFile().toString(), "reinit", "demo", replica.name(), "--force");
@@ -238,7 +240,7 @@ class ExplainIT {
         LocalAgent full = running.primary();
         LocalAgent asked = running.replica();
         disks.fill(full);
-        String[] words = {full.name() + ": The disk of " + full.site().dataDir() + " (data) has ", "A full disk stops PostgreSQL, and destroys no data",
+        String[] words = {full.name() + ": The disk of " + full.site().dataDir() + " (data) has ", "needs attention",
             "du -xh --max-depth=2 " + full.site().dataDir()};
         awaitWords(asked, 1, words);
         running.await("another member takes over", () -> {

@@ -52,7 +52,8 @@ class ExplanationTest {
     }
 
     private void replica(String name, long position, String more) {
-        documents.put(new MemberName(name), "{\"state\": \"running\", \"role\": \"replica\", \"timeline\": 4, \"xlog\": {\"received_location\": " + position
+        documents.put(new MemberName(name), "{\"state\": \"running\", \"role\": \"replica\", \"replication_state\": \"" + replication.get(name)
+                + "\", \"timeline\": 4, \"xlog\": {\"received_location\": " + position
                 + ", \"replayed_location\": " + position + "}, \"matriarch\": {\"leader_lease\": 2.5}" + more + "}");
     }
 
@@ -90,7 +91,7 @@ class ExplanationTest {
                 new Revision(2))), members, new DynamicConfig(Map.copyOf(config), new Revision(5)), Optional.empty(), TimelineHistory.ABSENT,
                 new ClusterStatus(new Lsn(END), Map.of(), List.of()), Optional.empty(), Map.of());
         Evidence seen = Evidence.of("main", view, majority, documents, events, NOW, ZoneOffset.UTC);
-        return seen.with(Diagnosis.of("main", view, documents, facts, NOW).findings());
+        return seen.with(Diagnosis.of("main", view, documents, facts, NOW).findings()).withFacts(facts);
     }
 
     private void assertExplained(int exitCode, String text) {
@@ -103,15 +104,19 @@ class ExplanationTest {
     void aNodeIsLost() {
         failover();
         assertExplained(1, """
-                Cluster main works. node2 is the primary since 03:04:10; until then it was node1.
-                  Why   node1 stopped renewing the leader lock at 03:04:08.
-                  Cost  no write was acknowledged for about 2.6 s. At least 128 bytes of the log are lost, and with them the last commits: replication is asynchronous.
-                  More  matriarch explain failover
-                  node1  does not answer
+                Cluster main accepts writes, but needs attention. node2 is the primary since 03:04:10; until then it was node1.
+                What is wrong:
+                  node1 is unreachable from here.
+                To do:
+                  start node1 if it is down, which loses nothing: systemctl start matriarch (on node1)
+                Replicas:
+                  node1  unreachable
                   node3  streaming, 0 bytes behind
                 If node2 is lost now, node3 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
-                To do:
-                  bring node1 back, which does not answer at http://node1:8008/patroni: systemctl start matriarch
+                Last outage, at 03:04:08:
+                  Why   node1 stopped renewing the leader lock for an unknown reason.
+                  Cost  no write was acknowledged for about 2.6 s. At least 128 bytes of WAL are lost, with any commits in them: replication is asynchronous.
+                  More  matriarch explain failover
                 """);
     }
 
@@ -122,12 +127,13 @@ class ExplanationTest {
         event("03:04:09.500", "node1", "LEADING", "is the primary: writes are accepted", Map.of());
         assertExplained(0, """
                 Cluster main works. node1 is the primary.
-                  Why   PostgreSQL of node1 ended by itself at 03:04:08.
-                  Cost  no write was acknowledged for about 1.5 s. No acknowledged commit is lost.
-                  More  matriarch explain node1
                   node2  streaming, 0 bytes behind
                   node3  streaming, 0 bytes behind
                 If node1 is lost now, node2 or node3 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
+                Last outage, at 03:04:08:
+                  Why   PostgreSQL on node1 exited while its agent held the leader lock.
+                  Cost  no write was acknowledged for about 1.5 s. No acknowledged commit is lost.
+                  More  matriarch explain node1
                 """);
     }
 
@@ -138,10 +144,10 @@ class ExplanationTest {
         state = "starting";
         documents.put(new MemberName("node1"), "{\"state\": \"starting\", \"role\": \"primary\"}");
         assertExplained(2, """
-                Cluster main has NO PRIMARY for 10.0 s. Writes fail.
-                  node1  holds the leader lock, and its PostgreSQL is not ready: starting. It ended by itself at 03:06:50. No acknowledged commit is lost once it runs again
-                  node2  can lead, and does so as soon as the lock is free
-                  node3  can lead, and does so as soon as the lock is free
+                Cluster main has NO PRIMARY for at least 10.0 s. Writes fail.
+                  node1 holds the leader lock, and its PostgreSQL is not ready: starting.
+                  node2 can lead as soon as the lock is free.
+                  node3 can lead as soon as the lock is free.
                 To do:
                   wait a few seconds, and ask again: matriarch explain
                 """);
@@ -155,12 +161,13 @@ class ExplanationTest {
         replica("node3", END - 39_000_000, "");
         assertExplained(2, """
                 Cluster main has NO PRIMARY. Writes fail.
-                  node1  cannot lead: does not answer
-                  node2  cannot lead: 38000000 bytes behind, maximum_lag_on_failover is 1048576
-                  node3  cannot lead: 39000000 bytes behind, maximum_lag_on_failover is 1048576
+                  node2 cannot lead: 38000000 bytes behind, maximum_lag_on_failover is 1048576.
+                  node3 cannot lead: 39000000 bytes behind, maximum_lag_on_failover is 1048576.
+                What is wrong:
+                  node1 is unreachable from here.
                 To do:
-                  start node1, which loses nothing: systemctl start matriarch (on node1)
-                  or promote node2, which loses the last 38000000 bytes of the log: matriarch failover main --candidate node2 --plan
+                  start node1 if it is down, which loses nothing: systemctl start matriarch (on node1)
+                  or see what a promotion of node2 would lose: matriarch failover main --candidate node2 --plan
                 """);
     }
 
@@ -169,15 +176,16 @@ class ExplanationTest {
         replica("node2", END, ", \"tags\": {\"nofailover\": true}");
         replica("node3", END, ", \"tags\": {\"nofailover\": true}");
         assertExplained(1, """
-                Cluster main works. node1 is the primary.
-                  node2  streaming, 0 bytes behind
-                  node3  streaming, 0 bytes behind
-                If node1 is lost now, nobody can take over:
-                  node2  cannot lead: tag nofailover
-                  node3  cannot lead: tag nofailover
+                Cluster main accepts writes, but needs attention. node1 is the primary.
                 To do:
                   let node2 lead: take nofailover out of the tags in its configuration file, then: matriarch reload main node2
                   let node3 lead: take nofailover out of the tags in its configuration file, then: matriarch reload main node3
+                Replicas:
+                  node2  streaming, 0 bytes behind
+                  node3  streaming, 0 bytes behind
+                If node1 is lost now, no member can take over.
+                  node2  cannot lead: tag nofailover
+                  node3  cannot lead: tag nofailover
                 """);
     }
 
@@ -188,16 +196,16 @@ class ExplanationTest {
         silent("node3");
         event("02:00:00", "node1", "LEADING", "is the primary: writes are accepted", Map.of());
         event("03:04:30", "node2", "STORE_UNREACHABLE", "DCS is not accessible", Map.of("store", "silent"));
-        assertExplained(2, """
-                Cluster main has NO PRIMARY for 2 min 30 s. Writes fail.
-                  The agents have no majority, without which nobody may lead. No acknowledged commit is lost by that. This is what one of them had last:
-                  node1  does not answer
-                  node2  answers, and its PostgreSQL can be read
-                  node3  does not answer
+        assertExplained(3, """
+                It is UNKNOWN whether cluster main accepts writes. This command cannot reach node1 and node3, and has no majority.
+                  The unreachable members have a primary only if they have a majority.
+                What is wrong:
+                  node1 is unreachable from here.
+                  node3 is unreachable from here.
                 To do:
-                  start node1, which loses nothing: systemctl start matriarch (on node1)
-                  start node3, which loses nothing: systemctl start matriarch (on node3)
-                  only if those machines are gone for good, on the node with the most data: matriarch raft force-new-cluster
+                  start node1 if it is down, which loses nothing: systemctl start matriarch (on node1)
+                  start node3 if it is down, which loses nothing: systemctl start matriarch (on node3)
+                  check that every Raft voter is running and reachable at its raft.self_addr: matriarch raft status
                 """);
     }
 
@@ -211,16 +219,15 @@ class ExplanationTest {
                 + "\"device\": \"1\", \"free\": 0, \"total\": 100000000000}]}}}");
         assertExplained(2, """
                 Cluster main has NO PRIMARY. Writes fail.
-                  node1  holds the leader lock, and its PostgreSQL is not ready: stopped. No acknowledged commit is lost once it runs again
-                  node2  cannot lead: does not answer
-                  node3  cannot lead: does not answer
+                  node1 holds the leader lock, and its PostgreSQL is not ready: stopped.
                 What is wrong:
                   node1: The disk of /data (data) has 0 bytes of 93 GB left.
-                  A full disk stops PostgreSQL, and destroys no data.
+                  node2 is unreachable from here.
+                  node3 is unreachable from here.
                 To do:
-                  start node2, which loses nothing: systemctl start matriarch (on node2)
-                  start node3, which loses nothing: systemctl start matriarch (on node3)
                   node1: See what takes the room: du -xh --max-depth=2 /data | sort -h | tail
+                  start node2 if it is down, which loses nothing: systemctl start matriarch (on node2)
+                  start node3 if it is down, which loses nothing: systemctl start matriarch (on node3)
                 """);
     }
 
@@ -231,33 +238,35 @@ class ExplanationTest {
         facts.put(new MemberName("node3"), "{\"facts\": {\"program\": \"0.1.0\", \"mesh\": {\"links\": [{\"member\": \"node1\", "
                 + "\"replication\": \"password authentication failed for user 'replicator'\"}]}}}");
         assertExplained(1, """
-                Cluster main works. node1 is the primary.
-                  node2  streaming, 0 bytes behind
-                  node3  does not follow, in archive recovery, 5000 bytes behind
-                If node1 is lost now, node2 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
+                Cluster main accepts writes, but needs attention. node1 is the primary.
                 What is wrong:
                   node3: Its replication user may not log in to node1, which it needs after a failover: password authentication failed for user 'replicator'.
-                  No data is lost by that, but a replica that may not log in falls behind.
+                  node3 does not stream WAL; it is 4.9 kB behind.
                 To do:
-                  node3: give it the passwords of the others, under postgresql.authentication in its configuration file, then: matriarch reload main
+                  node3: Let it in under postgresql.pg_hba, for all members: matriarch edit-config
+                Replicas:
+                  node2  streaming, 0 bytes behind
+                  node3  in archive recovery, 4.9 kB behind
+                If node1 is lost now, node2 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
                 """);
     }
 
     @Test
     void aPeerWithoutAMemberKeyIsSilent() {
+        facts.put(new MemberName("node1"), "{\"facts\": {\"program\": \"0.1.0\", \"peer\": {\"self\": \"node1:2380\"}}}");
         facts.put(new MemberName("node2"), """
-                {"facts": {"program": "0.1.0", "peer": {"leads": true, "voters": [{"address": "node1:2380", "answers": true},
+                {"facts": {"program": "0.1.0", "peer": {"self": "node2:2380", "leads": true, "voters": [{"address": "node1:2380", "answers": true},
                 {"address": "node2:2380", "answers": true}, {"address": "witness:2380", "answers": false}]}}}""");
         assertExplained(1, """
-                Cluster main works. node1 is the primary.
+                Cluster main accepts writes, but needs attention. node1 is the primary.
+                What is wrong:
+                  The Raft leader does not hear from the voter witness:2380.
+                To do:
+                  check that every Raft voter is running and reachable at its raft.self_addr: matriarch raft status
+                Replicas:
                   node2  streaming, 0 bytes behind
                   node3  streaming, 0 bytes behind
-                If node1 is lost now, node2 or node3 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
-                What is wrong:
-                  No further peer may fail: 2 of 3 answer, 2 are needed, and witness:2380 is silent.
-                  No data is lost by that, but with the next peer the cluster loses its primary.
-                To do:
-                  Open the way from the Raft leader to witness:2380 or, if no agent runs there: systemctl start matriarch
+                If node1 is lost now, no member can take over: no majority of the Raft voters would be left.
                 """);
     }
 
@@ -267,12 +276,15 @@ class ExplanationTest {
         replica("node3", END - 5000, "");
         event("03:00:00", "node3", "FOLLOW_AGAIN", "checking why the replica does not stream from node1", Map.of());
         assertExplained(1, """
-                Cluster main works. node1 is the primary.
-                  node2  streaming, 0 bytes behind
-                  node3  does not follow, in archive recovery, 5000 bytes behind
-                If node1 is lost now, node2 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
+                Cluster main accepts writes, but needs attention. node1 is the primary.
+                What is wrong:
+                  node3 does not stream WAL; it is 4.9 kB behind.
                 To do:
-                  if node3 does not catch up (checking why the replica does not stream from node1), copy it anew from the primary, which loses nothing: matriarch reinit main node3
+                  read the reason in the log of node3: journalctl -u matriarch -n 50 (on node3)
+                Replicas:
+                  node2  streaming, 0 bytes behind
+                  node3  in archive recovery, 4.9 kB behind
+                If node1 is lost now, node2 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
                 """);
     }
 
@@ -282,14 +294,15 @@ class ExplanationTest {
         events.add(new JournalEvent(Instant.parse("2026-12-19T16:20:00Z"), new MemberName("node2"), "pause", "changed the configuration: pause",
                 Map.of("by", "admin", "from", "10.0.0.9")));
         assertExplained(1, """
-                Cluster main works. node1 is the primary.
+                Cluster main accepts writes, but needs attention. node1 is the primary.
+                To do:
+                  management is paused since 2026-12-19 16:20:00 by admin from 10.0.0.9, so there is no automatic failover: matriarch resume
+                Replicas:
                   node2  streaming, 0 bytes behind
                   node3  streaming, 0 bytes behind
-                If node1 is lost now, nobody can take over:
+                If node1 is lost now, no member can take over.
                   node2  cannot lead: management is paused
                   node3  cannot lead: management is paused
-                To do:
-                  matriarch resume: management is paused since 2026-12-19 16:20:00 by admin from 10.0.0.9, and nobody takes over meanwhile
                 """);
     }
 
@@ -300,15 +313,16 @@ class ExplanationTest {
         facts.put(new MemberName("node3"), "{\"facts\": {\"program\": \"0.1.0\", \"mesh\": {\"links\": [{\"member\": \"node1\", "
                 + "\"postgres\": \"no answer within 1 s\"}]}}}");
         assertExplained(1, """
-                Cluster main works. node1 is the primary.
-                  node2  streaming, 0 bytes behind
-                  node3  does not follow, in archive recovery, 5000 bytes behind
-                If node1 is lost now, node2 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
+                Cluster main accepts writes, but needs attention. node1 is the primary.
                 What is wrong:
                   node3: It cannot reach PostgreSQL of node1, which others reach: no answer within 1 s.
-                  No data is lost by that, but neither can replicate from the other.
+                  node3 does not stream WAL; it is 4.9 kB behind.
                 To do:
                   node3: See what is in between, from node3: matriarch setup --check; then open the port in the firewall
+                Replicas:
+                  node2  streaming, 0 bytes behind
+                  node3  in archive recovery, 4.9 kB behind
+                If node1 is lost now, node2 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
                 """);
     }
 
@@ -331,8 +345,8 @@ class ExplanationTest {
                   03:04:10.611  node2  ACQUIRE    acquired session lock as a leader
                   03:04:10.731  node2  LEADING    is the primary: writes are accepted
                 Why not node3: it was at 0/2FAF000, and node2 took the lock first.
-                Why node1 went: node1 stopped renewing the leader lock.
-                At least 128 bytes of the log are lost, and with them the last commits: replication is asynchronous.
+                Why node1 went: node1 stopped renewing the leader lock for an unknown reason.
+                At least 128 bytes of WAL are lost, with any commits in them: replication is asynchronous.
                 """, String.join("\n", ExplanationOfPast.failover(seen(), 1)) + "\n");
         assertEquals(List.of("The journals of the members have no older change of the leader. See all timelines: matriarch history main"),
                 ExplanationOfPast.failover(seen(), 2));
@@ -343,11 +357,13 @@ class ExplanationTest {
         failover();
         Explanation lost = ExplanationOfPast.member(seen(), new MemberName("node1"));
         assertEquals("""
-                node1 does not answer at http://node1:8008/patroni. It was: running.
+                The state of node1 is unknown. Its last published state: running.
+                What is wrong:
+                  node1 is unreachable from here.
+                To do:
+                  start node1 if it is down, which loses nothing: systemctl start matriarch (on node1)
                 Its last events:
                   02:00:00.000  node1  LEADING  is the primary: writes are accepted
-                To do:
-                  bring node1 back, which does not answer at http://node1:8008/patroni: systemctl start matriarch
                 """, String.join("\n", lost.lines()) + "\n");
         assertEquals(1, lost.exitCode());
         assertEquals(0, ExplanationOfPast.member(seen(), new MemberName("node3")).exitCode());

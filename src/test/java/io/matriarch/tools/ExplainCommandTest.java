@@ -26,6 +26,7 @@ class ExplainCommandTest {
         world.replies.put("a", reply("\"role\": \"primary\", \"xlog\": {\"location\": " + POSITION + "}, \"matriarch\": {\"leader_lease\": 2.5}"));
         world.replies.put("b", replica(POSITION, ""));
         world.replies.put("c", replica(POSITION - 100, ""));
+        world.replies.put("b/doctor", new MemberApi.Reply(200, "{\"facts\": {\"program\": \"0.1.0\"}}")); // no Raft peer: the store is external
     }
 
     private static MemberApi.Reply reply(String fields) {
@@ -58,12 +59,15 @@ class ExplainCommandTest {
         world.replies.put("c", replica(POSITION - 5000, ""));
         assertEquals(1, world.run("", "explain"));
         assertTrue(world.out().contains("""
-                If a is lost now, nobody can take over:
-                  b  cannot lead: tag nofailover
-                  c  cannot lead: 5000 bytes behind, maximum_lag_on_failover is 1000
                 To do:
                   let b lead: take nofailover out of the tags in its configuration file, then: matriarch reload batman b
                   or let c lead in spite of its lag, with a greater maximum_lag_on_failover: matriarch edit-config batman
+                Replicas:
+                  b  streaming, 0 bytes behind
+                  c  streaming, 4.9 kB behind
+                If a is lost now, no member can take over.
+                  b  cannot lead: tag nofailover
+                  c  cannot lead: 5000 bytes behind, maximum_lag_on_failover is 1000
                 """), world.out());
     }
 
@@ -84,7 +88,7 @@ class ExplainCommandTest {
         assertEquals(2, world.run("", "explain"));
         assertEquals("""
                 Cluster batman has NO PRIMARY. Writes fail.
-                  a  holds the leader lock, and is not promoted yet: 700 bytes of its log are still to be replayed
+                  a holds the leader lock, and is not promoted yet.
                 To do:
                   wait a few seconds, and ask again: matriarch explain
                 """, world.out());
@@ -97,7 +101,7 @@ class ExplainCommandTest {
     void aPause() {
         world.config.put("pause", true);
         assertEquals(1, world.run("", "explain"));
-        assertTrue(world.out().contains("  matriarch resume: management is paused, and nobody takes over meanwhile\n"), world.out());
+        assertTrue(world.out().contains("  management is paused, so there is no automatic failover: matriarch resume\n"), world.out());
     }
 
     @Test
@@ -113,7 +117,7 @@ class ExplainCommandTest {
         assertEquals(0, world.run("", "explain", "failover"));
         assertTrue(world.out().contains("Failover of 2026-11-20 06:01: b -> a, no write acknowledged for about 3.0 s\n"), world.out());
         assertEquals(0, world.run("", "explain", "c"));
-        assertTrue(world.out().contains("c is a replica: streaming.\nIt cannot lead: Wal position of b is ahead of my wal position.\n"), world.out());
+        assertTrue(world.out().contains("c is a replica: streaming, 293 kB behind.\nIt cannot lead: Wal position of b is ahead of my wal position.\n"), world.out());
         assertEquals(2, world.run("", "explain", "failover", "0"));
         assertEquals(2, world.run("", "explain", "c", "2"));
     }
@@ -127,9 +131,9 @@ class ExplainCommandTest {
         world.replies.put("b", new MemberApi.Reply(200, "{\"state\": \"running\", \"role\": \"replica\", \"dcs_last_seen\": 1795154400, \"patroni\": {\"name\": \"b\"}}"));
         world.journals.put("b", new MemberApi.Reply(200, JournalEvent.newest(List.of(new JournalEvent(FakeWorld.NOW.minusSeconds(90), new MemberName("b"),
                 "STORE_UNREACHABLE", "DCS is not accessible", Map.of())), 10_000)));
-        assertEquals(2, world.run("", "explain"));
+        assertEquals(3, world.run("", "explain"));
         assertEquals("""
-                The store of cluster batman cannot be read, and b is no primary. Nobody can take over.
+                The store of cluster batman cannot be read, and b is not the primary. It is UNKNOWN whether another member is.
                   b  running, replica, last read the store at 2026-11-20 06:00:00
                 The last events that it knows:
                   2026-11-20 06:00:56  b  STORE_UNREACHABLE  DCS is not accessible
@@ -149,8 +153,8 @@ class ExplainCommandTest {
         world.majority = false;
         world.replies.put("a", silent());
         world.replies.put("c", silent());
-        assertEquals(2, world.run("", "explain"));
-        assertTrue(world.out().contains("  b  answers, and its PostgreSQL can be read\n"), world.out());
+        assertEquals(3, world.run("", "explain"));
+        assertTrue(world.out().contains("This command cannot reach a and c, and has no majority.\n"), world.out());
     }
 
     @Test
@@ -163,12 +167,13 @@ class ExplainCommandTest {
         assertEquals(2, world.run("", "explain"));
         assertEquals("""
                 Cluster batman has NO PRIMARY. Writes fail.
-                  a  cannot lead: does not answer
-                  b  cannot lead: 9000 bytes behind, maximum_lag_on_failover is 1000
-                  c  cannot lead: 5000 bytes behind, maximum_lag_on_failover is 1000
+                  b cannot lead: 9000 bytes behind, maximum_lag_on_failover is 1000.
+                  c cannot lead: 5000 bytes behind, maximum_lag_on_failover is 1000.
+                What is wrong:
+                  a is unreachable from here: the answer from http://a:8008/patroni is not a status document.
                 To do:
-                  start a, which loses nothing: systemctl start matriarch (on a)
-                  or promote c, which loses the last 5000 bytes of the log: matriarch failover batman --candidate c --plan
+                  start a if it is down, which loses nothing: systemctl start matriarch (on a)
+                  or see what a promotion of c would lose: matriarch failover batman --candidate c --plan
                 """, world.out());
     }
 }

@@ -4,14 +4,18 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
-import io.matriarch.cluster.PostgresRole;
+import io.matriarch.doctor.FactsDocument;
 import io.matriarch.doctor.Finding;
+import io.matriarch.doctor.MemberFacts;
+import io.matriarch.explain.Assessment;
+import io.matriarch.explain.Assessor;
+import io.matriarch.explain.MemberStatus;
+import io.matriarch.explain.Observations;
+import io.matriarch.explain.Survey;
 import io.matriarch.ha.PeerReport;
-import io.matriarch.ha.StandbyCluster;
 import io.matriarch.ha.Succession;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.PeerReports;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -31,14 +35,21 @@ import java.util.TreeMap;
  * @param findings of the doctor; empty when that was not asked
  * @param zone     of the operator
  * @param dated    whether moments are told as {@code 2026-12-22T03:04:10Z}, for a program that shows them in the zone of its reader
+ * @param survey   what the members report beyond their roles and WAL positions
  */
 public record Evidence(String cluster, ClusterView view, boolean current, Map<MemberName, PeerReport> reports, List<JournalEvent> events,
-                       List<Finding> findings, Instant now, ZoneId zone, boolean dated) {
+                       List<Finding> findings, Instant now, ZoneId zone, boolean dated, Survey survey) {
 
     /** All answers are of one moment. */
     private static final Tick NOW = new Tick(0);
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
     private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
+
+    /** Creates evidence without a survey. */
+    public Evidence(String cluster, ClusterView view, boolean current, Map<MemberName, PeerReport> reports, List<JournalEvent> events,
+                    List<Finding> findings, Instant now, ZoneId zone, boolean dated) {
+        this(cluster, view, current, reports, events, findings, now, zone, dated, Survey.NONE);
+    }
 
     /**
      * Reads what was answered.
@@ -49,22 +60,48 @@ public record Evidence(String cluster, ClusterView view, boolean current, Map<Me
                               Instant now, ZoneId zone) {
         Map<MemberName, PeerReport> reports = new TreeMap<>();
         documents.forEach((name, document) -> PeerReports.parse(document, NOW).ifPresent(report -> reports.put(name, report)));
-        return new Evidence(cluster, view, current, reports, events, List.of(), now, zone, false);
+        Map<MemberName, MemberStatus> statuses = new TreeMap<>();
+        reports.keySet().forEach(name -> MemberStatus.of(PlanGround.document(documents.get(name))).ifPresent(status -> statuses.put(name, status)));
+        return new Evidence(cluster, view, current, reports, events, List.of(), now, zone, false, Survey.of(statuses));
+    }
+
+    /** Returns the same evidence with another survey. */
+    public Evidence withSurvey(Survey other) {
+        return new Evidence(cluster, view, current, reports, events, findings, now, zone, dated, other);
+    }
+
+    /** Adds the members' answers to {@code GET /doctor} to the survey. */
+    public Evidence withFacts(Map<MemberName, String> answers) {
+        Map<MemberName, MemberFacts> facts = new TreeMap<>();
+        answers.forEach((name, answer) -> {
+            if (PlanGround.document(answer).get("facts") instanceof Map<?, ?> document) {
+                facts.put(name, FactsDocument.read(MemberFacts.class, document));
+            }
+        });
+        return withSurvey(survey.withFacts(facts));
+    }
+
+    public Assessment assessment() {
+        return Assessor.assess(observations());
+    }
+
+    private Observations observations() {
+        return new Observations(cluster, view, current, reports, survey, events, findings, now);
     }
 
     /** The same with what the doctor has found. */
     public Evidence with(List<Finding> found) {
-        return new Evidence(cluster, view, current, reports, events, found, now, zone, dated);
+        return new Evidence(cluster, view, current, reports, events, found, now, zone, dated, survey);
     }
 
     /** The same for a program that shows moments in the zone of its reader. */
     public Evidence asDated() {
-        return new Evidence(cluster, view, current, reports, events, findings, now, zone, true);
+        return new Evidence(cluster, view, current, reports, events, findings, now, zone, true, survey);
     }
 
     /** The same for a reader in a zone. */
     public Evidence in(ZoneId other) {
-        return new Evidence(cluster, view, current, reports, events, findings, now, other, false);
+        return new Evidence(cluster, view, current, reports, events, findings, now, other, false, survey);
     }
 
     public Optional<MemberName> leader() {
@@ -73,8 +110,7 @@ public record Evidence(String cluster, ClusterView view, boolean current, Map<Me
 
     /** Whether the holder of the lock is the primary. A standby leader is known by its lock alone, which proves nothing without a majority. */
     public boolean works() {
-        return leader().map(reports::get).filter(PeerReport::running).filter(report -> report.role() == PostgresRole.PRIMARY
-                || (current && (report.role() == PostgresRole.STANDBY_LEADER || StandbyCluster.of(view.config().document()).isPresent()))).isPresent();
+        return observations().primary().isPresent();
     }
 
     public Succession.Outlook outlook() {
@@ -88,11 +124,5 @@ public record Evidence(String cluster, ClusterView view, boolean current, Map<Me
         }
         boolean today = at.atZone(zone).toLocalDate().equals(now.atZone(zone).toLocalDate());
         return (today ? CLOCK : DATE).format(at.atZone(zone));
-    }
-
-    static String seconds(Duration time) {
-        long seconds = time.toSeconds();
-        return seconds < 60 ? String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0)
-                : seconds < 7200 ? seconds / 60 + " min " + seconds % 60 + " s" : seconds / 3600 + " h " + seconds % 3600 / 60 + " min";
     }
 }

@@ -1,13 +1,18 @@
 package io.matriarch.rest;
 
 import io.matriarch.cluster.JournalEvent;
-import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
-import io.matriarch.ha.PeerReport;
+import io.matriarch.explain.Assessment;
+import io.matriarch.explain.ExplainText;
+import io.matriarch.explain.LeaderChange;
+import io.matriarch.explain.LeaderChanges;
+import io.matriarch.explain.Messages;
+import io.matriarch.ha.Rule;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /** One change of the leader over all members, and one member with what happened to it. Pure. */
@@ -26,56 +31,60 @@ public final class ExplanationOfPast {
      * @param number 1 for the last change of the leader, 2 for the one before
      */
     public static List<String> failover(Evidence seen, int number) {
-        List<Outage> changes = Outage.in(seen.events()).stream().filter(Outage::isFailover).toList();
+        List<LeaderChange> changes = LeaderChanges.in(seen.events()).stream().filter(LeaderChange::isFailover).toList();
         if (number > changes.size()) {
             return List.of("The journals of the members have " + (changes.isEmpty() ? "no change of the leader" : "no older change of the leader")
                     + ". See all timelines: matriarch history " + seen.cluster());
         }
-        Outage change = changes.get(changes.size() - number);
+        LeaderChange change = changes.get(changes.size() - number);
         String from = change.from().map(MemberName::value).orElse("nobody");
         List<String> lines = new ArrayList<>();
         lines.add((change.isPlanned() ? "Switchover" : "Failover") + " of " + DAY.format(change.ended().atZone(seen.zone())) + ": " + from + " -> " + change.to()
-                + ", no write acknowledged for about " + Evidence.seconds(change.length()));
+                + ", no write acknowledged for " + Messages.length(change));
         if (!change.isPlanned()) {
             lines.add("  " + MOMENT.format(change.began().atZone(seen.zone())) + "  " + from + "  last sign of it as the leader");
         }
         lines.addAll(told(seen, change.events()));
         seen.view().members().keySet().stream().filter(name -> !name.equals(change.to()) && !change.from().equals(Optional.of(name)))
-                .forEach(name -> lines.add("Why not " + name + ": " + change.whyNot(name) + "."));
-        lines.add("Why " + from + " went: " + change.cause() + ".");
-        lines.add(change.loss());
+                .forEach(name -> lines.add("Why not " + name + ": " + whyNot(change, name) + "."));
+        lines.add("Why " + from + " went: " + Messages.cause(change) + ".");
+        lines.add(Messages.loss(change.loss()));
         return lines;
+    }
+
+    /** Returns why another member did not take over. */
+    private static String whyNot(LeaderChange change, MemberName other) {
+        List<JournalEvent> events = change.events();
+        if (events.stream().anyMatch(event -> LeaderChanges.is(event, Rule.HAND_OVER, Rule.HAND_OVER_TO_ELECT, Rule.HAND_OVER_TO_VOTER, Rule.HAND_OVER_STANDBY))) {
+            return "the lock was handed to " + change.to() + ", without a race";
+        }
+        Optional<JournalEvent> own = events.stream().filter(event -> event.member().equals(other)
+                && LeaderChanges.is(event, Rule.RACE_NOT_ALLOWED, Rule.RACE_NOT_HEALTHIEST)).findFirst();
+        if (own.isPresent()) {
+            return own.get().facts().get("notes") instanceof List<?> notes && !notes.isEmpty() ? String.valueOf(notes.get(0)) : own.get().text();
+        }
+        if (events.stream().anyMatch(event -> event.member().equals(other) && LeaderChanges.is(event, Rule.ACQUIRE))) {
+            return "it was eligible too, but " + change.to() + " took the lock first";
+        }
+        Optional<String> seen = events.stream().filter(event -> event.member().equals(change.to())).map(event -> event.facts().get("others"))
+                .filter(Map.class::isInstance).map(others -> ((Map<?, ?>) others).get(other.value())).filter(String.class::isInstance).map(String.class::cast)
+                .reduce((first, second) -> second);
+        return seen.map(position -> position.equals("silent") ? "it did not answer" : position.equals("stopped") ? "its PostgreSQL did not run"
+                : "it was at " + position + ", and " + change.to() + " took the lock first").orElse("not known");
     }
 
     /** What a member does and why, and what keeps it from leading. */
     public static Explanation member(Evidence seen, MemberName name) {
-        Member member = seen.view().members().get(name);
-        PeerReport report = seen.reports().get(name);
-        List<String> lines = new ArrayList<>();
-        boolean leads = seen.works() && seen.leader().equals(Optional.of(name));
-        Optional<String> obstacle = Optional.ofNullable(seen.outlook().obstacles().get(name));
-        if (report == null) {
-            lines.add(name + " does not answer" + member.record().apiUrl().map(url -> " at " + url).orElse("") + ". It was: " + member.record().state() + ".");
-        } else if (leads) {
-            lines.add(name + " leads cluster " + seen.cluster() + ".");
-        } else {
-            lines.add(name + " is a replica: " + member.record().replicationState().orElse(member.record().state()) + ".");
-            lines.add(obstacle.map(why -> "It cannot lead: " + why + ".").orElse("It can lead when the leader lock is free."));
-        }
-        if (member.record().extra().get("problem") instanceof String problem) {
-            lines.add("Its problem: " + problem);
-        }
+        Assessment assessment = seen.assessment();
+        List<String> problems = new ExplainText(assessment, seen::time).problemsOf(name);
+        List<String> lines = new ArrayList<>(new Messages(assessment, seen::time).role(name));
+        lines.addAll(problems);
         List<JournalEvent> own = seen.events().stream().filter(event -> event.member().equals(name)).toList();
         if (!own.isEmpty()) {
             lines.add("Its last events:");
             lines.addAll(told(seen, own.subList(Math.max(0, own.size() - EVENTS), own.size())));
         }
-        List<String> deeds = Explanation.deeds(seen, name);
-        if (!deeds.isEmpty()) {
-            lines.add("To do:");
-            lines.addAll(deeds);
-        }
-        return new Explanation(lines, !seen.works() ? 2 : report != null && deeds.isEmpty() ? 0 : 1);
+        return new Explanation(lines, assessment.exitCode() > 1 ? assessment.exitCode() : problems.isEmpty() ? 0 : 1);
     }
 
     private static List<String> told(Evidence seen, List<JournalEvent> events) {

@@ -33,7 +33,7 @@ public final class ExplanationWithoutStore {
         boolean leads = PostgresRole.PRIMARY.wire().equals(status.get("role")) && "running".equals(status.get("state"));
         List<String> lines = new ArrayList<>();
         lines.add("The store of cluster " + cluster + " cannot be read" + (leads ? ", and " + name + " still is the primary." : ", and " + name
-                + " is no primary. Nobody can take over."));
+                + " is not the primary. It is UNKNOWN whether another member is."));
         lines.add("  " + name + "  " + status.get("state") + ", " + status.get("role") + (status.get("dcs_last_seen") instanceof Number seen && seen.longValue() > 0
                 ? ", last read the store at " + TIME.format(Instant.ofEpochSecond(seen.longValue()).atZone(zone)) : ""));
         List<JournalEvent> known = JournalEvent.parseAll(events);
@@ -44,7 +44,7 @@ public final class ExplanationWithoutStore {
         }
         lines.add("To do:");
         lines.add("  bring the store back: " + why);
-        return new Explanation(lines, leads ? 1 : 2);
+        return new Explanation(lines, leads ? 1 : 3);
     }
 
     private static Map<?, ?> object(String text) {

@@ -1,6 +1,7 @@
 package io.matriarch.rest;
 
 import io.matriarch.cluster.JournalEvent;
+import io.matriarch.explain.LeaderChanges;
 import io.matriarch.ha.Rule;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +47,7 @@ record PastSwitchovers(List<Duration> times) {
     }
 
     private static Duration gap(List<JournalEvent> events, JournalEvent stop, JournalEvent next) {
-        Optional<Instant> drained = Outage.drained(events, Optional.of(stop.member()), stop.at());
+        Optional<Instant> drained = LeaderChanges.drained(events, Optional.of(stop.member()), stop.at());
         if (drained.isPresent()) {
             return Duration.between(drained.get(), next.at());
         }

@@ -10,6 +10,7 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Tags;
 import io.matriarch.config.DynamicNumber;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.HaMemory.Asked;
 import io.matriarch.ha.HaMemory.Purpose;
 import java.time.Duration;
@@ -63,6 +64,18 @@ public final class Succession {
     public record Outlook(List<MemberName> successors, Map<MemberName, String> obstacles, Optional<Cost> cost) {
     }
 
+    /** Why a member would not lead, as a kind for programs and as a clause for people. */
+    @Internal
+    public record Obstacle(Kind kind, String text) {
+
+        public enum Kind { UNREACHABLE, NOT_RUNNING, PAUSED, NOFAILOVER, WATCHDOG, LAG, NOT_SYNCHRONOUS, MISSING_VOTES, OTHER }
+    }
+
+    /** An outlook with the kind of each obstacle. */
+    @Internal
+    public record Prediction(Outlook outlook, Map<MemberName, Obstacle> obstacles) {
+    }
+
     /**
      * The price of a failover.
      *
@@ -87,6 +100,11 @@ public final class Succession {
      * @param answers of the members that answer
      */
     public static Outlook without(Optional<MemberName> lost, ClusterView view, Map<MemberName, PeerReport> answers, Tick now, Instant wall) {
+        return predict(lost, view, answers, now, wall).outlook();
+    }
+
+    /** Returns the same as {@link #without}, with typed obstacles. */
+    public static Prediction predict(Optional<MemberName> lost, ClusterView view, Map<MemberName, PeerReport> answers, Tick now, Instant wall) {
         Map<MemberName, PeerReport> left = new TreeMap<>();
         answers.forEach((name, answer) -> left.put(name, answer.to(now, Optional.empty())));
         Optional<PeerReport> last = lost.map(left::remove);
@@ -105,15 +123,17 @@ public final class Succession {
     }
 
     /** @param last answer of the one that is lost */
-    private Outlook outlook(Optional<PeerReport> last) {
+    private Prediction outlook(Optional<PeerReport> last) {
         List<MemberName> successors = new ArrayList<>();
-        Map<MemberName, String> obstacles = new LinkedHashMap<>();
+        Map<MemberName, Obstacle> obstacles = new LinkedHashMap<>();
         for (Member member : view.members().values()) {
             if (!lost.equals(Optional.of(member.name()))) {
                 obstacle(member).ifPresentOrElse(why -> obstacles.put(member.name(), why), () -> successors.add(member.name()));
             }
         }
-        return new Outlook(successors, obstacles, successors.stream().findFirst().map(first -> cost(view.members().get(first), last)));
+        Map<MemberName, String> texts = new LinkedHashMap<>();
+        obstacles.forEach((name, obstacle) -> texts.put(name, obstacle.text()));
+        return new Prediction(new Outlook(successors, texts, successors.stream().findFirst().map(first -> cost(view.members().get(first), last))), obstacles);
     }
 
     private Cost cost(Member successor, Optional<PeerReport> last) {
@@ -137,16 +157,16 @@ public final class Succession {
     }
 
     /** Empty when the member would take the lock, and be promoted. */
-    private Optional<String> obstacle(Member member) {
+    private Optional<Obstacle> obstacle(Member member) {
         PeerReport answer = answers.get(member.name());
         if (answer == null) {
-            return Optional.of("does not answer");
+            return Optional.of(new Obstacle(Obstacle.Kind.UNREACHABLE, "does not answer"));
         }
         if (!answer.running()) {
-            return Optional.of("its PostgreSQL does not run: " + member.record().state());
+            return Optional.of(new Obstacle(Obstacle.Kind.NOT_RUNNING, "its PostgreSQL does not run: " + member.record().state()));
         }
         if (view.isPaused()) {
-            return Optional.of("management is paused");
+            return Optional.of(new Obstacle(Obstacle.Kind.PAUSED, "management is paused"));
         }
         Observation seen = seenBy(member, answer);
         Decision decision = Decider.decide(seen);
@@ -157,31 +177,32 @@ public final class Succession {
     }
 
     /** With synchronous replication the one that has taken the lock needs votes. */
-    private Optional<String> missingVotes(Observation seen) {
+    private Optional<Obstacle> missingVotes(Observation seen) {
         Facts facts = new Facts(seen, seen.memory());
         Optional<SyncState> key = Election.key(facts).filter(k -> !k.leader().equals(Optional.of(facts.me())));
         Set<MemberName> voters = new TreeSet<>(key.map(SyncState::standbys).orElse(Set.of()));
         long votes = voters.stream().filter(answers::containsKey).count();
-        return key.filter(k -> votes <= k.quorum()).map(k -> "of " + voters + " " + (k.quorum() + 1)
-                + " have to say that no commit is lost, and " + votes + (votes == 1 ? " answers" : " answer"));
+        return key.filter(k -> votes <= k.quorum()).map(k -> new Obstacle(Obstacle.Kind.MISSING_VOTES, "of " + voters + " " + (k.quorum() + 1)
+                + " have to say that no commit is lost, and " + votes + (votes == 1 ? " answers" : " answer")));
     }
 
-    private String reason(PeerReport answer, Observation seen, Decision decision) {
+    private Obstacle reason(PeerReport answer, Observation seen, Decision decision) {
         HaSettings settings = seen.settings();
         long behind = view.status().optime().value() - answer.position().value();
         if (settings.nofailover()) {
-            return "tag nofailover";
+            return new Obstacle(Obstacle.Kind.NOFAILOVER, "tag nofailover");
         }
         if (answer.watchdogFailed()) {
-            return "its watchdog cannot be used";
+            return new Obstacle(Obstacle.Kind.WATCHDOG, "its watchdog cannot be used");
         }
         if (behind > settings.maximumLagOnFailover()) {
-            return behind + " bytes behind, maximum_lag_on_failover is " + settings.maximumLagOnFailover();
+            return new Obstacle(Obstacle.Kind.LAG, behind + " bytes behind, maximum_lag_on_failover is " + settings.maximumLagOnFailover());
         }
         if (view.sync().filter(key -> settings.sync().isOn() && !Election.isNamed(key, settings.me())).isPresent()) {
-            return "not synchronous";
+            return new Obstacle(Obstacle.Kind.NOT_SYNCHRONOUS, "not synchronous");
         }
-        return missingVotes(seen).orElseGet(() -> decision.notes().stream().findFirst().map(Decision.Note::text).orElse(decision.reason()));
+        return missingVotes(seen).orElseGet(() -> new Obstacle(Obstacle.Kind.OTHER,
+                decision.notes().stream().findFirst().map(Decision.Note::text).orElse(decision.reason())));
     }
 
     private Observation seenBy(Member member, PeerReport answer) {

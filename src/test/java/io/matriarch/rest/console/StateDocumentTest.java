@@ -62,7 +62,7 @@ class StateDocumentTest {
         cluster.failover();
         cluster.servedBy = "node2";
         Map<String, Object> document = assertDocument("failover");
-        assertEquals("node1 stopped renewing the leader lock", part(document, "leader").get("why"));
+        assertEquals("node1 stopped renewing the leader lock for an unknown reason", part(document, "leader").get("why"));
         assertEquals(List.of(List.of("node1", "2026-12-21T09:30:00Z"), List.of("null", "2026-12-22T03:04:08.102Z"), List.of("node2", "2026-12-22T03:04:10.731Z")),
                 ((List<?>) document.get("strip")).stream().map(Map.class::cast).map(period -> List.of(String.valueOf(period.get("primary")), period.get("from"))).toList());
     }
@@ -91,7 +91,7 @@ class StateDocumentTest {
         cluster.replica("node1", ClusterFixture.END);
         cluster.event("2026-12-22T03:04:09.000", "node1", "FENCE_STORE_UNREACHABLE", "the store does not answer: PostgreSQL was stopped", Map.of());
         Map<String, Object> document = assertDocument("no-quorum");
-        assertEquals("The agents of cluster main have no majority, so it has no primary. Writes fail.", part(document, "verdict").get("sentence"));
+        assertEquals("Cluster main has NO PRIMARY. Writes fail.", part(document, "verdict").get("sentence"));
     }
 
     /** Two of three agents are gone, or this one is cut off: it cannot tell which. */
@@ -102,9 +102,11 @@ class StateDocumentTest {
         cluster.servedBy = "node3";
         cluster.silent("node1", "node2");
         cluster.node("node3").status.remove("replication_state");
+        cluster.node("node3").status.put("cluster_unlocked", true);
         cluster.event("2026-12-22T03:04:11.000", "node3", "STORE_UNREACHABLE", "the store does not answer", Map.of());
         Map<String, Object> document = assertDocument("alone");
-        assertEquals("node3 does not reach node1 and node2. Unless the others have a majority, cluster main has no primary.", part(document, "verdict").get("sentence"));
+        assertEquals("It is UNKNOWN whether cluster main accepts writes. node3 cannot reach node1 and node2, and has no majority.",
+                part(document, "verdict").get("sentence"));
         assertEquals("node3 cannot reach a majority of the agents; what follows is of 2026-12-22T03:04:08Z.", part(document, "view").get("sentence"));
     }
 
@@ -145,13 +147,33 @@ class StateDocumentTest {
     }
 
     @Test
+    void noSuccessorIsPredictedIfNoMajorityWouldBeLeft() {
+        cluster.silent("node3");
+        Map<?, ?> next = part(cluster.document(), "next");
+
+        assertEquals(List.of(), next.get("successors"));
+        assertEquals("no", next.get("majority"));
+    }
+
+    @Test
+    void aCriticalFindingIsNeverUnderAllIsWell() {
+        cluster.node("node1").findings.add(Map.of("id", "archive-fails", "severity", "critical", "member", "node1", "meaning", "The archiver fails.",
+                "remedy", "Read the PostgreSQL log."));
+        Map<?, ?> verdict = part(cluster.document(), "verdict");
+
+        assertEquals("degraded", verdict.get("level"));
+        assertEquals(List.of("node1: The archiver fails."), verdict.get("lines"));
+    }
+
+    @Test
     void aMemberWhoseKeyHasExpiredIsStillMissed() {
         cluster.event("2026-12-22T01:00:00.000", "node3", "FOLLOW", "follows node1", Map.of());
+        cluster.silent("node3");
         cluster.nodes.remove("node3");
         Map<String, Object> document = cluster.document();
 
         assertEquals("degraded", part(document, "verdict").get("level"));
-        assertTrue(part(document, "verdict").get("to_do").toString().contains("bring node3 back"), document::toString);
+        assertTrue(part(document, "verdict").get("to_do").toString().contains("start node3 if it is down, which loses nothing, command=systemctl start matriarch, on=node3"), document::toString);
         assertEquals(false, member(document, "node3").get("answers"));
         assertEquals(0, part(document, "group").get("may_fail"));
     }
@@ -162,7 +184,8 @@ class StateDocumentTest {
         cluster.replica("node1", ClusterFixture.END);
         cluster.primary("node2");
 
-        assertEquals("node1 is cut off from the store. node2 says that it is the primary.", part(cluster.document(), "verdict").get("sentence"));
+        assertEquals("It is UNKNOWN whether cluster main accepts writes. node2 reports that it is the primary, but its leader lock cannot be confirmed from here.",
+                part(cluster.document(), "verdict").get("sentence"));
     }
 
     @Test

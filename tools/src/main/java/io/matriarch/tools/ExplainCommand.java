@@ -4,6 +4,10 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.explain.Assessment;
+import io.matriarch.explain.AssessmentDocument;
+import io.matriarch.explain.Assessor;
+import io.matriarch.explain.Observations;
 import io.matriarch.rest.Diagnosis;
 import io.matriarch.rest.Evidence;
 import io.matriarch.rest.Explanation;
@@ -17,17 +21,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code explain}: whether a cluster works, why, who would lead next, and what to do. */
 @Command(name = "explain", description = "Say whether a cluster works, why, who would lead next, and what to do. Works without a majority, too.",
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:all is well", "1:it works, and something is to be done", "2:there is no primary"},
+        exitCodeList = {"0:all is well", "1:it works, and something is to be done", "2:there is no primary",
+            "3:it is unknown from here whether writes are accepted"},
         footer = "%nExample: ${COMMAND-FULL-NAME} failover")
 final class ExplainCommand implements Callable<Integer> {
 
@@ -44,6 +51,10 @@ final class ExplainCommand implements Callable<Integer> {
         "NODE: what that member does, and what keeps it from leading.", "CLUSTER_NAME: another cluster than the 'scope' of the configuration."})
     private List<String> about = List.of();
 
+    @Option(names = {"--format", "-f"}, paramLabel = "FORMAT", converter = OutputFormat.Converter.class, defaultValue = "pretty",
+            description = "Output format of the whole cluster: pretty or json.")
+    private OutputFormat format;
+
     @Mixin
     HelpOption help;
 
@@ -53,6 +64,9 @@ final class ExplainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (format != OutputFormat.PRETTY && format != OutputFormat.JSON) {
+            throw new UsageError("--format " + format + " is not supported by explain. Use pretty or json.");
+        }
         Optional<String> first = about.stream().findFirst();
         int number = about.size() < 2 ? 1 : number(about.get(1));
         boolean failover = first.filter(FAILOVER::equals).isPresent();
@@ -62,10 +76,10 @@ final class ExplainCommand implements Callable<Integer> {
             try {
                 known = session.store().readKnown();
             } catch (CtlError silent) {
-                return ofOwnAgent(session, silent);
+                return format == OutputFormat.JSON ? withoutStore(session, silent) : ofOwnAgent(session, silent);
             }
             Optional<MemberName> member = first.filter(name -> !name.isEmpty() && name.indexOf('/') < 0).map(MemberName::new)
-                    .filter(name -> known.view().member(name).isPresent());
+                    .filter(name -> known.view().member(name).isPresent() || Observations.hasSlot(known.view(), name));
             if (failover || named || first.isEmpty() || member.isPresent()) {
                 return explain(session, known, failover ? Optional.of(number) : Optional.empty(), failover ? Optional.empty() : member);
             }
@@ -73,6 +87,16 @@ final class ExplainCommand implements Callable<Integer> {
         try (CtlSession session = CtlSession.open(root, first)) {
             return explain(session, session.store().readKnown(), Optional.empty(), Optional.empty());
         }
+    }
+
+    private int withoutStore(CtlSession session, CtlError silent) {
+        LOG.warn("the store cannot be read: {}", silent.getMessage());
+        return print(session, Assessor.assess(Observations.none(session.cluster(), root.context().clock().instant())));
+    }
+
+    private static int print(CtlSession session, Assessment assessment) {
+        session.terminal().line(PythonJson.write(AssessmentDocument.of(assessment)));
+        return assessment.exitCode();
     }
 
     /** The agent of this node remembers what it has read. */
@@ -102,9 +126,13 @@ final class ExplainCommand implements Callable<Integer> {
     }
 
     private int explain(CtlSession session, ClusterAccess.Known known, Optional<Integer> failover, Optional<MemberName> member) {
+        if (format == OutputFormat.JSON && (failover.isPresent() || member.isPresent())) {
+            throw new UsageError("--format json describes the whole cluster. Leave out '" + about.get(0) + "'.");
+        }
         ClusterView view = known.view();
         MemberApi api = session.api();
-        MemberAnswers status = new MemberAnswers(view, api, "patroni");
+        Map<String, String> errors = new ConcurrentHashMap<>();
+        MemberAnswers status = new MemberAnswers(view, recording(api, errors), "patroni");
         List<JournalEvent> events = EventsOfMembers.read(session, view, api, Optional.empty());
         Map<MemberName, String> documents = new TreeMap<>(status.within(STATUS));
         view.leader().map(LeaderLock::holder).filter(holder -> known.current() && !documents.containsKey(holder))
@@ -117,11 +145,30 @@ final class ExplainCommand implements Callable<Integer> {
         }
         if (!documents.isEmpty()) { // a full disk or a cut link shows in no status. Asked afterwards, since its looks would delay that
             Map<MemberName, String> facts = new MemberAnswers(view, api, "doctor").within(DoctorCommand.FACTS);
-            seen = seen.with(Diagnosis.of(session.cluster(), view, documents, facts, now).findings());
+            seen = seen.with(Diagnosis.of(session.cluster(), view, documents, facts, now).findings()).withFacts(facts);
+        }
+        Map<MemberName, String> reasons = new TreeMap<>();
+        view.members().forEach((name, key) -> key.record().apiUrl().ifPresent(url -> reasons.put(name,
+                documents.containsKey(name) ? "the answer from " + url + " is not a status document" : errors.getOrDefault(url, "timeout at " + url))));
+        seen = seen.withSurvey(seen.survey().withErrors(reasons));
+        if (format == OutputFormat.JSON) {
+            return print(session, seen.assessment());
         }
         Explanation told = member.isPresent() ? ExplanationOfPast.member(seen, member.get()) : Explanation.of(seen);
         told.lines().forEach(session.terminal()::line);
         session.store().remark().ifPresent(session.terminal()::line);
         return told.exitCode();
+    }
+
+    /** Returns an API that records the error of each failed request by URL. */
+    private static MemberApi recording(MemberApi api, Map<String, String> errors) {
+        return (method, url, path, body) -> {
+            try {
+                return api.send(method, url, path, body);
+            } catch (IOException e) {
+                errors.put(url, e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage());
+                throw e;
+            }
+        };
     }
 }

@@ -28,12 +28,6 @@ final class GroupDocument {
                 .orElseGet(() -> Optional.ofNullable(answers.get(servedBy)).map(MemberAnswer::group).orElse(List.of()));
     }
 
-    /** The voters that do not answer although all members do: witnesses, and members whose key has expired. */
-    List<String> absent() {
-        return answers.keySet().containsAll(view.members().keySet())
-                ? known.stream().filter(peer -> peer.answers().equals(Optional.of(false))).map(this::name).toList() : List.of();
-    }
-
     /** The name of a voter's member, or else its address. One silent voter and one silent member are the same node. */
     private String name(GroupPeer peer) {
         List<MemberName> silent = Stream.concat(view.members().keySet().stream(), departed.stream()).filter(name -> !answers.containsKey(name)).toList();

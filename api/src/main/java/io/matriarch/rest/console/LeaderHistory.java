@@ -2,7 +2,9 @@ package io.matriarch.rest.console;
 
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
-import io.matriarch.rest.Outage;
+import io.matriarch.explain.LeaderChange;
+import io.matriarch.explain.LeaderChanges;
+import io.matriarch.explain.Messages;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,7 +21,7 @@ final class LeaderHistory {
     private static final String LEADS = "LEADING";
     private static final double MILLIS = 1000.0;
 
-    private final List<Outage> outages;
+    private final List<LeaderChange> outages;
     private final List<Period> periods = new ArrayList<>();
 
     /** @param primary empty while nobody accepted writes */
@@ -35,11 +37,11 @@ final class LeaderHistory {
      * @param sure   whether nobody else can lead since then, where it cannot be seen from here
      */
     LeaderHistory(List<JournalEvent> events, Optional<MemberName> leader, Optional<Instant> lost, boolean sure, Instant now) {
-        this.outages = Outage.in(events);
+        this.outages = LeaderChanges.in(events);
         Optional<Instant> since = first(events, leader);
         Optional<MemberName> who = outages.isEmpty() ? events.stream().filter(event -> event.name().startsWith(LEADS)).map(JournalEvent::member).findFirst().or(() -> leader)
                 : outages.get(0).from();
-        for (Outage outage : outages) {
+        for (LeaderChange outage : outages) {
             since.ifPresent(from -> add(from, outage.began(), outage.from()));
             add(outage.began(), outage.ended(), Optional.empty());
             since = Optional.of(outage.ended());
@@ -68,12 +70,12 @@ final class LeaderHistory {
 
     /** Since when the present leader has led without an interruption; empty when the journals do not reach back so far. */
     Optional<Instant> since(List<JournalEvent> events, MemberName leader) {
-        return last(leader).map(Outage::ended).or(() -> events.stream().filter(event -> event.name().startsWith(LEADS)).findFirst()
+        return last(leader).map(LeaderChange::ended).or(() -> events.stream().filter(event -> event.name().startsWith(LEADS)).findFirst()
                 .filter(event -> event.member().equals(leader)).map(JournalEvent::at));
     }
 
     /** What made a member lead, or lead again. */
-    Optional<Outage> last(MemberName leader) {
+    Optional<LeaderChange> last(MemberName leader) {
         return outages.isEmpty() ? Optional.empty() : Optional.of(outages.get(outages.size() - 1)).filter(outage -> outage.to().equals(leader));
     }
 
@@ -92,10 +94,10 @@ final class LeaderHistory {
     /** The newest first. Those after which the same member led again have no number: {@code explain failover} does not count them. */
     List<Map<String, Object>> outages() {
         List<Map<String, Object>> documents = new ArrayList<>();
-        List<Outage> newest = new ArrayList<>(outages);
+        List<LeaderChange> newest = new ArrayList<>(outages);
         Collections.reverse(newest);
         int number = 0;
-        for (Outage outage : newest) {
+        for (LeaderChange outage : newest) {
             Map<String, Object> document = new LinkedHashMap<>();
             document.put("n", outage.isFailover() ? ++number : null);
             document.put("began", outage.began().toString());
@@ -104,8 +106,9 @@ final class LeaderHistory {
             document.put("to", outage.to().value());
             document.put("planned", outage.isPlanned());
             document.put("seconds", outage.length().toMillis() / MILLIS);
-            document.put("cause", outage.cause());
-            document.put("loss", outage.loss());
+            document.put("lower_bound", outage.lowerBound());
+            document.put("cause", Messages.cause(outage));
+            document.put("loss", Messages.loss(outage.loss()));
             documents.add(document);
         }
         return documents;

@@ -1,13 +1,14 @@
 package io.matriarch.rest.console;
 
 import io.matriarch.cluster.ClusterView;
-import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
-import io.matriarch.ha.SlotName;
+import io.matriarch.explain.Assessment;
+import io.matriarch.explain.Assessment.MemberState;
+import io.matriarch.ha.Succession.Obstacle;
 import io.matriarch.rest.ClusterDocument;
 import io.matriarch.rest.ClusterMode;
 import java.util.LinkedHashMap;
@@ -25,13 +26,12 @@ final class MemberDocuments {
 
     private final Snapshot snapshot;
     private final ClusterView view;
-    private final Map<MemberName, String> obstacles;
+    private final Assessment assessment;
 
-    /** @param obstacles what keeps members from leading */
-    MemberDocuments(Snapshot snapshot, Map<MemberName, String> obstacles) {
+    MemberDocuments(Snapshot snapshot, Assessment assessment) {
         this.snapshot = snapshot;
         this.view = snapshot.seen().view();
-        this.obstacles = obstacles;
+        this.assessment = assessment;
     }
 
     List<Map<String, Object>> all() {
@@ -42,13 +42,7 @@ final class MemberDocuments {
 
     /** The members whose key has expired, for as long as their replication slots are kept: their cards stay in place. */
     List<MemberName> departed() {
-        return snapshot.seen().events().stream().map(JournalEvent::member).distinct()
-                .filter(name -> view.member(name).isEmpty() && view.status().retainSlots().contains(SlotName.of(name))).toList();
-    }
-
-    /** The members whose lag keeps them from leading. */
-    List<MemberName> lagging() {
-        return obstacles.keySet().stream().filter(name -> obstacles.get(name).contains("maximum_lag_on_failover")).toList();
+        return assessment.members().stream().map(MemberState::name).filter(name -> view.member(name).isEmpty()).toList();
     }
 
     private Map<String, Object> document(Member member) {
@@ -65,7 +59,7 @@ final class MemberDocuments {
         document.put("from", source(name).map(MemberName::value).orElse(null));
         document.put("lag_bytes", lag.map(Snapshot.Lag::bytes).orElse(null));
         document.put("lag_seconds", lag.flatMap(Snapshot.Lag::seconds).orElse(null));
-        document.put("lag_forbids", lagging().contains(name));
+        document.put("lag_forbids", Optional.ofNullable(assessment.outlook().obstacles().get(name)).filter(obstacle -> obstacle.kind() == Obstacle.Kind.LAG).isPresent());
         document.put("sync", ClusterMode.isInSync(view, name));
         document.put("timeline", answer.<Object>map(said -> said.status().get("timeline")).orElseGet(() -> member.record().timeline().map(Timeline::value).orElse(null)));
         document.put("host", ClusterDocument.server(member).orElse(null));

@@ -6,6 +6,9 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.Severity;
+import io.matriarch.explain.MemberStatus;
+import io.matriarch.explain.RaftGroup;
+import io.matriarch.explain.Survey;
 import io.matriarch.rest.Evidence;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Puts together what was read and answered. Pure. */
@@ -35,9 +39,33 @@ final class Snapshots {
                     Snapshot.Server server) {
         List<Finding> findings = new ArrayList<>();
         answers.values().forEach(answer -> answer.findings().forEach(finding -> finding(finding).ifPresent(findings::add)));
-        findings.removeIf(finding -> finding.check() == Check.QUORUM_MARGIN); // up to a minute old, where the part on the group is of now
         Evidence seen = Evidence.of(found.cluster(), found.view(), found.current(), texts(answers), events, now, ZoneOffset.UTC).with(findings).asDated();
-        return new Snapshot(seen, answers, lags, found.asOf(), server);
+        return new Snapshot(seen.withSurvey(survey(server.name(), answers)), answers, lags, found.asOf(), server);
+    }
+
+    private static Survey survey(MemberName observer, Map<MemberName, MemberAnswer> answers) {
+        Map<MemberName, MemberStatus> statuses = new TreeMap<>();
+        Map<MemberName, Map<MemberName, Boolean>> reaches = new TreeMap<>();
+        Map<MemberName, RaftGroup.PeerView> views = new TreeMap<>();
+        answers.forEach((name, answer) -> {
+            MemberStatus.of(answer.status()).ifPresent(status -> statuses.put(name, answer.work().map(work -> status.busyWith(work(work))).orElse(status)));
+            answer.reaches().forEach((other, reached) -> reaches.computeIfAbsent(name, key -> new TreeMap<>()).put(new MemberName(other), reached));
+            List<GroupPeer> group = answer.group();
+            if (!group.isEmpty()) {
+                Optional<GroupPeer> self = group.stream().filter(GroupPeer::self).findFirst();
+                views.put(name, new RaftGroup.PeerView(self.map(GroupPeer::address).orElse(""), self.filter(GroupPeer::leader).isPresent(),
+                        group.stream().collect(Collectors.toMap(GroupPeer::address, peer -> peer.answers().orElse(false), Boolean::logicalOr))));
+            }
+        });
+        return new Survey(Optional.of(observer), statuses, Map.of(), reaches, views.isEmpty() ? RaftGroup.EXTERNAL : RaftGroup.of(views), Map.of());
+    }
+
+    private static MemberStatus.Work work(Map<?, ?> document) {
+        return switch (String.valueOf(document.get("what"))) {
+            case "clone" -> MemberStatus.Work.CLONE;
+            case "rewind" -> MemberStatus.Work.REWIND;
+            default -> MemberStatus.Work.REPLAY;
+        };
     }
 
     /** The status documents, each with the newest positions that any member knows. */

@@ -6,9 +6,13 @@ import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Tags;
+import io.matriarch.explain.Assessment;
+import io.matriarch.explain.Assessment.Situation;
+import io.matriarch.explain.Assessor;
+import io.matriarch.explain.Messages;
+import io.matriarch.explain.Truth;
 import io.matriarch.ha.Succession;
 import io.matriarch.rest.Evidence;
-import io.matriarch.rest.Outage;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -25,7 +29,6 @@ import java.util.stream.Stream;
 public final class StateDocument {
 
     private static final int EVENTS = 50;
-    private static final double MILLIS = 1000.0;
 
     private final Snapshot snapshot;
     private final Evidence seen;
@@ -33,6 +36,8 @@ public final class StateDocument {
     private final boolean works;
     private final Optional<MemberName> leader;
     private final Optional<Instant> lost;
+    private final Assessment assessment;
+    private final Messages messages;
     private final LeaderHistory history;
 
     private StateDocument(Snapshot snapshot) {
@@ -41,8 +46,11 @@ public final class StateDocument {
         this.view = seen.view();
         this.works = seen.works();
         this.leader = seen.leader().filter(name -> works);
-        this.lost = works || Verdict.leaderOfOthers(snapshot).isPresent() ? Optional.empty() : Outage.lastingSince(seen.events()).filter(seen.now()::isAfter);
-        this.history = new LeaderHistory(seen.events(), leader.or(() -> Verdict.leaderOfOthers(snapshot).filter(name -> seen.current())), lost, seen.current(), seen.now());
+        this.assessment = seen.assessment();
+        this.messages = new Messages(assessment, StateDocument::seconds);
+        this.lost = assessment.since();
+        this.history = new LeaderHistory(seen.events(), leader.or(() -> assessment.leader().filter(name -> assessment.situation() == Situation.HOLDER_UNREACHABLE)),
+                lost, assessment.writes().value() == Truth.NO, seen.now());
     }
 
     /** The document as a JSON value. Moments in sentences are written as {@code 2026-12-22T03:04:10Z}. */
@@ -51,8 +59,7 @@ public final class StateDocument {
     }
 
     private Map<String, Object> document() {
-        Succession.Outlook outlook = seen.outlook();
-        MemberDocuments members = new MemberDocuments(snapshot, outlook.obstacles());
+        MemberDocuments members = new MemberDocuments(snapshot, assessment);
         GroupDocument group = new GroupDocument(view, snapshot.answers(), snapshot.server().name(), members.departed());
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("cluster", seen.cluster());
@@ -61,16 +68,15 @@ public final class StateDocument {
         document.put("as_of", snapshot.asOf().toString());
         document.put("version", snapshot.server().version());
         document.put("actions", map("allowed", snapshot.server().refusal().isEmpty(), "why_not", snapshot.server().refusal().orElse(null)));
-        document.put("verdict", new Verdict(snapshot, works ? leader.flatMap(name -> history.since(seen.events(), name)) : lost)
-                .document(members.lagging(), group.absent()));
+        document.put("verdict", Verdict.document(assessment, messages, works ? leader.flatMap(name -> history.since(seen.events(), name)) : lost));
         document.put("view", map("quorum", seen.current(), "sentence", seen.current() ? null : snapshot.server().name() + " cannot reach a majority of the agents"
                 + (snapshot.asOf().equals(Instant.EPOCH) ? "." : "; what follows is of " + seconds(snapshot.asOf()) + ".")));
         document.put("leader", leader.map(name -> map("name", name.value(), "since", history.since(seen.events(), name).map(Instant::toString).orElse(null),
-                "why", history.last(name).map(Outage::cause).orElse(null))).orElse(null));
+                "why", history.last(name).map(Messages::cause).orElse(null))).orElse(null));
         document.put("no_primary_since", seen.current() ? lost.map(Instant::toString).orElse(null) : null);
-        document.put("moving", Verdict.switchover(view).map(request -> map("from", request.leader().or(seen::leader).map(MemberName::value).orElse(null), "to",
+        document.put("moving", Assessor.switchover(view).map(request -> map("from", request.leader().or(seen::leader).map(MemberName::value).orElse(null), "to",
                 request.candidate().map(MemberName::value).orElse(null))).orElse(null));
-        document.put("next", leader.map(name -> next(name, outlook)).orElse(null));
+        document.put("next", leader.map(name -> next()).orElse(null));
         document.put("members", members.all());
         document.put("group", group.document());
         document.put("pause", view.isPaused() ? pause() : null);
@@ -82,17 +88,11 @@ public final class StateDocument {
         return document;
     }
 
-    private Map<String, Object> next(MemberName name, Succession.Outlook outlook) {
-        Optional<Succession.Cost> cost = outlook.cost();
-        List<Map<String, Object>> obstacles = new ArrayList<>();
-        outlook.obstacles().forEach((member, why) -> obstacles.add(map("member", member.value(), "why", why)));
-        long seconds = cost.map(c -> Math.max(1, Math.round(c.outage().toMillis() / MILLIS))).orElse(0L);
-        String sentence = cost.isEmpty() ? "If " + name + " is lost now, nobody can take over."
-                : "If " + name + " is lost now, " + outlook.successors().stream().map(MemberName::value).collect(Collectors.joining(" or ")) + " leads after about "
-                + seconds + " s. " + (cost.get().lossless() ? "No acknowledged commit is lost."
-                : "The commits of the last moments may be lost: replication is asynchronous.");
-        return map("sentence", sentence, "successors", outlook.successors().stream().map(MemberName::value).toList(), "seconds", cost.isEmpty() ? null : seconds,
-                "lossless", cost.map(Succession.Cost::lossless).orElse(null), "obstacles", obstacles);
+    private Map<String, Object> next() {
+        Assessment.Outlook outlook = assessment.outlook();
+        return map("sentence", messages.outlook(), "majority", outlook.majority().word(), "successors", outlook.successors().stream().map(MemberName::value).toList(),
+                "seconds", outlook.cost().map(Messages::seconds).orElse(null), "lossless", outlook.cost().map(Succession.Cost::lossless).orElse(null),
+                "obstacles", outlook.obstacles().entrySet().stream().map(entry -> map("member", entry.getKey().value(), "why", entry.getValue().text())).toList());
     }
 
     private Map<String, Object> pause() {

@@ -7,6 +7,7 @@ const SEVERITIES = {critical: 'down', warning: 'degraded'};
 const FIRST_EVENTS = 5;
 
 export function headline({verdict}) {
+  if (verdict.writes === 'unknown' && verdict.level === 'degraded') return 'Unknown from here';
   if (verdict.level === 'degraded') return verdict.to_do.length ? 'Needs attention' : 'Keep an eye on it';
   return verdict.level === 'fine' ? 'All is well' : 'Act now';
 }
@@ -46,15 +47,17 @@ export const leadership = ({leader, next, outages: [last]}) => !leader ? nothing
     <section class="card">
       <h2>Who leads, and why</h2>
       <p class="figure">${leader.name} ${leader.since ? html`<small>since ${time(leader.since)}</small>` : nothing}</p>
-      <p>${leader.why ? html`Because ${sentence(leader.why)}. Writes stopped for ${duration(last.seconds)}.
+      <p>${leader.why ? html`Because ${sentence(leader.why)}. Writes stopped for ${last.lower_bound ? 'at least ' : ''}${duration(last.seconds)}.
         <button class="link" @click=${async () => (await import('./history.js')).explain(last)}>What happened</button>` : 'The journal knows no other leader before it.'}</p>
     </section>
     <section class="card">
       <h2>If ${leader.name} is lost now</h2>
       ${next.successors.length ? html`
         <p class="figure">${next.successors.join(' or ')} <small>leads after about ${next.seconds} s</small></p>
-        <p>${next.lossless ? 'No acknowledged commit is lost.' : 'The last commits may be lost: replication is asynchronous.'}</p>`
-      : html`<p class="figure alarm">Nobody can take over</p>`}
+        <p>${next.lossless ? 'No acknowledged commit is lost.' : 'The last commits may be lost: replication is asynchronous.'}
+          ${next.majority === 'unknown' ? 'This requires a majority of the store, and it is unknown whether one would be left.' : ''}</p>`
+      : html`<p class="figure alarm">Nobody can take over</p>
+        ${next.majority === 'no' ? html`<p>No majority of the Raft voters would be left.</p>` : nothing}`}
       ${list(next.obstacles.map(obstacle => `Not ${obstacle.member}: ${obstacle.why}`))}
     </section>
   </div>`;

@@ -1,0 +1,147 @@
+package io.matriarch.explain;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.PostgresState;
+import io.matriarch.doctor.Check;
+import io.matriarch.doctor.Words;
+import io.matriarch.explain.Advice.Kind;
+import io.matriarch.explain.Assessment.Outlook;
+import io.matriarch.explain.Assessment.Situation;
+import io.matriarch.ha.Succession.Obstacle;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Chooses the steps for the operator, the safest first. A step that can destroy data needs positive evidence. */
+final class Advisor {
+
+    private static final String START = "systemctl start matriarch";
+    private static final String READ_LOG = "journalctl -u matriarch -n 50";
+    private static final Advice WAIT = Advice.of(Kind.WAIT, "matriarch explain");
+    private static final Advice CHECK_RAFT = Advice.of(Kind.CHECK_RAFT, "matriarch raft status");
+    private static final Advice CHECK_NETWORK = Advice.of(Kind.CHECK_NETWORK, "matriarch doctor");
+
+    private final Observations seen;
+    private final List<Fault> faults;
+    private final Outlook outlook;
+    private final String cluster;
+    private final Set<Advice> steps = new LinkedHashSet<>();
+
+    private Advisor(Observations seen, List<Fault> faults, Outlook outlook) {
+        this.seen = seen;
+        this.faults = faults;
+        this.outlook = outlook;
+        this.cluster = Words.shell(seen.cluster());
+    }
+
+    static List<Advice> advise(Observations seen, Situation situation, List<Fault> faults, Outlook outlook) {
+        Advisor advisor = new Advisor(seen, faults, outlook);
+        advisor.advise(situation);
+        return List.copyOf(advisor.steps);
+    }
+
+    private void advise(Situation situation) {
+        boolean undecided = situation == Situation.HOLDER_UNREACHABLE && seen.missing().contains(seen.holder().orElseThrow());
+        boolean recovers = situation == Situation.PROMOTING || (situation == Situation.NO_LEADER && !outlook.successors().isEmpty());
+        if (undecided || recovers) {
+            steps.add(WAIT);
+        }
+        faults.forEach(this::repair);
+        switch (situation) {
+            case PRIMARY, STANDBY_LEADER, PRIMARY_IMPAIRED, PRIMARY_UNCHECKED -> provideSuccessor();
+            case HOLDER_NOT_READY, PRIMARY_SILENT -> investigate(seen.holder().orElseThrow());
+            case PRIMARY_WITHOUT_LOCK -> steps.add(seen.current() ? WAIT : CHECK_RAFT);
+            case NO_MAJORITY, NOTHING_KNOWN -> steps.add(CHECK_RAFT);
+            case MINORITY -> regainMajority();
+            case NO_LEADER -> provideLeader();
+            case NO_MEMBERS, PROMOTING, HOLDER_UNREACHABLE, UNFENCED -> { }
+        }
+        if (seen.view().isPaused()) {
+            steps.add(Advice.of(Kind.RESUME, "matriarch resume"));
+        }
+    }
+
+    private void repair(Fault fault) {
+        Optional<MemberName> member = fault.member();
+        switch (fault.kind()) {
+            case FINDING -> steps.add(new Advice(Kind.REMEDY, member, Optional.empty(), Optional.empty(), fault.finding()));
+            case UNREACHABLE -> member.ifPresent(name -> steps.add(isLockHolder(name) || (seen.reports().isEmpty() && seen.current()) ? checkAccess(name)
+                    : Advice.about(Kind.START_AGENT, name, START, seen.host(name))));
+            case UNREACHABLE_FROM_HERE -> member.ifPresent(name -> steps.add(checkAccess(name)));
+            case BROKEN_LINK -> {
+                if (faults.stream().flatMap(other -> other.finding().stream()).noneMatch(finding -> finding.check() == Check.NET_PARTIAL)) {
+                    steps.add(CHECK_NETWORK);
+                }
+            }
+            case VOTER_DOWN, NO_MAJORITY -> steps.add(CHECK_RAFT);
+            case NOT_RUNNING, NOT_STREAMING -> member.ifPresent(this::investigate);
+            case DISK_UNCHECKED -> steps.add(WAIT);
+            case REPLAY_PAUSED -> member.ifPresent(name -> steps.add(Advice.about(Kind.RESUME_REPLAY, name,
+                    "matriarch query " + cluster + " --member " + Words.shell(name.value()) + " --command 'SELECT pg_wal_replay_resume()'", Optional.empty())));
+            case REPLAY_BACKLOG, CLONING, REWINDING, TOO_FAR_BEHIND -> { }
+        }
+    }
+
+    /** Returns whether a member holds a current lock, in which case its agent ran a moment ago. */
+    private boolean isLockHolder(MemberName name) {
+        return seen.current() && seen.view().isLockedBy(name);
+    }
+
+    private static Advice checkAccess(MemberName name) {
+        return new Advice(Kind.CHECK_ACCESS, Optional.of(name), Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** Adds a step for a member whose PostgreSQL does not run or stream, unless another fault already explains that. */
+    private void investigate(MemberName name) {
+        if (faults.stream().noneMatch(fault -> fault.member().equals(Optional.of(name))
+                && (fault.kind() == Fault.Kind.FINDING || fault.kind() == Fault.Kind.BROKEN_LINK))) {
+            boolean transitional = seen.status(name).filter(status -> status.problem().isEmpty()
+                    && status.is(PostgresState.STARTING, PostgresState.RESTARTING, PostgresState.STOPPING)).isPresent();
+            steps.add(transitional ? WAIT : Advice.about(Kind.READ_LOG, name, READ_LOG, seen.host(name)));
+        }
+    }
+
+    private void provideSuccessor() {
+        if (!outlook.successors().isEmpty()) {
+            return;
+        }
+        removeTags();
+        blockedBy(Obstacle.Kind.LAG).forEach(name -> steps.add(Advice.about(Kind.RAISE_LAG_LIMIT, name, "matriarch edit-config " + cluster, Optional.empty())));
+        if (steps.isEmpty() && faults.isEmpty() && !seen.view().isPaused()) {
+            boolean tooFew = seen.view().members().size() == 1 || outlook.majority() == Truth.NO;
+            steps.add(new Advice(tooFew ? Kind.ADD_MEMBER : Kind.REMOVE_OBSTACLES, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
+        }
+    }
+
+    private void provideLeader() {
+        if (!outlook.successors().isEmpty()) {
+            return;
+        }
+        removeTags();
+        seen.reports().entrySet().stream().filter(entry -> entry.getValue().running() && !blockedBy(Obstacle.Kind.NOFAILOVER).contains(entry.getKey()))
+                .max(Comparator.comparing(entry -> entry.getValue().position())).map(Map.Entry::getKey).ifPresent(name -> steps.add(Advice.about(Kind.PROMOTE,
+                        name, "matriarch failover " + cluster + " --candidate " + Words.shell(name.value()) + " --plan", Optional.empty())));
+    }
+
+    /**
+     * Mentions the recovery of the Raft group only if the agents that answer confirm that they have no leader and reach none of the others.
+     * Even then the others may be running behind a partition, so the command only prints the help.
+     */
+    private void regainMajority() {
+        boolean confirmed = !seen.reports().isEmpty() && seen.missing().equals(seen.unreachable()) && seen.missing().size() >= seen.reports().size()
+                && seen.reports().keySet().stream().allMatch(name -> seen.status(name).filter(MemberStatus::unlocked).isPresent());
+        steps.add(confirmed && !seen.survey().group().external() ? Advice.of(Kind.RECOVER_GROUP, "matriarch raft force-new-cluster --help") : CHECK_RAFT);
+    }
+
+    private void removeTags() {
+        blockedBy(Obstacle.Kind.NOFAILOVER).forEach(name -> steps.add(Advice.about(Kind.REMOVE_NOFAILOVER, name,
+                "matriarch reload " + cluster + " " + Words.shell(name.value()), Optional.empty())));
+    }
+
+    private List<MemberName> blockedBy(Obstacle.Kind kind) {
+        return outlook.obstacles().keySet().stream().filter(name -> outlook.obstacles().get(name).kind() == kind).toList();
+    }
+}

@@ -1,0 +1,145 @@
+package io.matriarch.explain;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.FailoverRequest;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.PostgresState;
+import io.matriarch.config.Internal;
+import io.matriarch.doctor.Check;
+import io.matriarch.doctor.Severity;
+import io.matriarch.explain.Assessment.MemberState;
+import io.matriarch.explain.Assessment.Outlook;
+import io.matriarch.explain.Assessment.Situation;
+import io.matriarch.explain.Assessment.Statement;
+import io.matriarch.ha.PeerReport;
+import io.matriarch.ha.Succession;
+import io.matriarch.ha.Tick;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Assesses a cluster. "Yes" and "no" each need positive evidence; everything else is unknown. */
+@Internal
+public final class Assessor {
+
+    /** All answers count as simultaneous. */
+    private static final Tick NOW = new Tick(0);
+    private static final Duration RECENT = Duration.ofDays(1);
+    /** A switchover that stops writes for longer is an outage. */
+    private static final Duration LONGEST_SWITCHOVER = Duration.ofSeconds(15);
+    private static final Set<Check> STOP_WRITES = EnumSet.of(Check.DISK_DATA, Check.DATA_UNUSABLE, Check.POSTMASTER_SILENT, Check.RAFT_FSYNC,
+            Check.SYNC_MISSING);
+
+    private final Observations seen;
+
+    private Assessor(Observations seen) {
+        this.seen = seen;
+    }
+
+    public static Assessment assess(Observations seen) {
+        return new Assessor(seen).assessment();
+    }
+
+    private Assessment assessment() {
+        Situation situation = situation();
+        Optional<MemberName> leader = situation == Situation.PRIMARY_WITHOUT_LOCK ? anyPrimary() : seen.holder();
+        Optional<Instant> since = situation.writes() == Truth.NO || situation == Situation.MINORITY
+                ? LeaderChanges.outageStart(seen.events()).filter(seen.now()::isAfter) : Optional.empty();
+        Optional<FailoverRequest> switchover = switchover(seen.view()).filter(request -> seen.current() && seen.holder().isPresent()
+                && situation != Situation.HOLDER_UNREACHABLE && since.filter(seen.now().minus(LONGEST_SWITCHOVER)::isAfter).isEmpty());
+        Outlook outlook = outlook(situation);
+        List<MemberState> members = members();
+        List<Fault> faults = Faults.of(seen, situation, members, outlook);
+        Optional<LeaderChange> last = LeaderChanges.in(seen.events()).stream().reduce((first, second) -> second)
+                .filter(change -> seen.primary().equals(Optional.of(change.to())) && change.ended().isAfter(seen.now().minus(RECENT)));
+        Optional<Assessment.Pause> pause = seen.view().isPaused() ? Optional.of(new Assessment.Pause(seen.events().stream()
+                .filter(event -> event.name().equals("pause")).reduce((first, second) -> second))) : Optional.empty();
+        Statement writes = new Statement(situation.writes(), leader.filter(seen.reports()::containsKey), seen.now());
+        return new Assessment(seen.cluster(), seen.survey().observer(), seen.now(), situation, writes, leader, since, switchover, pause, faults,
+                Advisor.advise(seen, situation, faults, outlook), members, outlook, last);
+    }
+
+    /** Returns a switchover that was requested for now and has not happened yet. */
+    public static Optional<FailoverRequest> switchover(ClusterView view) {
+        return view.failover().filter(request -> request.scheduledAt().isEmpty() && request.candidate().or(request::leader).isPresent());
+    }
+
+    private Situation situation() {
+        if (seen.primary().isPresent()) {
+            return ofPrimary(seen.primary().get());
+        }
+        if (anyPrimary().isPresent()) {
+            return Situation.PRIMARY_WITHOUT_LOCK;
+        }
+        if (seen.view().members().isEmpty() && seen.holder().isEmpty()) {
+            return seen.current() ? Situation.NO_MEMBERS : Situation.NOTHING_KNOWN;
+        }
+        if (seen.holder().filter(this::isSilent).isPresent()) {
+            return Situation.PRIMARY_SILENT;
+        }
+        if (!seen.current()) {
+            return seen.unreachable().isEmpty() ? Situation.NO_MAJORITY : Situation.MINORITY;
+        }
+        if (seen.holder().isPresent()) {
+            PeerReport holder = seen.reports().get(seen.holder().get());
+            return holder == null ? Situation.HOLDER_UNREACHABLE : holder.running() ? Situation.PROMOTING : Situation.HOLDER_NOT_READY;
+        }
+        boolean unfenced = seen.view().isPaused() || seen.survey().statuses().values().stream().anyMatch(MemberStatus::failsafe);
+        return unfenced && !seen.unreachable().isEmpty() ? Situation.UNFENCED : Situation.NO_LEADER;
+    }
+
+    private Situation ofPrimary(MemberName primary) {
+        if (seen.reports().get(primary).role() != PostgresRole.PRIMARY) {
+            return Situation.STANDBY_LEADER;
+        }
+        if (seen.findings().stream().anyMatch(finding -> finding.severity() == Severity.CRITICAL && STOP_WRITES.contains(finding.check())
+                && finding.member().orElse(primary).equals(primary))) {
+            return Situation.PRIMARY_IMPAIRED;
+        }
+        return seen.survey().unchecked().containsKey(primary) ? Situation.PRIMARY_UNCHECKED : Situation.PRIMARY;
+    }
+
+    /** Returns whether a member answers without a WAL position, although it does not report that its PostgreSQL is down. */
+    private boolean isSilent(MemberName name) {
+        return seen.reports().containsKey(name) && !seen.reports().get(name).running()
+                && seen.status(name).filter(status -> status.is(PostgresState.RUNNING) || status.state().equals("unknown")).isPresent();
+    }
+
+    private Optional<MemberName> anyPrimary() {
+        return seen.reports().entrySet().stream().filter(entry -> entry.getValue().running() && entry.getValue().role() == PostgresRole.PRIMARY)
+                .map(Map.Entry::getKey).findFirst();
+    }
+
+    private Outlook outlook(Situation situation) {
+        Succession.Prediction race = Succession.predict(seen.holder(), seen.view(), seen.reports(), NOW, seen.now());
+        Truth majority = !seen.current() ? Truth.UNKNOWN : situation.hasPrimary() ? majorityWithout(seen.primary().orElseThrow()) : Truth.YES;
+        return majority == Truth.NO ? new Outlook(majority, List.of(), race.obstacles(), Optional.empty())
+                : new Outlook(majority, race.outlook().successors(), race.obstacles(), race.outlook().cost());
+    }
+
+    private Truth majorityWithout(MemberName primary) {
+        RaftGroup group = seen.survey().group();
+        Truth counted = group.majorityWithout(primary, seen.missing().size());
+        boolean divided = !group.external() && Faults.brokenLinks(seen).stream()
+                .anyMatch(link -> !link.member().equals(Optional.of(primary)) && !link.detail().equals(primary.value()));
+        return counted == Truth.YES && divided ? Truth.UNKNOWN : counted;
+    }
+
+    private List<MemberState> members() {
+        return Stream.concat(seen.view().members().keySet().stream(), seen.departed().stream()).sorted().map(name -> {
+            Optional<PeerReport> report = Optional.ofNullable(seen.reports().get(name));
+            Optional<MemberName> source = report.isPresent() ? Optional.of(name) : seen.survey().whoReaches(name).stream().findFirst();
+            Optional<Long> lag = report.filter(PeerReport::running).flatMap(own -> seen.primary().filter(primary -> !primary.equals(name))
+                    .map(primary -> Math.max(0, seen.reports().get(primary).position().value() - own.position().value()) + own.unreplayed()));
+            return new MemberState(name, report.isPresent(), new Statement(source.isPresent() ? Truth.YES : Truth.UNKNOWN, source, seen.now()),
+                    seen.status(name), report.filter(PeerReport::running).isPresent(), lag,
+                    seen.view().sync().filter(key -> key.standbys().contains(name)).isPresent());
+        }).toList();
+    }
+}

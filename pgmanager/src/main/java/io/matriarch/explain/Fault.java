@@ -1,0 +1,40 @@
+package io.matriarch.explain;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.config.Internal;
+import io.matriarch.doctor.Finding;
+import java.util.Optional;
+
+/**
+ * Something that is wrong now.
+ *
+ * @param detail  a name, an address or an error message, as the kind describes; empty if there is none
+ * @param finding present for {@link Kind#FINDING}
+ */
+@Internal
+public record Fault(Kind kind, Optional<MemberName> member, String detail, Optional<Finding> finding) {
+
+    public enum Kind {
+        /** A critical finding of the doctor. */
+        FINDING,
+        /** Neither the observer nor another member reaches the member. The detail is the error. */
+        UNREACHABLE,
+        /** The observer does not reach the member, but another member does. The detail is the error. */
+        UNREACHABLE_FROM_HERE,
+        /** The member does not reach the member in the detail, which is up. */
+        BROKEN_LINK,
+        /** The Raft leader does not hear from the voter whose address is the detail. */
+        VOTER_DOWN,
+        /** The observer cannot read the store from a majority. */
+        NO_MAJORITY,
+        /** The detail is the state of PostgreSQL, with the problem that its agent reports. */
+        NOT_RUNNING,
+        NOT_STREAMING, REPLAY_PAUSED, REPLAY_BACKLOG, CLONING, REWINDING, TOO_FAR_BEHIND,
+        /** The check of the primary's disks gave no result. The detail is the reason. */
+        DISK_UNCHECKED
+    }
+
+    static Fault of(Kind kind, MemberName member, String detail) {
+        return new Fault(kind, Optional.of(member), detail, Optional.empty());
+    }
+}

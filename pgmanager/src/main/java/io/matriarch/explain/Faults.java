@@ -1,0 +1,87 @@
+package io.matriarch.explain;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Tags;
+import io.matriarch.doctor.Check;
+import io.matriarch.doctor.Severity;
+import io.matriarch.explain.Assessment.MemberState;
+import io.matriarch.explain.Assessment.Outlook;
+import io.matriarch.explain.Assessment.Situation;
+import io.matriarch.explain.Fault.Kind;
+import io.matriarch.ha.Succession;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Lists what is wrong now, with the critical findings of the doctor first. */
+final class Faults {
+
+    /** The assessment derives these from current answers, whereas a finding may be a minute old. */
+    private static final Set<Check> DERIVED = EnumSet.of(Check.FAILOVER_NOBODY, Check.QUORUM_MARGIN, Check.REPLICA_DOWN);
+
+    private Faults() {
+    }
+
+    static List<Fault> of(Observations seen, Situation situation, List<MemberState> members, Outlook outlook) {
+        List<Fault> faults = new ArrayList<>();
+        seen.findings().stream().filter(finding -> finding.severity() == Severity.CRITICAL && !DERIVED.contains(finding.check())).distinct()
+                .forEach(finding -> faults.add(new Fault(Kind.FINDING, finding.member(), "", Optional.of(finding))));
+        if (situation == Situation.PRIMARY_UNCHECKED) {
+            seen.primary().ifPresent(primary -> faults.add(Fault.of(Kind.DISK_UNCHECKED, primary, seen.survey().unchecked().get(primary))));
+        }
+        if (!seen.current() && situation.hasPrimary()) {
+            faults.add(new Fault(Kind.NO_MAJORITY, Optional.empty(), "", Optional.empty()));
+        }
+        faults.addAll(brokenLinks(seen));
+        for (MemberState member : members) {
+            if (!member.answers()) {
+                faults.add(Fault.of(member.up().value() == Truth.YES ? Kind.UNREACHABLE_FROM_HERE : Kind.UNREACHABLE, member.name(),
+                        seen.survey().errors().getOrDefault(member.name(), "")));
+            } else if (!seen.holder().equals(Optional.of(member.name()))) {
+                ofReplica(seen, member, outlook).ifPresent(faults::add);
+            }
+        }
+        List<RaftGroup.Voter> down = seen.survey().group().voters(Truth.NO);
+        if (down.size() > seen.missing().size()) {
+            down.forEach(voter -> faults.add(new Fault(Kind.VOTER_DOWN, voter.member(), voter.address(), Optional.empty())));
+        }
+        return faults;
+    }
+
+    /** Returns the links over which one member does not reach another member that has answered the observer. */
+    static List<Fault> brokenLinks(Observations seen) {
+        List<Fault> links = new ArrayList<>();
+        seen.survey().reaches().forEach((from, targets) -> targets.forEach((to, reached) -> {
+            if (!reached && seen.reports().containsKey(to)) {
+                links.add(Fault.of(Kind.BROKEN_LINK, from, to.value()));
+            }
+        }));
+        return links;
+    }
+
+    private static Optional<Fault> ofReplica(Observations seen, MemberState member, Outlook outlook) {
+        MemberName name = member.name();
+        MemberStatus status = member.status().orElseThrow();
+        Optional<Kind> work = status.work().map(operation -> switch (operation) {
+            case CLONE -> Kind.CLONING;
+            case REWIND -> Kind.REWINDING;
+            case REPLAY -> Kind.REPLAY_BACKLOG;
+        });
+        if (status.replayPaused()) {
+            return Optional.of(Fault.of(Kind.REPLAY_PAUSED, name, ""));
+        }
+        if (work.isPresent()) {
+            return Optional.of(Fault.of(work.get(), name, ""));
+        }
+        if (!member.running()) {
+            return Optional.of(Fault.of(Kind.NOT_RUNNING, name, status.state() + status.problem().map(problem -> ": " + problem).orElse("")));
+        }
+        if (member.lag().orElse(0L) > 0 && !status.isStreaming() && !Tags.nostream(seen.reports().get(name).tags())) {
+            return Optional.of(Fault.of(Kind.NOT_STREAMING, name, ""));
+        }
+        return Optional.ofNullable(outlook.obstacles().get(name)).filter(obstacle -> member.lag().isPresent() && obstacle.kind() == Succession.Obstacle.Kind.LAG)
+                .map(obstacle -> Fault.of(Kind.TOO_FAR_BEHIND, name, ""));
+    }
+}

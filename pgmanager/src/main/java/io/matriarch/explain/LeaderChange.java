@@ -1,0 +1,117 @@
+package io.matriarch.explain;
+
+import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.config.Internal;
+import io.matriarch.ha.Rule;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * An outage that has ended: a change of the leader, or the return of the same leader. Times are by the clocks of the members.
+ *
+ * @param from       the former leader; empty if it is unknown
+ * @param began      the last renewal of the lock, or the stop of PostgreSQL
+ * @param ended      when writes were accepted again
+ * @param events     of that time
+ * @param lowerBound whether the outage may have begun earlier, because no member was running to record its start
+ * @param later      the events that the former leader recorded from the start of the outage until it had a role again
+ */
+@Internal
+public record LeaderChange(Optional<MemberName> from, MemberName to, Instant began, Instant ended, List<JournalEvent> events, boolean lowerBound,
+                           List<JournalEvent> later) {
+
+    /** Why the former leader stopped leading. */
+    public enum Cause {
+        SWITCHOVER,
+        /** The former leader recorded a decision to stop: a restart, a shutdown or a fence. */
+        DECISION,
+        /** PostgreSQL exited while its agent held the lock. */
+        POSTGRES_EXITED,
+        /** The agent of the former leader found PostgreSQL stopped after it had lost the lock or was itself restarted. */
+        AGENT_INTERRUPTED,
+        /** The lock expired, and the journals do not show why. */
+        LOCK_EXPIRED
+    }
+
+    /**
+     * The loss of acknowledged commits.
+     *
+     * @param lost  whether any was lost
+     * @param bytes of WAL that the new primary is known to lack
+     */
+    public record Loss(Truth lost, Reason reason, long bytes) {
+
+        public enum Reason { SAME_PRIMARY, HANDED_OVER, SYNCHRONOUS, ASYNCHRONOUS, FORCED, JOURNAL_INCOMPLETE }
+    }
+
+    public boolean isFailover() {
+        return !from.equals(Optional.of(to));
+    }
+
+    /** Returns whether this was a switchover that ran to its end. A race for the lock shows that it was interrupted. */
+    public boolean isPlanned() {
+        return during(Rule.SWITCHOVER_STOPS).findAny().isPresent() && during(Rule.ACQUIRE).findAny().isEmpty();
+    }
+
+    public Duration length() {
+        return began.isBefore(ended) ? Duration.between(began, ended) : Duration.ZERO;
+    }
+
+    public Cause cause() {
+        if (isPlanned()) {
+            return Cause.SWITCHOVER;
+        }
+        if (decision().isPresent()) {
+            return Cause.DECISION;
+        }
+        if (during(Rule.START_PRIMARY).noneMatch(this::isOfFormerLeader)) {
+            return Cause.LOCK_EXPIRED;
+        }
+        JournalEvent start = during(Rule.START_PRIMARY).filter(this::isOfFormerLeader).findFirst().orElseThrow();
+        return later.stream().anyMatch(event -> !event.at().isAfter(start.at()) && LeaderChanges.is(event, Rule.ACQUIRE, Rule.ADOPT_LOCK))
+                ? Cause.AGENT_INTERRUPTED : Cause.POSTGRES_EXITED;
+    }
+
+    /** Returns the first event of the outage in which the former leader stopped or fenced PostgreSQL, unless PostgreSQL had exited before. */
+    Optional<JournalEvent> decision() {
+        return events.stream().filter(event -> isOfFormerLeader(event) && !event.at().isAfter(ended) && LeaderChanges.endsLeadership(event)
+                && !LeaderChanges.is(event, Rule.SWITCHOVER_STOPS)).findFirst().filter(event -> !LeaderChanges.is(event, Rule.START_PRIMARY));
+    }
+
+    public Loss loss() {
+        if (during(Rule.FORCED_PROMOTION).findAny().isPresent()) {
+            return new Loss(Truth.UNKNOWN, Loss.Reason.FORCED, 0);
+        }
+        if (during(Rule.PROMOTE).anyMatch(event -> !event.member().equals(to))) {
+            return new Loss(Truth.UNKNOWN, Loss.Reason.JOURNAL_INCOMPLETE, 0);
+        }
+        if (!isFailover()) {
+            return during(Rule.FOLLOW, Rule.CLONE, Rule.REINITIALIZE).anyMatch(this::isOfFormerLeader)
+                    ? new Loss(Truth.UNKNOWN, Loss.Reason.JOURNAL_INCOMPLETE, 0) : new Loss(Truth.NO, Loss.Reason.SAME_PRIMARY, 0);
+        }
+        if (isPlanned() && during(Rule.SWITCHOVER_FENCES, Rule.HAND_OVER_TO_ELECT).findAny().isEmpty()) {
+            return new Loss(Truth.NO, Loss.Reason.HANDED_OVER, 0);
+        }
+        Optional<JournalEvent> won = events.stream().filter(event -> event.member().equals(to) && event.facts().containsKey("position")).findFirst();
+        if (won.filter(event -> Boolean.TRUE.equals(event.facts().get("synchronous"))).isPresent()) {
+            return new Loss(Truth.NO, Loss.Reason.SYNCHRONOUS, 0);
+        }
+        long bytes = during(Rule.ACQUIRE).filter(event -> event.member().equals(to)).reduce((first, second) -> second)
+                .flatMap(event -> LeaderChanges.fact(event, "last_position").flatMap(end -> LeaderChanges.fact(event, "position")
+                        .map(has -> Math.max(0, Lsn.parse(end).value() - Lsn.parse(has).value())))).orElse(0L);
+        return new Loss(Truth.UNKNOWN, Loss.Reason.ASYNCHRONOUS, bytes); // the missing WAL need not contain a commit
+    }
+
+    private Stream<JournalEvent> during(Rule... rules) {
+        return events.stream().filter(event -> !event.at().isAfter(ended) && LeaderChanges.is(event, rules));
+    }
+
+    private boolean isOfFormerLeader(JournalEvent event) {
+        return from.equals(Optional.of(event.member()));
+    }
+}

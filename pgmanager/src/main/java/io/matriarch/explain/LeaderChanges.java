@@ -1,0 +1,133 @@
+package io.matriarch.explain;
+
+import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.config.Internal;
+import io.matriarch.ha.Drained;
+import io.matriarch.ha.Rule;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds the outages in the journals of the members. Every list of events is sorted, oldest first. */
+@Internal
+public final class LeaderChanges {
+
+    private static final Rule[] LEADS = {Rule.LEADING, Rule.LEADING_STANDBY};
+    /** Clients are served until these decisions. */
+    private static final Rule[] STOPS = {Rule.SWITCHOVER_STOPS, Rule.RESTART, Rule.SCHEDULED_RESTART, Rule.SHUTDOWN_STOPS};
+    private static final Rule[] FENCES = {Rule.FENCE_NO_LOCK, Rule.FENCE_NOT_RENEWED, Rule.FENCE_STORE_UNREACHABLE, Rule.FENCE_DURING_TASK,
+        Rule.FENCE_WITHOUT_DATA};
+    private static final Rule[] HANDS_OVER = {Rule.HAND_OVER, Rule.HAND_OVER_TO_ELECT, Rule.HAND_OVER_TO_VOTER, Rule.HAND_OVER_STANDBY};
+    /** A member that records one of these may have been down, and cannot know for how long there was no primary. */
+    private static final Rule[] STARTS = {Rule.START_REPLICA, Rule.START_READONLY, Rule.STARTING_UNLOCKED};
+    private static final Set<String> REQUESTS = Set.of("switchover", "failover", "restart");
+    private static final Duration AFTERWARDS = Duration.ofSeconds(3);
+    /** A request is recorded with the time of its arrival. */
+    private static final Duration BEFORE = Duration.ofSeconds(5);
+    /** The time that a member may need from its start to the first event of an outage. */
+    private static final Duration STARTUP = Duration.ofMinutes(1);
+
+    private LeaderChanges() {
+    }
+
+    /** Returns the outages that have ended, oldest first. */
+    public static List<LeaderChange> in(List<JournalEvent> events) {
+        List<LeaderChange> changes = new ArrayList<>();
+        Optional<JournalEvent> last = Optional.empty();
+        for (JournalEvent event : events) {
+            if (is(event, LEADS)) {
+                ended(events, last, event).ifPresent(changes::add);
+                last = Optional.of(event);
+            }
+        }
+        return changes;
+    }
+
+    private static Optional<LeaderChange> ended(List<JournalEvent> events, Optional<JournalEvent> last, JournalEvent leads) {
+        Instant after = last.map(JournalEvent::at).orElse(Instant.MIN);
+        List<JournalEvent> between = events.stream().filter(event -> event.at().isAfter(after) && event.at().isBefore(leads.at())).toList();
+        Optional<MemberName> from = last.map(JournalEvent::member).or(() -> between.stream().flatMap(event -> fact(event, "former_leader").stream())
+                .reduce((first, second) -> second).map(MemberName::new));
+        Optional<Instant> began = began(between, from);
+        if (from.isEmpty() || (began.isEmpty() && from.get().equals(leads.member()))) {
+            return Optional.empty(); // the first leader, or an agent that was restarted while PostgreSQL kept running
+        }
+        Instant start = began.orElse(between.isEmpty() ? leads.at() : between.get(0).at());
+        List<JournalEvent> window = events.stream().filter(event -> event.at().isAfter(after) && !event.at().isAfter(leads.at().plus(AFTERWARDS))
+                && !event.at().isBefore(isRequest(event) ? start.minus(BEFORE) : start)).toList();
+        List<JournalEvent> recent = between.stream().filter(event -> event.at().isAfter(start.minus(STARTUP))).toList();
+        List<JournalEvent> later = Stream.concat(recent.stream(), events.stream().filter(event -> event.at().isAfter(leads.at())))
+                .filter(event -> event.member().equals(from.get())).takeWhile(event -> !event.at().isAfter(leads.at())
+                        || (!from.get().equals(leads.member()) && !is(event, LEADS) && !is(event, Rule.FOLLOW, Rule.START_REPLICA))).toList();
+        return Optional.of(new LeaderChange(from, leads.member(), drained(between, from, start).orElse(start), leads.at(), window,
+                began.isEmpty() || !isStartRecorded(recent, from.get(), start), later));
+    }
+
+    /** Returns whether a member that was running at the start of an outage has recorded that start. */
+    private static boolean isStartRecorded(List<JournalEvent> recent, MemberName from, Instant start) {
+        if (recent.stream().anyMatch(event -> event.member().equals(from) && event.at().equals(start) && is(event, STOPS))) {
+            return true;
+        }
+        List<JournalEvent> witnesses = recent.stream().filter(event -> renewed(event).equals(Optional.of(start))
+                || (event.member().equals(from) && event.at().equals(start) && is(event, Rule.START_PRIMARY))).toList();
+        return witnesses.stream().anyMatch(witness -> recent.stream().noneMatch(event -> event.member().equals(witness.member())
+                && !event.at().isAfter(witness.at()) && (is(event, STARTS) || (event.member().equals(from) && is(event, Rule.ADOPT_LOCK, Rule.ACQUIRE)))));
+    }
+
+    /** Returns the end of the drain that followed a decision to stop. Clients were served until then. */
+    public static Optional<Instant> drained(List<JournalEvent> events, Optional<MemberName> primary, Instant decided) {
+        return events.stream().filter(event -> primary.equals(Optional.of(event.member())) && !event.at().isBefore(decided)
+                        && (event.name().equals(Drained.EVENT) || is(event, HANDS_OVER) || is(event, FENCES) || is(event, LEADS)))
+                .findFirst().filter(event -> event.name().equals(Drained.EVENT)).map(JournalEvent::at);
+    }
+
+    /** Returns when the leader stopped, or last renewed its lock. */
+    private static Optional<Instant> began(List<JournalEvent> between, Optional<MemberName> from) {
+        Optional<Instant> stopped = between.stream().filter(event -> from.equals(Optional.of(event.member())) && endsLeadership(event))
+                .map(JournalEvent::at).findFirst();
+        Optional<Instant> renewed = between.stream().flatMap(event -> renewed(event).stream()).max(Instant::compareTo);
+        return Stream.concat(stopped.stream(), renewed.stream()).min(Instant::compareTo);
+    }
+
+    /** Returns the start of an outage that has not ended; empty if it is unknown. */
+    public static Optional<Instant> outageStart(List<JournalEvent> events) {
+        int last = -1;
+        for (int i = 0; i < events.size(); i++) {
+            last = is(events.get(i), LEADS) ? i : last;
+        }
+        List<JournalEvent> since = events.subList(last + 1, events.size());
+        return began(since, last < 0 ? Optional.empty() : Optional.of(events.get(last).member()))
+                .or(() -> since.stream().filter(event -> is(event, Rule.STORE_UNREACHABLE)).map(JournalEvent::at).findFirst());
+    }
+
+    static boolean endsLeadership(JournalEvent event) {
+        return is(event, STOPS) || is(event, FENCES) || is(event, Rule.START_PRIMARY, Rule.LOCK_LOST, Rule.FROZEN_PRIMARY);
+    }
+
+    static boolean isRequest(JournalEvent event) {
+        return REQUESTS.contains(event.name());
+    }
+
+    /** Returns whether an event is a decision by one of the rules. */
+    public static boolean is(JournalEvent event, Rule... rules) {
+        return Stream.of(rules).anyMatch(rule -> rule.name().equals(event.name()));
+    }
+
+    static Optional<String> fact(JournalEvent event, String name) {
+        return event.facts().get(name) instanceof String text ? Optional.of(text) : Optional.empty();
+    }
+
+    private static Optional<Instant> renewed(JournalEvent event) {
+        try {
+            return fact(event, "renewed").map(Instant::parse);
+        } catch (DateTimeException e) {
+            return Optional.empty(); // another program wrote this journal
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.matriarch.explain;
+
+import io.matriarch.cluster.Member;
+import io.matriarch.cluster.PostgresState;
+import io.matriarch.config.Internal;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The fields of a member's status document that the HA rules do not need.
+ *
+ * @param state       of its PostgreSQL
+ * @param replication how a replica receives WAL; empty if it receives none
+ * @param problem     why its PostgreSQL cannot be used
+ * @param unlocked    whether its agent sees no leader lock, which includes an agent that cannot read the store
+ * @param failsafe    whether it knows of a primary that runs in failsafe mode
+ */
+@Internal
+public record MemberStatus(String state, Optional<String> replication, Optional<String> problem, boolean replayPaused, boolean unlocked,
+                           boolean failsafe, Optional<Work> work) {
+
+    /** A long operation on a replica. */
+    public enum Work { CLONE, REWIND, REPLAY }
+
+    /** Reads the answer to {@code GET /patroni}; returns empty if it has no state. */
+    public static Optional<MemberStatus> of(Map<?, ?> document) {
+        return text(document, "state").map(state -> new MemberStatus(state, text(document, "replication_state"), text(document, "problem"),
+                document.get("xlog") instanceof Map<?, ?> wal && Boolean.TRUE.equals(wal.get("paused")),
+                Boolean.TRUE.equals(document.get("cluster_unlocked")), Boolean.TRUE.equals(document.get("failsafe_mode_is_active")), work(state)));
+    }
+
+    /** Returns what the member last published in the store. */
+    static MemberStatus published(Member member) {
+        return new MemberStatus(member.record().state(), member.record().replicationState(), text(member.record().extra(), "problem"), false, false,
+                false, work(member.record().state()));
+    }
+
+    public MemberStatus busyWith(Work operation) {
+        return new MemberStatus(state, replication, problem, replayPaused, unlocked, failsafe, Optional.of(operation));
+    }
+
+    boolean is(PostgresState... states) {
+        return Stream.of(states).anyMatch(candidate -> candidate.wire().equals(state));
+    }
+
+    boolean isStreaming() {
+        return replication.filter("streaming"::equals).isPresent();
+    }
+
+    private static Optional<Work> work(String state) {
+        return state.equals(PostgresState.CREATING_REPLICA.wire()) ? Optional.of(Work.CLONE) : Optional.empty();
+    }
+
+    private static Optional<String> text(Map<?, ?> document, String field) {
+        return document.get(field) instanceof String text ? Optional.of(text) : Optional.empty();
+    }
+}

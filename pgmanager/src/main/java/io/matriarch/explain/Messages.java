@@ -1,0 +1,227 @@
+package io.matriarch.explain;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.config.Internal;
+import io.matriarch.doctor.Words;
+import io.matriarch.explain.Assessment.MemberState;
+import io.matriarch.explain.Assessment.Situation;
+import io.matriarch.ha.Succession;
+import io.matriarch.ha.Succession.Obstacle;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The English for each part of an assessment, shared by the command line and the console. */
+@Internal
+public final class Messages {
+
+    private static final double MILLIS = 1000.0;
+
+    private final Assessment state;
+    private final Function<Instant, String> time;
+    private final String leader;
+
+    /** Takes an assessment, and a function that formats a point in time for the reader. */
+    public Messages(Assessment state, Function<Instant, String> time) {
+        this.state = state;
+        this.time = time;
+        this.leader = state.leader().map(MemberName::value).orElse("");
+    }
+
+    /**
+     * Returns the first line.
+     *
+     * @param durations whether to include the former leader and the length of the present outage, which the console shows separately
+     */
+    public String headline(boolean durations) {
+        String cluster = "Cluster " + state.cluster();
+        if (state.switchover().isPresent() && state.faults().stream().noneMatch(fault -> fault.finding().isPresent())) {
+            return cluster + " switches over" + state.switchover().get().candidate().map(name -> " to " + name).orElse("") + ".";
+        }
+        String since = state.lastChange().filter(LeaderChange::isFailover).map(change -> " since " + time.apply(change.ended())
+                + (durations ? "; until then it was " + change.from().map(MemberName::value).orElse("another member") : "")).orElse("");
+        String verdict = cluster + (state.isHealthy() ? " works. " : state.situation() == Situation.PRIMARY ? " accepts writes, but needs attention. "
+                : " needs attention. ") + leader;
+        String unknown = "It is UNKNOWN whether cluster " + state.cluster() + " accepts writes. ";
+        String outage = state.since().filter(at -> durations).map(at -> " for at least " + seconds(Duration.between(at, state.at()))).orElse("");
+        return switch (state.situation()) {
+            case PRIMARY -> verdict + " is the primary" + since + ".";
+            case STANDBY_LEADER -> verdict + " leads this standby cluster" + since + ".";
+            case PRIMARY_IMPAIRED -> verdict + " is the primary" + since + ". WRITES MAY FAIL.";
+            case PRIMARY_UNCHECKED -> unknown + leader + " is the primary, but its disks could not be checked.";
+            case PRIMARY_SILENT -> unknown + "PostgreSQL on " + leader + " does not respond to its agent.";
+            case HOLDER_UNREACHABLE -> unknown + observer() + " cannot reach " + leader + ", which holds the leader lock.";
+            case PRIMARY_WITHOUT_LOCK -> unknown + leader + " reports that it is the primary, but its leader lock cannot be confirmed from here.";
+            case MINORITY -> unknown + observer() + " cannot reach " + state.members().stream().filter(member -> !member.answers())
+                    .map(member -> member.name().value()).collect(Collectors.joining(" and ")) + ", and has no majority.";
+            case UNFENCED -> unknown + "No member holds the leader lock, but an unreachable member may still be a primary.";
+            case NOTHING_KNOWN -> unknown + observer() + " cannot read the store, and knows no member.";
+            case NO_MEMBERS -> "The store knows no member of cluster " + state.cluster() + ". Is the name right, and does any agent run?";
+            case NO_MAJORITY, PROMOTING, HOLDER_NOT_READY, NO_LEADER -> cluster + " has NO PRIMARY" + outage + ". Writes fail.";
+        };
+    }
+
+    /** Returns the lines that explain a headline without a working primary. */
+    public List<String> reasons() {
+        List<String> lines = new ArrayList<>();
+        Optional<MemberStatus> holder = state.leader().flatMap(this::member).flatMap(MemberState::status);
+        switch (state.situation()) {
+            case NO_MAJORITY -> lines.add("All members answer, but no majority of the store is reachable, and no member may lead without one.");
+            case MINORITY -> lines.add("The unreachable members have a primary only if they have a majority.");
+            case HOLDER_UNREACHABLE -> lines.add("The lock expires within seconds unless the agent of " + leader + " is running and renews it.");
+            case PROMOTING -> lines.add(leader + " holds the leader lock, and is not promoted yet.");
+            case HOLDER_NOT_READY -> lines.add(leader + " holds the leader lock, and its PostgreSQL is not ready: "
+                    + holder.map(status -> status.state() + status.problem().map(problem -> ": " + problem).orElse("")).orElse("unknown") + ".");
+            default -> { }
+        }
+        if (state.situation() == Situation.HOLDER_NOT_READY || state.situation() == Situation.NO_LEADER) {
+            state.outlook().successors().forEach(name -> lines.add(name + " can lead as soon as the lock is free."));
+            state.outlook().obstacles().entrySet().stream().filter(entry -> entry.getValue().kind() != Obstacle.Kind.UNREACHABLE)
+                    .forEach(entry -> lines.add(entry.getKey() + " cannot lead: " + entry.getValue().text() + "."));
+        }
+        return lines;
+    }
+
+    public String fault(Fault fault) {
+        String name = fault.member().map(MemberName::value).orElse("");
+        String error = fault.detail().isEmpty() ? "" : ": " + fault.detail();
+        Optional<MemberState> member = fault.member().flatMap(this::member);
+        String lag = member.flatMap(MemberState::lag).map(bytes -> "; it is " + Words.bytes(bytes) + " behind.").orElse(".");
+        return switch (fault.kind()) {
+            case FINDING -> (name.isEmpty() ? "" : name + ": ") + fault.finding().orElseThrow().meaning();
+            case UNREACHABLE -> member.flatMap(MemberState::status).isEmpty() ? name + " is down or cut off: its member key has expired."
+                    : name + " is unreachable from here" + error + ".";
+            case UNREACHABLE_FROM_HERE -> name + " is up, and " + member.flatMap(known -> known.up().source()).orElseThrow()
+                    + " reaches it, but it is unreachable from here" + error + ".";
+            case BROKEN_LINK -> name + " does not reach " + fault.detail() + ", which is up.";
+            case VOTER_DOWN -> "The Raft leader does not hear from the voter " + fault.detail() + (name.isEmpty() ? "." : " (" + name + ").");
+            case NO_MAJORITY -> "No majority of the store is reachable from here.";
+            case NOT_RUNNING -> "PostgreSQL on " + name + " is not ready" + error + ". Its agent is running.";
+            case NOT_STREAMING -> name + " does not stream WAL" + lag;
+            case REPLAY_PAUSED -> name + " has a backlog of WAL, because its replay is paused" + lag;
+            case REPLAY_BACKLOG -> name + " has a backlog of WAL to replay.";
+            case CLONING -> name + " is being cloned.";
+            case REWINDING -> name + " is being rewound.";
+            case TOO_FAR_BEHIND -> name + " is too far behind to take over.";
+            case DISK_UNCHECKED -> "The disk check on " + name + " gave no result" + error + ". A disk may hang.";
+        };
+    }
+
+    /** Returns a step without its command and host. */
+    public String advice(Advice step) {
+        String name = step.member().map(MemberName::value).orElse("");
+        return switch (step.kind()) {
+            case WAIT -> "wait a few seconds, and ask again";
+            case START_AGENT -> "start " + name + " if it is down, which loses nothing";
+            case CHECK_ACCESS -> "ask on another node; if " + name + " answers there, check the network path and the TLS settings from here to its REST API";
+            case CHECK_NETWORK -> "check the network between these members";
+            case CHECK_RAFT -> "check that every Raft voter is running and reachable at its raft.self_addr";
+            case RECOVER_GROUP -> "only after you have confirmed that those nodes are permanently lost, read how to recover the Raft group";
+            case READ_LOG -> "read the reason in the log of " + name;
+            case RESUME_REPLAY -> "resume the replay on " + name;
+            case RESUME -> "management is paused" + state.pause().flatMap(Assessment.Pause::event).map(event -> " since " + time.apply(event.at()) + " by "
+                    + event.facts().getOrDefault("by", "an operator") + " from " + event.facts().getOrDefault("from", "an unknown address")).orElse("")
+                    + ", so there is no automatic failover";
+            case REMOVE_NOFAILOVER -> "let " + name + " lead: take nofailover out of the tags in its configuration file, then";
+            case RAISE_LAG_LIMIT -> "or let " + name + " lead in spite of its lag, with a greater maximum_lag_on_failover";
+            case PROMOTE -> "or see what a promotion of " + name + " would lose";
+            case ADD_MEMBER -> "add a node: an automatic failover needs a second member and three Raft voters";
+            case REMOVE_OBSTACLES -> "remove what keeps the other members from leading";
+            case REMEDY -> (name.isEmpty() ? "" : name + ": ") + step.finding().orElseThrow().remedy();
+        };
+    }
+
+    /** Returns the prediction for the loss of the primary. */
+    public String outlook() {
+        Assessment.Outlook outlook = state.outlook();
+        String lost = "If " + leader + " is lost now, ";
+        return outlook.cost().map(cost -> lost + outlook.successors().stream().map(MemberName::value).collect(Collectors.joining(" or ")) + " leads after about "
+                + seconds(cost) + " s" + (outlook.majority() == Truth.UNKNOWN ? ", provided that the store keeps a majority, which is unknown. " : ". ")
+                + (cost.lossless() ? "No acknowledged commit is lost." : "The commits of the last moments may be lost: replication is asynchronous."))
+                .orElse(lost + "no member can take over" + (outlook.majority() == Truth.NO ? ": no majority of the Raft voters would be left."
+                : isOutlookPartial() ? ", as far as is known here." : "."));
+    }
+
+    private boolean isOutlookPartial() {
+        return state.members().stream().anyMatch(member -> !member.answers() && member.up().value() == Truth.YES);
+    }
+
+    /** Returns what a member does, and whether it can lead. */
+    public List<String> role(MemberName name) {
+        Optional<MemberState> member = member(name);
+        if (member.filter(MemberState::answers).isEmpty()) {
+            return List.of("The state of " + name + " is unknown."
+                    + member.flatMap(MemberState::status).map(status -> " Its last published state: " + status.state() + ".").orElse(""));
+        }
+        if (state.leader().equals(Optional.of(name))) {
+            return state.writes().value() == Truth.YES ? List.of(name + " leads cluster " + state.cluster() + ".")
+                    : Stream.concat(Stream.of(headline(true)), reasons().stream()).toList();
+        }
+        return List.of(name + " is a replica: " + replica(member.get()) + ".",
+                Optional.ofNullable(state.outlook().obstacles().get(name)).map(obstacle -> "It cannot lead: " + obstacle.text() + ".")
+                        .orElse("It can lead when the leader lock is free" + (state.outlook().majority() == Truth.YES ? "." : " and the store has a majority.")));
+    }
+
+    /** Returns the state of a replica. */
+    String replica(MemberState member) {
+        if (!member.answers()) {
+            return "unreachable";
+        }
+        MemberStatus status = member.status().orElseThrow();
+        return !member.running() ? status.state() : status.replication().orElse("not streaming") + (status.replayPaused() ? ", replay paused" : "")
+                + member.lag().map(bytes -> ", " + Words.bytes(bytes) + " behind").orElse("") + (member.synchronous() ? ", synchronous" : "");
+    }
+
+    public static String cause(LeaderChange change) {
+        String former = change.from().map(MemberName::value).orElse("the former leader");
+        return switch (change.cause()) {
+            case SWITCHOVER -> "an operator asked for it" + change.events().stream().filter(LeaderChanges::isRequest).findFirst()
+                    .flatMap(event -> LeaderChanges.fact(event, "from")).map(address -> " from " + address).orElse("");
+            case DECISION -> former + ": " + change.decision().orElseThrow().text();
+            case POSTGRES_EXITED -> "PostgreSQL on " + former + " exited while its agent held the leader lock";
+            case AGENT_INTERRUPTED -> "the agent of " + former + " was interrupted, and then found PostgreSQL stopped";
+            case LOCK_EXPIRED -> former + " stopped renewing the leader lock for an unknown reason";
+        };
+    }
+
+    public static String loss(LeaderChange.Loss loss) {
+        return switch (loss.reason()) {
+            case SAME_PRIMARY, HANDED_OVER -> "No acknowledged commit is lost.";
+            case SYNCHRONOUS -> "No acknowledged commit is lost: replication is synchronous.";
+            case ASYNCHRONOUS -> loss.bytes() > 0 ? "At least " + loss.bytes() + " bytes of WAL are lost, with any commits in them: replication is asynchronous."
+                    : "The commits of the last moment before may be lost: replication is asynchronous.";
+            case FORCED -> "Acknowledged commits may be lost: an operator forced the promotion.";
+            case JOURNAL_INCOMPLETE -> "It is unknown whether commits are lost: another member may have been the primary in between.";
+        };
+    }
+
+    /** Returns the length of an outage, such as "about 2.6 s" or "at least 8.7 s". */
+    public static String length(LeaderChange change) {
+        return (change.lowerBound() ? "at least " : "about ") + seconds(change.length());
+    }
+
+    /** Returns the predicted outage in whole seconds. */
+    public static long seconds(Succession.Cost cost) {
+        return Math.max(1, Math.round(cost.outage().toMillis() / MILLIS));
+    }
+
+    private static String seconds(Duration time) {
+        long seconds = time.toSeconds();
+        return seconds < 60 ? String.format(Locale.ROOT, "%.1f s", time.toMillis() / MILLIS)
+                : seconds < 7200 ? seconds / 60 + " min " + seconds % 60 + " s" : seconds / 3600 + " h " + seconds % 3600 / 60 + " min";
+    }
+
+    private String observer() {
+        return state.observer().map(MemberName::value).orElse("This command");
+    }
+
+    private Optional<MemberState> member(MemberName name) {
+        return state.members().stream().filter(member -> member.name().equals(name)).findFirst();
+    }
+}

@@ -1,0 +1,92 @@
+package io.matriarch.explain;
+
+import io.matriarch.cluster.ClusterStatus;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.DynamicConfig;
+import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.LeaderLock;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.Internal;
+import io.matriarch.doctor.Finding;
+import io.matriarch.ha.PeerReport;
+import io.matriarch.ha.SlotName;
+import io.matriarch.ha.StandbyCluster;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The input of an assessment.
+ *
+ * @param current  whether the view was read from a majority; if not, it is the last view that one peer had
+ * @param reports  of the members that answered
+ * @param events   of all members, oldest first
+ * @param findings of the doctor
+ */
+@Internal
+public record Observations(String cluster, ClusterView view, boolean current, Map<MemberName, PeerReport> reports, Survey survey,
+                           List<JournalEvent> events, List<Finding> findings, Instant now) {
+
+    private static final ClusterView NOTHING = new ClusterView(Revision.ABSENT, Optional.empty(), Optional.empty(), new TreeMap<>(), DynamicConfig.ABSENT,
+            Optional.empty(), TimelineHistory.ABSENT, ClusterStatus.EMPTY, Optional.empty(), Map.of());
+    private static final Pattern HOST = Pattern.compile("\\w+://(?:[^/@]*@)?(\\[[^]]+]|[^:/]+)");
+
+    /** Returns the observations of an observer that can read nothing. */
+    public static Observations none(String cluster, Instant now) {
+        return new Observations(cluster, NOTHING, false, Map.of(), Survey.NONE, List.of(), List.of(), now);
+    }
+
+    /** Returns whether the cluster keeps a replication slot for a member, as it does for a while after the member's key has expired. */
+    public static boolean hasSlot(ClusterView view, MemberName name) {
+        return view.status().retainSlots().contains(SlotName.of(name));
+    }
+
+    Optional<MemberName> holder() {
+        return view.leader().map(LeaderLock::holder);
+    }
+
+    /** Returns the holder of the leader lock if it reports that it is the primary. A standby leader is known only by a current lock. */
+    public Optional<MemberName> primary() {
+        return holder().filter(name -> reports.containsKey(name) && reports.get(name).running()).filter(name -> reports.get(name).role() == PostgresRole.PRIMARY
+                || (current && (reports.get(name).role() == PostgresRole.STANDBY_LEADER || StandbyCluster.of(view.config().document()).isPresent())));
+    }
+
+    /** Returns the members whose key has expired while the cluster still keeps a replication slot for them. */
+    public List<MemberName> departed() {
+        if (survey.group().isComplete() && survey.group().voters().stream().allMatch(voter -> voter.member().isPresent())) {
+            return List.of(); // a member without a key was removed on purpose
+        }
+        return events.stream().map(JournalEvent::member).distinct()
+                .filter(name -> view.member(name).isEmpty() && hasSlot(view, name)).sorted().toList();
+    }
+
+    /** Returns all members that did not answer, with or without a key. */
+    List<MemberName> unreachable() {
+        return Stream.concat(view.members().keySet().stream(), departed().stream()).filter(name -> !reports.containsKey(name)).sorted().toList();
+    }
+
+    /** Returns the unreachable members that no other member reaches either. */
+    List<MemberName> missing() {
+        return unreachable().stream().filter(name -> survey.whoReaches(name).isEmpty()).toList();
+    }
+
+    Optional<MemberStatus> status(MemberName name) {
+        return Optional.ofNullable(survey.statuses().get(name)).or(() -> view.member(name).map(MemberStatus::published));
+    }
+
+    /** Returns the host of a member. If one member is unreachable and one voter is down, they are the same node. */
+    Optional<String> host(MemberName name) {
+        List<RaftGroup.Voter> down = survey.group().voters(Truth.NO);
+        return view.member(name).flatMap(member -> member.record().apiUrl())
+                .or(() -> down.size() == 1 && unreachable().equals(List.of(name)) ? Optional.of("raft://" + down.get(0).address()) : Optional.empty())
+                .map(HOST::matcher).filter(Matcher::lookingAt).map(match -> match.group(1));
+    }
+}

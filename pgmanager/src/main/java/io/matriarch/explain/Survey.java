@@ -1,0 +1,59 @@
+package io.matriarch.explain;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.config.Internal;
+import io.matriarch.doctor.MemberFacts;
+import io.matriarch.doctor.PeerFacts;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * What an observer has learned from the members beyond their roles and WAL positions.
+ *
+ * @param observer the member whose agent asked; empty for the command line
+ * @param statuses of the members that answered
+ * @param errors   why the observer could not reach a member, if the reason is known
+ * @param reaches  for each member, whether it reaches the REST API of the others
+ * @param unchecked the members whose disks could not be checked, with the reason
+ */
+@Internal
+public record Survey(Optional<MemberName> observer, Map<MemberName, MemberStatus> statuses, Map<MemberName, String> errors,
+                     Map<MemberName, Map<MemberName, Boolean>> reaches, RaftGroup group, Map<MemberName, String> unchecked) {
+
+    public static final Survey NONE = of(Map.of());
+
+    /** The groups of facts whose checks block on a disk that hangs. */
+    private static final List<String> DISK_CHECKS = List.of("disks", "data directory");
+
+    public static Survey of(Map<MemberName, MemberStatus> statuses) {
+        return new Survey(Optional.empty(), statuses, Map.of(), Map.of(), RaftGroup.UNKNOWN, Map.of());
+    }
+
+    public Survey withErrors(Map<MemberName, String> reasons) {
+        return new Survey(observer, statuses, reasons, reaches, group, unchecked);
+    }
+
+    /** Adds what the members answered to {@code GET /doctor}. */
+    public Survey withFacts(Map<MemberName, MemberFacts> facts) {
+        Map<MemberName, Map<MemberName, Boolean>> links = new TreeMap<>();
+        Map<MemberName, RaftGroup.PeerView> views = new TreeMap<>();
+        Map<MemberName, String> disks = new TreeMap<>();
+        facts.forEach((name, known) -> {
+            known.mesh().ifPresent(mesh -> mesh.links().stream().filter(link -> link.ahead().isPresent() || !link.rest().isEmpty()).forEach(link ->
+                    links.computeIfAbsent(name, key -> new TreeMap<>()).put(new MemberName(link.member()), link.rest().isEmpty())));
+            known.peer().ifPresent(peer -> views.put(name, new RaftGroup.PeerView(peer.self(), peer.leads(),
+                    peer.voters().stream().collect(Collectors.toMap(PeerFacts.Voter::address, PeerFacts.Voter::answers, Boolean::logicalOr)))));
+            DISK_CHECKS.stream().filter(known.unknown()::containsKey).map(known.unknown()::get).findFirst().ifPresent(why -> disks.put(name, why));
+        });
+        boolean external = views.isEmpty() && !facts.isEmpty();
+        return new Survey(observer, statuses, errors, links, external ? RaftGroup.EXTERNAL : RaftGroup.of(views), disks);
+    }
+
+    /** Returns the members that reach a member. */
+    List<MemberName> whoReaches(MemberName member) {
+        return reaches.keySet().stream().filter(other -> !other.equals(member) && reaches.get(other).getOrDefault(member, false)).sorted().toList();
+    }
+}

@@ -1,0 +1,216 @@
+package io.matriarch.tools;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.MemberName;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Faults in which {@code explain} must not claim more than it has observed. Member a is the primary of a, b and c. */
+class ExplainFaultsTest {
+
+    private static final long END = 0x3000060;
+    private final FakeWorld world = new FakeWorld();
+    private final List<JournalEvent> events = new ArrayList<>();
+
+    @BeforeEach
+    void healthy() {
+        answer("a", "\"state\": \"running\", \"role\": \"primary\", \"xlog\": {\"location\": " + END + "}");
+        replica("b", "");
+        replica("c", "");
+        facts("a", peer("a", false, true));
+        facts("b", peer("b", true, true));
+        facts("c", peer("c", false, true));
+    }
+
+    private void answer(String member, String fields) {
+        world.replies.put(member, new MemberApi.Reply(200, "{\"timeline\": 1, \"matriarch\": {\"leader_lease\": 2.5}, " + fields + "}"));
+    }
+
+    private void replica(String member, String more) {
+        answer(member, "\"state\": \"running\", \"role\": \"replica\", \"replication_state\": \"streaming\", \"xlog\": {\"received_location\": " + END
+                + ", \"replayed_location\": " + END + "}" + more);
+    }
+
+    private void facts(String member, String fields) {
+        world.replies.put(member + "/doctor", new MemberApi.Reply(200, "{\"facts\": {\"program\": \"0.1.0\", " + fields + "}}"));
+    }
+
+    private static String peer(String self, boolean leads, boolean hearsC) {
+        return """
+                "peer": {"self": "%s:2380", "leads": %s, "voters": [{"address": "a:2380", "answers": true}, {"address": "b:2380", "answers": true},
+                {"address": "c:2380", "answers": %s}]}""".formatted(self, leads, hearsC);
+    }
+
+    private void unreachable(String member) {
+        world.replies.put(member, new MemberApi.Reply(503, ""));
+        world.replies.remove(member + "/doctor");
+    }
+
+    private void event(int secondsAgo, String member, String name, Map<String, Object> facts) {
+        events.add(new JournalEvent(FakeWorld.NOW.minusSeconds(secondsAgo), new MemberName(member), name, "text of " + name, facts));
+        world.journals.put("a", new MemberApi.Reply(200, JournalEvent.newest(events, 100_000)));
+    }
+
+    private static Map<String, Object> renewed(int secondsAgo) {
+        return Map.of("renewed", FakeWorld.NOW.minusSeconds(secondsAgo).toString(), "position", "0/3000060", "last_position", "0/3000060");
+    }
+
+    private void assertExplains(int exitCode, List<String> said, String... unsaid) {
+        int start = world.out().length();
+        int actual = world.run("", "explain");
+        String out = world.out().substring(start);
+        said.forEach(text -> assertTrue(out.contains(text), () -> text + " is missing in:\n" + out));
+        List.of(unsaid).forEach(text -> assertFalse(out.contains(text), () -> text + " is in:\n" + out));
+        assertEquals(exitCode, actual, out);
+    }
+
+    @Test
+    void noSuccessorIsPredictedIfNoMajorityWouldBeLeft() {
+        unreachable("c");
+        facts("b", peer("b", true, false));
+        assertExplains(1, List.of("If a is lost now, no member can take over: no majority of the Raft voters would be left."), "leads after");
+    }
+
+    @Test
+    void aVoterThatTheRaftLeaderDoesNotMissYetIsNotCounted() {
+        unreachable("c");
+        assertExplains(1, List.of("provided that the store keeps a majority, which is unknown"));
+    }
+
+    @Test
+    void anUnreachablePrimaryIsUnknownAndTheOtherMembersAreAsked() {
+        unreachable("a");
+        facts("b", peer("b", true, true) + ", \"mesh\": {\"links\": [{\"member\": \"a\", \"ahead\": 0}]}");
+        assertExplains(3, List.of("It is UNKNOWN whether cluster batman accepts writes.", "a is up, and b reaches it"), "NO PRIMARY", "Writes fail", "systemctl");
+    }
+
+    @Test
+    void aCommandThatReachesNoMemberGivesTheErrorAndNoDestructiveAdvice() {
+        world.majority = false;
+        world.apiDown = true;
+        assertExplains(3, List.of("a is unreachable from here: connection refused."), "NO PRIMARY", "force-new-cluster");
+    }
+
+    @Test
+    void theRecoveryOfTheGroupIsMentionedOnlyIfAnAgentConfirmsThatItHasNoLeader() {
+        world.majority = false;
+        unreachable("a");
+        unreachable("c");
+        facts("b", peer("b", false, false));
+        assertExplains(3, List.of("matriarch raft status"), "force-new-cluster");
+        replica("b", ", \"cluster_unlocked\": true");
+        assertExplains(3, List.of("only after you have confirmed", "matriarch raft force-new-cluster --help"));
+    }
+
+    @Test
+    void inAPauseAnUnreachableMemberMayBeAPrimaryWithoutTheLock() {
+        world.leader = Optional.empty();
+        world.config.put("pause", true);
+        unreachable("a");
+        assertExplains(3, List.of("may still be a primary"), "Writes fail", "--candidate");
+    }
+
+    @Test
+    void aPausedReplayIsAFaultAndCountsAsLag() {
+        answer("c", "\"state\": \"running\", \"role\": \"replica\", \"replication_state\": \"streaming\", \"xlog\": {\"received_location\": " + (END - 168)
+                + ", \"replayed_location\": " + (END - (40 << 20)) + ", \"paused\": true}");
+        assertExplains(1, List.of("c  streaming, replay paused, 40 MB behind", "matriarch query batman --member c --command 'SELECT pg_wal_replay_resume()'"));
+    }
+
+    @Test
+    void anOutageWhoseStartNoMemberWitnessedIsALowerBound() {
+        event(900, "b", "LEADING", Map.of());
+        event(68, "a", "START_REPLICA", Map.of());
+        event(60, "a", "ACQUIRE", renewed(67));
+        event(59, "a", "LEADING", Map.of());
+        assertExplains(0, List.of("no write was acknowledged for at least 8.0 s"));
+    }
+
+    @Test
+    void aPrimaryThatDiesDuringASwitchoverCanLoseCommits() {
+        event(900, "b", "LEADING", Map.of());
+        event(64, "b", "SWITCHOVER_STOPS", Map.of());
+        event(60, "a", "ACQUIRE", renewed(63));
+        event(59, "a", "LEADING", Map.of());
+        assertExplains(0, List.of("may be lost"), "No acknowledged commit is lost", "an operator asked for it");
+    }
+
+    @Test
+    void aForcedPromotionCanLoseSynchronousCommits() {
+        event(900, "b", "LEADING", Map.of());
+        event(61, "a", "ACQUIRE", Map.of("position", "0/3000060", "synchronous", true));
+        event(60, "a", "FORCED_PROMOTION", Map.of());
+        event(59, "a", "LEADING", Map.of());
+        assertExplains(0, List.of("an operator forced the promotion"), "No acknowledged commit is lost");
+    }
+
+    @Test
+    void aPrimaryThatWasFoundStoppedAfterTheLockExpiredDidNotExitByItself() {
+        event(900, "a", "LEADING", Map.of());
+        event(61, "a", "ACQUIRE", Map.of());
+        event(60, "a", "START_PRIMARY", Map.of());
+        event(59, "a", "LEADING", Map.of());
+        assertExplains(0, List.of("the agent of a was interrupted", "for at least 1.0 s"), "by itself", "exited");
+    }
+
+    @Test
+    void aFullDiskComesFirstAndIsNotUnderAHeadlineThatAllIsWell() {
+        facts("a", peer("a", false, true) + ", \"disks\": {\"volumes\": [{\"holds\": \"data\", \"path\": \"/data\", \"device\": \"1\", \"free\": 0, \"total\": 100000000000}]}");
+        assertExplains(1, List.of("Cluster batman needs attention. a is the primary. WRITES MAY FAIL.\nWhat is wrong:\n  a: "), "works");
+    }
+
+    @Test
+    void aDiskCheckThatHangsMakesWritesUnknown() {
+        facts("a", peer("a", false, true) + ", \"unknown\": {\"data directory\": \"no answer within 3 s\"}");
+        int exitCode = world.run("", "explain");
+        assertFalse(world.out().contains("works"), world.out());
+        assertTrue(world.out().contains("no answer within 3 s"), world.out());
+        assertEquals(3, exitCode);
+    }
+
+    @Test
+    void everyCriticalFindingIsAFault() {
+        facts("a", peer("a", false, true) + ", \"host\": {\"removes_ipc\": true}");
+        assertExplains(1, List.of("Cluster batman accepts writes, but needs attention.", "RemoveIPC"), "works");
+    }
+
+    @Test
+    void aReplicaThatDoesNotStreamIsNotReinitializedOnSuspicion() {
+        answer("c", "\"state\": \"running\", \"role\": \"replica\", \"xlog\": {\"replayed_location\": " + (END - 5000) + "}");
+        assertExplains(1, List.of("c does not stream WAL", "journalctl -u matriarch -n 50 (on c)"), "reinit");
+    }
+
+    @Test
+    void theProblemThatAnAgentReportsIsShown() {
+        answer("c", "\"state\": \"start failed\", \"role\": \"replica\", \"problem\": \"FATAL: could not map anonymous shared memory\"");
+        assertExplains(1, List.of("PostgreSQL on c is not ready: start failed: FATAL: could not map anonymous shared memory. Its agent is running."), "systemctl");
+    }
+
+    @Test
+    void theJsonFormatHasTheSameAssessment() throws IOException {
+        unreachable("c");
+        facts("b", peer("b", true, false));
+        assertEquals(1, world.run("", "explain", "--format", "json"));
+        JsonNode document = new ObjectMapper().readTree(world.out());
+        assertEquals("yes", document.at("/writes/value").asText());
+        assertEquals("a", document.at("/writes/source").asText());
+        assertEquals("no", document.at("/outlook/majority").asText());
+        assertEquals("unreachable", document.at("/faults/0/kind").asText());
+        assertEquals(List.of("start-agent", "c", "systemctl start matriarch", "c"),
+                Stream.of("kind", "member", "command", "host").map(field -> document.at("/advice/0/" + field).asText()).toList());
+        assertEquals(2, world.run("", "explain", "failover", "--format", "json"));
+        assertEquals(2, world.run("", "explain", "--format", "tsv"));
+    }
+}

@@ -94,14 +94,13 @@
   </build>
 
   <profiles>
-    <!-- .ci/lint and .ci/seeds ask for these jars: the linter, what tests are compiled against, and what starts tests -->
+    <!-- .ci/lint asks for these jars: Error Prone, and the libraries that tests are compiled against -->
     <profile>
       <id>lint</id>
       <dependencies>
         <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
         <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
-        <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId><version>${junit.version}</version></dependency>
         <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
         <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId></dependency>
       </dependencies>

@@ -1,6 +1,7 @@
 package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -27,19 +28,22 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * A node of the released version that lost its power is started with this one: configuration, Raft log and snapshot, the files
- * of agent and guard, and the data directory. {@code released/record} made the archive.
+ * A node of a released version that lost its power is started with this one: configuration, Raft log and snapshot, the files
+ * of agent and guard, and the data directory. {@code released/record} made the archives.
  */
 @Needs(Program.XZ)
 @Tag(Part.TIMING) // the recorded leader lock has the production lease
 class ReleasedFilesIT {
 
-    private static final String ARCHIVE = "/released/1857a3f.tar.xz";
     private static final String RECORDED_AT = "/tmp/matriarch-released";
     private static final Path POSTGRES = Path.of("/usr/lib/postgresql/15/bin");
     private static final String SCOPE = "/service/main/";
@@ -49,22 +53,29 @@ class ReleasedFilesIT {
              "postgresql": {"parameters": {"work_mem": "6MB", "max_connections": 60}}}""";
 
     private static final String FIRST_PROMOTION = """
-            [1, 22154640, "no recovery target specified", "2026-12-23T01:21:31.342622+00:00", "node1"]""";
+            [1, 22154640, "no recovery target specified", "%s", "node1"]""";
+
+    private static final Map<String, String> PROMOTED_AT = Map.of(
+            "1857a3f", "2026-12-23T01:21:31.342622+00:00",
+            "d3a07e19", "2026-12-26T12:20:02.993013+00:00");
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final ObjectMapper json = new ObjectMapper();
     private String store;
     private String token;
 
-    @Test
-    void whatTheReleasedVersionStoredIsThere(@TempDir Path dir) throws Exception {
+    @ParameterizedTest
+    @FieldSource("io.matriarch.harness.Releases#COMMITS")
+    void whatTheReleasedVersionStoredIsThere(String release, @TempDir Path dir) throws Exception {
         Program.require(Files.isDirectory(POSTGRES), "PostgreSQL 15, which wrote the recorded data directory,", "postgresql-15");
         ServerAccount account = ServerAccount.choose();
         account.give(dir);
         try (TriedAgent agent = TriedAgent.in(dir, "node", AgentLaunch.find(account, dir, text -> { }))) {
             AgentSite site = agent.site();
             store = FreeAddresses.address().toString();
-            unpack(site.dir());
+            unpack(release, site.dir());
+            Path journal = site.dir().resolve("raft/events");
+            List<String> recordedEvents = release.equals("1857a3f") ? List.of() : Files.readAllLines(journal); // that release kept no journal
             agent.edit(generated -> moved(site));
             for (int start = 1; start <= 2; start++) { // the second reads what this version has written over it
                 agent.start();
@@ -80,7 +91,13 @@ class ReleasedFilesIT {
                 assertEquals(json.readTree(CONFIG), json.readTree(body(site, "/config")));
                 JsonNode history = json.readTree(body(site, "/history"));
                 assertEquals(start, history.size(), agent::errors);
-                assertEquals(json.readTree(FIRST_PROMOTION), history.get(0));
+                assertEquals(json.readTree(FIRST_PROMOTION.formatted(PROMOTED_AT.get(release))), history.get(0));
+                List<JsonNode> events = json.readTree(body(site, "/events")).findParents("event");
+                for (String line : recordedEvents) {
+                    JsonNode recorded = json.readTree(line);
+                    assertTrue(events.stream().anyMatch(event -> Stream.of("time", "event", "text", "facts")
+                            .allMatch(field -> recorded.get(field).equals(event.get(field)))), () -> line + " is missing in " + events);
+                }
                 token = call("auth/authenticate", "{\"name\":\"root\",\"password\":\"root-secret\"}").get("token").asText();
                 assertEquals("second, version 2", value("/app/one"));
                 assertEquals("after the snapshot, version 1", value("/app/last"));
@@ -95,9 +112,9 @@ class ReleasedFilesIT {
         }
     }
 
-    private static void unpack(Path dir) throws IOException, InterruptedException {
+    private static void unpack(String release, Path dir) throws IOException, InterruptedException {
         Process tar = new ProcessBuilder("tar", "-C", dir.toString(), "-xJ").redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        try (InputStream in = ReleasedFilesIT.class.getResourceAsStream(ARCHIVE); var out = tar.getOutputStream()) {
+        try (InputStream in = ReleasedFilesIT.class.getResourceAsStream("/released/" + release + ".tar.xz"); var out = tar.getOutputStream()) {
             in.transferTo(out);
         }
         assertEquals(0, tar.waitFor());

@@ -207,7 +207,7 @@ final class OperatorDesk implements AgentControl {
         }
     }
 
-    /** Answers whoever a round has settled. */
+    /** Answers whoever a round has settled. A request that arrived during the round is left to the next one. */
     synchronized void afterRound(Observation seen, Decision decision, int performed, Map<MemberName, CutVote> cuts) {
         if (seen.intent().reload() && !unread && has(decision, performed, e -> e instanceof Effect.ApplySettings)) {
             reload = false;
@@ -218,10 +218,10 @@ final class OperatorDesk implements AgentControl {
         if (cut != null && seen.intent().cut().equals(Optional.of(cut.request))) {
             settleCut(cut, seen, Optional.ofNullable(cuts.get(seen.settings().me())), decision, performed);
         }
-        if (restart != null) {
+        if (restart != null && (restart.begun || seen.intent().restart().equals(Optional.of(restart.wish)))) {
             settleRestart(seen, decision, performed);
         }
-        if (reinitialize != null) {
+        if (reinitialize != null && seen.intent().reinitialize().equals(Optional.of(reinitialize.wish))) {
             settleReinitialize(seen, decision, performed);
         }
     }
@@ -262,7 +262,7 @@ final class OperatorDesk implements AgentControl {
         if (has(decision, performed, e -> e instanceof Effect.Begin b
                 && b.operation() instanceof Operation.Reinitialize)) {
             reinitialize.reply.complete(new Reply(true, "reinitialize started"));
-        } else if (seen.intent().reinitialize().isPresent()) {
+        } else {
             OperatorRequests.reinitializeRefusal(seen)
                     .ifPresent(refusal -> reinitialize.reply.complete(new Reply(false, refusal)));
         }

@@ -1,0 +1,83 @@
+package io.matriarch.loop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.matriarch.cluster.PostgresRole;
+import io.matriarch.ha.Decision;
+import io.matriarch.ha.Effect;
+import io.matriarch.ha.Observation;
+import io.matriarch.ha.Operation;
+import io.matriarch.ha.OperatorIntent;
+import io.matriarch.ha.Rule;
+import io.matriarch.ha.Situation;
+import io.matriarch.ha.Upstream;
+import io.matriarch.loop.AgentControl.Reply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A request that arrives during a round is settled only by a later round, which has observed it. */
+class OperatorDeskTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Operation RESTART = new Operation.Restart(PATIENCE);
+    private static final Operation REINITIALIZE = new Operation.Reinitialize(new Upstream(Situation.B, "host-b", 5432, Optional.empty(), 0), true);
+    private static final OperatorIntent EARLIER = new OperatorIntent(false, Optional.of(new OperatorIntent.Restart(-1, PATIENCE)),
+            Optional.of(new OperatorIntent.Reinitialize(-1, false, false)), false);
+
+    /** Runs between the arrival of a request and the wait for its reply. */
+    private Runnable rounds;
+    private final OperatorDesk desk = new OperatorDesk(() -> rounds.run(), (leader, slots, ttl) -> {
+        throw new AssertionError("no promise is asked for");
+    });
+
+    @Test
+    void aStoppedReplicaInAPauseIsRestarted() {
+        Situation stopped = Situation.following().pausedCluster().postgres(Situation.stopped(PostgresRole.REPLICA, "shut down in recovery", false));
+        rounds = () -> {
+            round(stopped, OperatorIntent.NONE);
+            restartSucceeds();
+        };
+        assertEquals(new Reply(true, "restarted successfully"), desk.restart(PATIENCE, PATIENCE));
+    }
+
+    @Test
+    void anEarlierRestartIsNotTakenForThisOne() {
+        rounds = () -> {
+            round(Situation.following(), EARLIER, new Effect.Begin(RESTART));
+            round(Situation.following().running(RESTART), desk.intent());
+        };
+        assertEquals(new Reply(false, "restart already in progress"), desk.restart(PATIENCE, Duration.ZERO, Duration.ZERO));
+    }
+
+    @Test
+    void anEarlierReinitializationIsNotTakenForThisOne() {
+        rounds = () -> {
+            round(Situation.following(), EARLIER, new Effect.Begin(REINITIALIZE));
+            round(Situation.following().running(REINITIALIZE), desk.intent());
+        };
+        assertEquals(new Reply(false, "reinitialize already in progress"), desk.reinitialize(false, false, PATIENCE));
+    }
+
+    @Test
+    void aForcedReinitializationIsNotRefusedInPlaceOfAnEarlierOne() {
+        rounds = () -> {
+            round(Situation.following().running(RESTART), EARLIER);
+            round(Situation.following(), desk.intent(), new Effect.Begin(REINITIALIZE));
+        };
+        assertEquals(new Reply(true, "reinitialize started"), desk.reinitialize(true, false, PATIENCE));
+    }
+
+    private void restartSucceeds() {
+        round(Situation.following(), desk.intent(), new Effect.Begin(RESTART));
+        round(Situation.following().ended(RESTART, true), desk.intent());
+    }
+
+    private void round(Situation situation, OperatorIntent observed, Effect... done) {
+        Observation s = situation.seen();
+        desk.afterRound(new Observation(s.now(), s.wall(), s.cluster(), s.lock(), s.postgres(), s.peers(), s.task(), observed, s.settings(), s.memory()),
+                new Decision(Rule.FOLLOWING, "", List.of(done), s.memory(), PATIENCE), done.length, Map.of());
+    }
+}

@@ -33,6 +33,14 @@ class ConfigReportTest {
         assertTrue(report.contains("\n  zone: a  # m.yml:16\n"), report);
     }
 
+    @Test
+    void aSlotWithoutOptionsIsShown() throws Exception {
+        LoadedConfig loaded = Configs.load(directory, Configs.SMALLEST + "bootstrap:\n  dcs:\n    slots:\n      dr:\n");
+        String report = ConfigReport.render(loaded);
+        assertTrue(report.contains("\n      dr: {}\n"), report);
+        assertEquals(loaded.config().bootstrap().dcs(), Configs.load(directory, report).config().bootstrap().dcs());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"src/test/resources/samples/guide-node1.yml", "src/test/resources/samples/minimal.yml", "config/samples/matriarch.yml"})
     void reportReadsBackAsTheSameConfiguration(String file) throws Exception {

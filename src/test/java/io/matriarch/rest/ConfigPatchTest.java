@@ -27,9 +27,13 @@ class ConfigPatchTest {
             new Case("the last key of an object leaves it empty", "{'p':{'a':1}}", "{'p':{'a':null}}", "{'p': {}}", true),
             new Case("an object replaces a scalar", "{'p':1}", "{'p':{'a':1}}", "{'p': {'a': 1}}", true),
             new Case("a scalar replaces an object", "{'p':{'a':1}}", "{'p':'x'}", "{'p': 'x'}", true),
-            new Case("null within a new object is no value", "{'ttl':30}", "{'slots':{'s1':null,'s2':{'type':'physical'}}}",
-                    "{'ttl': 30, 'slots': {'s2': {'type': 'physical'}}}", true),
-            new Case("a new object of nothing but nulls", "{'ttl':30}", "{'slots':{'s1':null}}", "{'ttl': 30}", false),
+            new Case("null within a new object is no value", "{'ttl':30}", "{'p':{'a':null,'b':1}}", "{'ttl': 30, 'p': {'b': 1}}", true),
+            new Case("null within a new section of slots is a physical slot", "{'ttl':30}", "{'slots':{'s1':null,'s2':{'type':'physical'}}}",
+                    "{'ttl': 30, 'slots': {'s1': null, 's2': {'type': 'physical'}}}", true),
+            new Case("the same under an older name", "{'permanent_slots':null}", "{'permanent_slots':{'dr':null}}", "{'permanent_slots': {'dr': null}}", true),
+            new Case("null removes such a slot", "{'slots':{'dr':null}}", "{'slots':{'dr':null}}", "{'slots': {}}", true),
+            new Case("slots elsewhere are no slots", "{'p':{}}", "{'p':{'slots':{'dr':null}}}", "{'p': {}}", false),
+            new Case("a new object of nothing but nulls", "{'ttl':30}", "{'p':{'a':null}}", "{'ttl': 30}", false),
             new Case("a new empty object", "{'ttl':30}", "{'slots':{}}", "{'ttl': 30, 'slots': {}}", true),
             new Case("nothing nested changes", "{'p':{'q':{'r':1}}}", "{'p':{'q':{'r':'1'}}}", "{'p': {'q': {'r': 1}}}", false));
 

@@ -9,9 +9,12 @@ import java.util.Map;
  *
  * <p>{@code null} removes a key, an object is merged into an object, anything else replaces what differs. Scalars and
  * lists are compared by their text, so that {@code "20"} leaves a {@code 20} alone. A {@code null} within an object
- * that is new is no value either: it is left out, and a new object that consists of nothing else is not added.
+ * that is new is no value either: it is left out, and a new object that consists of nothing else is not added. The exception is a
+ * new section of permanent slots, which is stored as given, as in Patroni: there a name with {@code null} is a physical slot.
  */
 public final class ConfigPatch {
+
+    private static final List<String> SLOT_SECTIONS = List.of("slots", "permanent_slots", "permanent_replication_slots");
 
     private ConfigPatch() {
     }
@@ -27,6 +30,12 @@ public final class ConfigPatch {
     public static Outcome apply(Map<String, Object> document, Map<String, Object> patch) {
         Map<String, Object> result = new LinkedHashMap<>(document);
         boolean changed = merge(result, patch);
+        for (String section : SLOT_SECTIONS) {
+            if (patch.get(section) instanceof Map<?, ?> slots && !(document.get(section) instanceof Map)) {
+                result.put(section, copy(slots));
+                changed = true;
+            }
+        }
         return new Outcome(result, changed);
     }
 

@@ -16,9 +16,8 @@ final class BootstrapReader {
     /** @param present whether the file names the section at all, be it empty */
     static BootstrapConfig read(Section written, boolean present) {
         Section section = present ? written : written.quietly();
-        Map<String, Object> dcs = new LinkedHashMap<>(section.plain("dcs"));
-        DynamicSettings.SLOTS.stream().filter(dcs::containsKey).forEach(key -> section.child("dcs").find(key)
-            .filter(Setting.Block.class::isInstance).ifPresent(slots -> dcs.put(key, slots((Setting.Block) slots))));
+        Map<String, Object> dcs = section.plain("dcs", (key, value) ->
+            DynamicSettings.SLOTS.contains(key) && value instanceof Setting.Block slots ? slots(slots) : PlainValue.of(value));
         String method = section.text("method", "initdb");
         Optional<CustomMethod> custom = custom(section, method);
         List<String> initdb = ToolOptions.read(section, "initdb", ToolOptions.INITDB_OWN);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -339,7 +340,7 @@ final class Section {
     /** A mapping in which any key is fine, for another program: its values are as they are written, a key without one has null. */
     Map<String, Object> free(String key) {
         reading.knowFree(full(key));
-        return values(key, PlainValue::asWritten, true);
+        return values(key, (name, value) -> PlainValue.asWritten(value), true);
     }
 
     /** Makes keys known without looking at them. */
@@ -349,10 +350,15 @@ final class Section {
 
     /** A mapping as plain values, without its nulls. */
     Map<String, Object> plain(String key) {
-        return values(key, PlainValue::of, false);
+        return plain(key, (name, value) -> PlainValue.of(value));
     }
 
-    private Map<String, Object> values(String key, Function<Setting, Object> convert, boolean withNulls) {
+    /** The same with another conversion, which is given the name and the value of each entry. */
+    Map<String, Object> plain(String key, BiFunction<String, Setting, Object> convert) {
+        return values(key, convert, false);
+    }
+
+    private Map<String, Object> values(String key, BiFunction<String, Setting, Object> convert, boolean withNulls) {
         Optional<Setting> found = written(key);
         if (found.isPresent() && !(found.get() instanceof Setting.Block)) {
             bad(key, "a mapping (keys with values)");
@@ -360,7 +366,7 @@ final class Section {
         }
         Map<String, Object> values = new LinkedHashMap<>();
         found.map(Setting.Block.class::cast).ifPresent(b -> b.entries().forEach((k, v) -> {
-            Object value = convert.apply(v);
+            Object value = convert.apply(k, v);
             if (value != null || withNulls) {
                 values.put(k, value);
                 showInside(key, k, value, v.origin());

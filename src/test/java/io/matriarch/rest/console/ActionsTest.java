@@ -7,6 +7,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.rest.Console;
 import io.matriarch.rest.JsonText;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,6 +87,17 @@ class ActionsTest {
 
         cluster.node("node2").status.remove("replication_state");
         assertEquals(Optional.empty(), ActionProgress.end(action, before, cluster.snapshot()));
+    }
+
+    @Test
+    void aPatchThatCreatesASlotWithoutOptionsEnds() {
+        Map<String, Object> patch = Map.of("slots", Collections.singletonMap("dr", null));
+        Action action = new Action(Action.Kind.CONFIG, Optional.empty(), patch);
+        Snapshot before = cluster.snapshot();
+        assertEquals(Optional.empty(), ActionProgress.end(action, before, before));
+
+        cluster.config.putAll(patch);
+        assertTrue(ActionProgress.end(action, before, cluster.snapshot()).isPresent());
     }
 
     @Test

@@ -74,13 +74,16 @@ final class ActionProgress {
                     .filter(name -> before.seen().leader().filter(former -> !isBack(before, now, former)).isEmpty())
                     .map(name -> name + " leads" + before.seen().leader().map(former -> ", and " + former + " follows it.").orElse("."));
             case REINITIALIZE, RESTART -> action.member().filter(name -> isBack(before, now, name)).map(name -> name + " runs again.");
-            case PAUSE, RESUME, CONFIG -> isApplied(action, now) ? Optional.of("All members that answer have read the change.") : Optional.empty();
+            case PAUSE, RESUME, CONFIG -> isApplied(action, before, now) ? Optional.of("All members that answer have read the change.") : Optional.empty();
         };
     }
 
-    private static boolean isApplied(Action action, Snapshot now) {
+    /** A patch that creates a slot with {@code null} would remove it if applied again, so its result is recognized as well. */
+    private static boolean isApplied(Action action, Snapshot before, Snapshot now) {
         DynamicConfig config = now.seen().view().config();
-        return !ConfigPatch.apply(config.document(), action.call(now.seen().view()).body()).changed()
+        Map<String, Object> patch = action.call(now.seen().view()).body();
+        return (!ConfigPatch.apply(config.document(), patch).changed()
+                || ConfigPatch.isSame(config.document(), ConfigPatch.apply(before.seen().view().config().document(), patch).document()))
                 && now.answers().values().stream().noneMatch(answer -> answer.hasConfigBefore(config.modified()));
     }
 

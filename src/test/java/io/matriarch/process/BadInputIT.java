@@ -172,7 +172,7 @@ class BadInputIT {
                 "give this one its own raft.data_dir");
 
         sameName.join(first, "node1");
-        assertRefused(sameName, "Can't start; there is already a node named 'node1' running at " + first.site().restUrl());
+        assertRefused(sameName, "CRITICAL: Can't start; there is already a node named 'node1' running at " + first.site().restUrl());
         assertFalse(Files.exists(sameName.site().dataDir()));
 
         foreign.join(first, "node2");

@@ -123,6 +123,9 @@ final class AgentCommand implements Callable<Integer> {
             AgentLog.begin(loaded.config().log());
             loaded.warnings().forEach(log::warn);
             return Agent.run(loaded.config(), config, System.getenv(), firstRenewal);
+        } catch (DuplicateNameException e) {
+            log.error(PatroniLevel.CRITICAL, e.getMessage());
+            return 1;
         } catch (StartupException e) {
             log.error(e.getMessage());
             return 1;

@@ -103,7 +103,7 @@ final class Twin {
     }
 
     private StartupException namesake(String url) {
-        return new StartupException("Can't start; there is already a node named '" + me + "' running at " + url
+        return new DuplicateNameException("Can't start; there is already a node named '" + me + "' running at " + url
                 + ". Give this one another name and addresses of its own, or stop the other");
     }
 

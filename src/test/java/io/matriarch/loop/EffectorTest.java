@@ -59,7 +59,7 @@ class EffectorTest {
                 new Effect.DropScheduledRestart(new ScheduledRestart(Situation.WALL, "", RestartConditions.NONE, Optional.empty(),
                         Optional.empty(), Map.of())),
                 new Effect.RunCallback(io.matriarch.ha.CallbackAction.ON_START, io.matriarch.cluster.PostgresRole.REPLICA),
-                new Effect.ReleaseStandbyNames(), new Effect.ResumeReplay(), new Effect.Exit(1, "bye"));
+                new Effect.ReleaseStandbyNames(), new Effect.ResumeReplay(), new Effect.UnblockReplay(), new Effect.Exit(1, "bye"));
     }
 
     @Test

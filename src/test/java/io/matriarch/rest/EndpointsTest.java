@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Member;
+import io.matriarch.cluster.Member.MemberRecord;
+import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
@@ -63,7 +66,16 @@ class EndpointsTest {
 
     /** The lock moves to this member while the request waits. */
     private static Consumer<FakePorts> movesTo(String member) {
+        return movesTo(member, PostgresRole.PRIMARY);
+    }
+
+    /** The member gets the lock and publishes this role. */
+    private static Consumer<FakePorts> movesTo(String member, PostgresRole role) {
         return f -> f.afterFailoverRequest = () -> {
+            Member holder = f.node.cluster.members.get(new MemberName(member));
+            MemberRecord r = holder.record();
+            f.node.cluster.put(new Member(holder.name(), new Revision(105), new MemberRecord(r.connUrl(), r.apiUrl(), r.state(), role, r.version(),
+                    r.xlogLocation(), r.receiveLsn(), r.replayLsn(), r.replicationState(), r.timeline(), r.pause(), r.tags(), r.extra())));
             f.node.cluster.revision = 105;
             f.node.cluster.leader = Optional.of(member);
             f.node.cluster.failover = Optional.empty();
@@ -157,6 +169,10 @@ class EndpointsTest {
                         "200 Successfully switched over to \"b\""),
                 of("switchover to somebody else", movesTo("c"), SWITCHOVER, "{'leader':'a','candidate':'b'}",
                         "200 Switched over to \"c\" instead of \"b\""),
+                of("the candidate has the lock and is not promoted", TIME_PASSES.andThen(movesTo("b", PostgresRole.REPLICA)), SWITCHOVER,
+                        "{'leader':'a','candidate':'b'}", "503 Switchover status unknown after 20 seconds; operation may still be in progress"),
+                of("switchover in a standby cluster", movesTo("b", PostgresRole.STANDBY_LEADER), SWITCHOVER, "{'leader':'a','candidate':'b'}",
+                        "200 Successfully switched over to \"b\""),
                 of("failover", movesTo("b"), FAILOVER, "{'candidate':'b'}", "200 Successfully failed over to \"b\""),
                 of("failover to somebody else", movesTo("c"), FAILOVER, "{'candidate':'b'}",
                         "200 Failed over to \"c\" instead of \"b\""),

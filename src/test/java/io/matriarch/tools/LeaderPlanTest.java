@@ -117,11 +117,11 @@ class LeaderPlanTest {
     }
 
     @Test
-    void aCandidateWithMuchToReplayTakesLonger() {
+    void aCandidateWithMuchToReplayDoesSoBeforeThePrimaryStops() {
         world.replies.put("b", FakeWorld.replica(FakeWorld.POSITION, FakeWorld.POSITION - (40 << 20), ""));
         String plan = plan("switchover", "--candidate", "b", "--plan");
-        assertTrue(plan.contains("b leads afterwards. No writes for about 1.2 s. No commit is lost.\n"), plan);
-        assertTrue(plan.contains("Much of the time is for 40 MB of the log that b has not replayed yet.\n"), plan);
+        assertTrue(plan.contains("b leads afterwards. No writes for about 1.0 s. No commit is lost.\n"), plan);
+        assertTrue(plan.contains("b first replays 40 MB of WAL, while a keeps taking writes. Sessions that block the replay are terminated.\n"), plan);
     }
 
     @Test

@@ -1,6 +1,9 @@
 package io.matriarch.rest;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.Member;
+import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.PostgresState;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -78,6 +81,9 @@ record FailoverOrder(boolean switchover, Optional<String> leader, Optional<Strin
     Optional<Reply> fate(ClusterView view, Optional<String> before, boolean written) {
         Optional<String> now = view.leader().map(l -> l.holder().value());
         if (now.isPresent() && !now.equals(before)) {
+            if (!leads(view)) {
+                return Optional.empty(); // the promotion can still fail, and the lock move on
+            }
             boolean asWished = candidate.isEmpty() || candidate.equals(now);
             return Optional.of(Reply.text(200, asWished
                     ? "Successfully " + past().toLowerCase(java.util.Locale.ROOT) + " to \"" + now.get() + "\""
@@ -87,6 +93,13 @@ record FailoverOrder(boolean switchover, Optional<String> leader, Optional<Strin
             return Optional.of(Reply.text(503, title() + " failed"));
         }
         return Optional.empty();
+    }
+
+    /** Checks whether the holder of the lock has published that it runs as primary or as standby leader. */
+    private static boolean leads(ClusterView view) {
+        return view.leader().flatMap(lock -> view.member(lock.holder())).map(Member::record)
+                .filter(member -> member.state().equals(PostgresState.RUNNING.wire()))
+                .filter(member -> member.role() == PostgresRole.PRIMARY || member.role() == PostgresRole.STANDBY_LEADER).isPresent();
     }
 
     private static OffsetDateTime schedule(boolean switchover, Object scheduledAt, ClusterView view, Instant now)

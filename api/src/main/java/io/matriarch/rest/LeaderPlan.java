@@ -88,15 +88,20 @@ public final class LeaderPlan {
         remarks.add("If " + to + " cannot get all of the log within 3 s, another replica that has it leads, or " + from + " goes on.");
         remarks.add(past.median().isPresent() ? "The time is the median of " + past.times().size()
                 + " earlier ones here, by the journals of the members." : "The time is that of measured switchovers: none is known of this cluster.");
-        replay(to).ifPresent(remarks::add);
+        boolean replaysFirst = ground.forecast().awaitsReplayOf(to);
+        if (replaysFirst) {
+            remarks.add(to + " first replays " + Words.bytes(unreplayed(ground, to)) + " of WAL, while " + from + " keeps taking writes."
+                    + " Sessions that block the replay are terminated.");
+        }
         if (ClusterMode.of(ground.view()).synchronous() && !ClusterMode.isInSync(ground.view(), to)) {
             remarks.add("Commits did not wait for " + to + " so far.");
         }
         if (!ground.reports().containsKey(from)) {
             remarks.add(from + " does not answer: the request waits in the store until it does, or until its lock has ended.");
         }
+        Duration gap = past.median().orElse(MOVE).plus(replaysFirst ? MOVE : replayTime(ground, to));
         return new Plan(Optional.empty(), to + " takes over from " + from + when,
-                new Plan.Outcome(Optional.of(to), Optional.of(past.median().map(time -> time.plus(replayTime(ground, to))).orElse(gap(ground, to))), OptionalLong.of(0)), steps, remarks);
+                new Plan.Outcome(Optional.of(to), Optional.of(gap), OptionalLong.of(0)), steps, remarks);
     }
 
     /** Nobody leads: what the candidate lacks is lost, unless the votes of a synchronous cluster can prove that it lacks nothing. */

@@ -46,6 +46,14 @@ final class Candidates {
         return fit;
     }
 
+    /** Returns the members that the store allows to succeed the leader, whatever their WAL position. */
+    static List<Member> eligible(Facts f, MemberName leader) {
+        Optional<SyncState> key = isForced(f) ? Optional.empty() : Election.key(f);
+        return f.view().stream().flatMap(view -> view.members().values().stream())
+                .filter(member -> !member.name().equals(leader) && mayEverLead(member))
+                .filter(member -> key.isEmpty() || key.get().standbys().contains(member.name())).toList();
+    }
+
     /** Whether a member says that it has data, and can be promoted. */
     static boolean mayEverLead(Member member) {
         return member.record().role() != PostgresRole.UNINITIALIZED && member.record().mayLead();

@@ -23,7 +23,7 @@ public final class Decider {
 
     private static Decision judge(Observation seen) {
         Facts facts = Recollection.of(seen);
-        Decision decision = Callbacks.attend(facts, GuardDuty.attend(facts, CutRules.forget(facts, decide(facts))));
+        Decision decision = Callbacks.attend(facts, GuardDuty.attend(facts, CutRules.forget(facts, CandidateReplay.attend(facts, decide(facts)))));
         HaMemory left = SyncRelease.after(facts, decision);
         // the answers to a question are for the next decision alone: later they may be too old, unless some are still awaited
         decision = new Decision(decision.rule(), decision.reason(), decision.effects(), left,

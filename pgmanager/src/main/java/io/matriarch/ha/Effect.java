@@ -8,6 +8,7 @@ import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,7 @@ public sealed interface Effect {
     default boolean changesTheSituation() {
         return !(this instanceof WriteStatus || this instanceof WriteFailsafe || this instanceof WriteHistory || this instanceof SyncSlots
                 || this instanceof ApplySettings || this instanceof Nudge || this instanceof ResumeReplay || this instanceof Begin
-                || this instanceof AdoptLeaderLock || this instanceof SetStandbyNames
+                || this instanceof AdoptLeaderLock || this instanceof SetStandbyNames || this instanceof UnblockReplay
                 || this instanceof ReleaseStandbyNames || this instanceof ArmGuard || this instanceof DisarmGuard
                 || this instanceof DropScheduledRestart || this instanceof RunCallback || this instanceof Exit);
     }
@@ -31,7 +32,7 @@ public sealed interface Effect {
     /** Whether something rests on it that comes after it. A lasting trouble with one of the others must not keep the rest from being done. */
     default boolean isAwaited() {
         return !(this instanceof SyncSlots || this instanceof ApplySettings || this instanceof ArmGuard arm && !arm.awaited()
-                || this instanceof DisarmGuard disarm && !disarm.awaited());
+                || this instanceof DisarmGuard disarm && !disarm.awaited() || this instanceof UnblockReplay);
     }
 
     /**
@@ -195,6 +196,11 @@ public sealed interface Effect {
 
     /** Has a replica go on replaying that stands still on request. */
     record ResumeReplay() implements Effect {
+    }
+
+    /** Terminates the sessions that block WAL replay on this replica, if there are any. */
+    @Internal
+    record UnblockReplay() implements Effect {
     }
 
     /** Changes the replication slots of the local server. */

@@ -53,7 +53,8 @@ public final class Forecast {
 
     private static Move ofHolder(Facts f) {
         Optional<Decision> decision = Switchover.begin(f);
-        Optional<MemberName> successor = decision.flatMap(d -> d.memory().switchover()).map(HaMemory.Move::candidate);
+        Optional<MemberName> successor = decision.flatMap(d -> d.memory().switchover()).map(HaMemory.Move::candidate)
+                .or(() -> decision.flatMap(d -> d.memory().upkeep().replayWait()).map(ReplayWait::candidate));
         List<Decision.Note> notes = new ArrayList<>(decision.map(Decision::notes).orElse(List.of()));
         while (successor.isEmpty() && !notes.isEmpty() && !notes.get(notes.size() - 1).warning()) {
             notes.remove(notes.size() - 1); // about the key alone: the last warning is the reason
@@ -68,6 +69,11 @@ public final class Forecast {
                         Election.canWin(facts(asked, candidate.get(), PostgresRole.REPLICA), candidate.get(), answers) ? Optional.empty()
                                 : Optional.of("not synchronous")).map(why -> "member " + candidate.get() + " is " + why);
         return new Move(limit.isPresent() ? Optional.empty() : candidate, limit, List.of());
+    }
+
+    /** Checks whether a running primary would wait for this candidate's replay before it stops. */
+    public boolean awaitsReplayOf(MemberName candidate) {
+        return answers.containsKey(candidate) && !CandidateReplay.isReady(answers.get(candidate));
     }
 
     /** Whom a member would copy its data from when it is made anew; empty when nobody can be copied now. */

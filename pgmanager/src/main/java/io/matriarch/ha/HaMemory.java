@@ -116,7 +116,7 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
     }
 
     /** What the answers of other members are wanted for. */
-    public enum Purpose { ADOPTION, RACE, SWITCHOVER, CATCH_UP, GIVE_UP }
+    public enum Purpose { ADOPTION, RACE, SWITCHOVER, CATCH_UP, GIVE_UP, SWITCHOVER_BRIEFLY }
 
     /** A question put to other members at {@code at}; answers received later count. */
     public record Asked(Purpose purpose, Tick at) {
@@ -170,13 +170,22 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
      * @param restartTried      the operator's restart that was begun last
      * @param reinitializeTried the operator's reinitialization that was begun last
      * @param leftBehind        the WAL that a replica misses for good
+     * @param replayWait        the last wait for the candidate of a switchover to replay its WAL
      */
     public record Upkeep(Optional<Tick> statusAt, Lsn statusWritten, Applied applied,
                          Map<String, Object> config, Optional<Tick> historyAt, Optional<Tick> notStreamingSince,
                          Optional<Tick> nudgedAt, Optional<Tick> refollowAt, long restartTried,
-                         long reinitializeTried, Optional<Gap> leftBehind) {
+                         long reinitializeTried, Optional<Gap> leftBehind, Optional<ReplayWait> replayWait) {
 
         public static final Upkeep NONE = new Draft().done();
+
+        /** The upkeep of a member that waits for no candidate. */
+        public Upkeep(Optional<Tick> statusAt, Lsn statusWritten, Applied applied, Map<String, Object> config, Optional<Tick> historyAt,
+                      Optional<Tick> notStreamingSince, Optional<Tick> nudgedAt, Optional<Tick> refollowAt, long restartTried, long reinitializeTried,
+                      Optional<Gap> leftBehind) {
+            this(statusAt, statusWritten, applied, config, historyAt, notStreamingSince, nudgedAt, refollowAt, restartTried, reinitializeTried, leftBehind,
+                    Optional.empty());
+        }
 
         /** The upkeep of a member that misses no WAL. */
         public Upkeep(Optional<Tick> statusAt, Lsn statusWritten, Applied applied, Map<String, Object> config, Optional<Tick> historyAt,
@@ -197,6 +206,7 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
             long restartTried;
             long reinitializeTried;
             Optional<Gap> leftBehind = Optional.empty();
+            Optional<ReplayWait> replayWait = Optional.empty();
 
             private Draft() {
             }
@@ -213,11 +223,12 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
                 restartTried = known.restartTried;
                 reinitializeTried = known.reinitializeTried;
                 leftBehind = known.leftBehind;
+                replayWait = known.replayWait;
             }
 
             private Upkeep done() {
                 return new Upkeep(statusAt, statusWritten, applied, config, historyAt, notStreamingSince, nudgedAt, refollowAt,
-                        restartTried, reinitializeTried, leftBehind);
+                        restartTried, reinitializeTried, leftBehind, replayWait);
             }
         }
     }

@@ -1,10 +1,13 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.MemberName;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Long work on the local PostgreSQL: begun by an effect, done by the {@code Postgres} port, observed on later ticks.
@@ -107,8 +110,18 @@ public sealed interface Operation {
      * @param checkpointFirst takes a CHECKPOINT before, so that the stop itself is short
      * @param timeout         after it: immediate, then kill
      * @param drain           new connections are held first, and running transactions get so long; empty for neither
+     * @param successors      the stop of a primary waits until the most advanced of these standbys has all WAL, and only briefly for
+     *                        other standbys; if none of these streams, it waits for every physical standby
      */
-    record Stop(StopMode mode, boolean checkpointFirst, Duration timeout, Optional<Duration> drain) implements Operation {
+    record Stop(StopMode mode, boolean checkpointFirst, Duration timeout, Optional<Duration> drain, Set<MemberName> successors) implements Operation {
+
+        public Stop {
+            successors = Collections.unmodifiableSet(new TreeSet<>(successors));
+        }
+
+        public Stop(StopMode mode, boolean checkpointFirst, Duration timeout, Optional<Duration> drain) {
+            this(mode, checkpointFirst, timeout, drain, Set.of());
+        }
 
         public Stop(StopMode mode, boolean checkpointFirst, Duration timeout) {
             this(mode, checkpointFirst, timeout, Optional.empty());

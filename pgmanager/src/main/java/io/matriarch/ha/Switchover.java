@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** An operator wants the lock to move: the side of the primary that holds it. */
 final class Switchover {
@@ -22,6 +23,8 @@ final class Switchover {
     private static final Duration CATCH_UP = Duration.ofSeconds(3);
     /** The primary still works: a candidate on a busy machine is given the time to answer, and is not refused for it. */
     private static final Duration CALM_PATIENCE = Duration.ofSeconds(2);
+    /** If any member will do, those that answer this soon are chosen from: a silent one does not delay the switchover. */
+    private static final Duration BRIEF_PATIENCE = Duration.ofMillis(500);
     private static final Duration POLL = Duration.ofMillis(20);
 
     private Switchover() {
@@ -31,10 +34,10 @@ final class Switchover {
     static Optional<Decision> begin(Facts f) {
         Optional<FailoverRequest> request = f.view().flatMap(view -> view.failover())
                 .filter(Switchover::isNamed);
-        if (request.isEmpty()) {
+        if (request.isEmpty() || CandidateReplay.isBetweenChecks(f, request.get())) {
             return Optional.empty();
         }
-        if (request.get().scheduledAt().isEmpty()) {
+        if (request.get().scheduledAt().isEmpty() || CandidateReplay.waitFor(f, request.get()).isPresent()) {
             return Optional.of(validate(f, request.get()));
         }
         return f.paused() || isAhead(f, request.get()) ? Optional.empty()
@@ -94,25 +97,60 @@ final class Switchover {
             return clear(f, request, Note.warning(capital(plain(action))
                     + " is possible only to a specific candidate in a paused state"));
         }
-        Optional<Map<MemberName, PeerReport>> answers = f.answers(Purpose.SWITCHOVER);
+        return choose(f, request, action);
+    }
+
+    private static Decision choose(Facts f, FailoverRequest request, String action) {
+        String asking = action + ": asking the other members how far they are";
+        Optional<Map<MemberName, PeerReport>> brief = f.answers(Purpose.SWITCHOVER_BRIEFLY);
+        Optional<Map<MemberName, PeerReport>> answers = f.answers(Purpose.SWITCHOVER).or(() -> brief);
         if (answers.isEmpty()) {
-            return f.ask(Rule.SWITCHOVER_ASKS, action + ": asking the other members how far they are",
-                    Purpose.SWITCHOVER, Optional.empty(), CALM_PATIENCE);
+            return request.candidate().isEmpty() ? f.ask(Rule.SWITCHOVER_ASKS, asking, Purpose.SWITCHOVER_BRIEFLY, Optional.empty(), BRIEF_PATIENCE)
+                    : f.decide(Rule.SWITCHOVER_ASKS, asking, Facts.SOON, f.memory().with(m -> m.asked = Optional.of(new Asked(Purpose.SWITCHOVER, f.now()))),
+                            new Effect.AskPeers(Set.of(request.candidate().get()), Set.of(), CALM_PATIENCE, false));
         }
         List<Note> notes = new ArrayList<>();
         Election.mismatch(f, request).ifPresent(notes::add);
         List<MemberName> candidates = Candidates.of(f, request.candidate(), Optional.empty(), answers.get(), notes);
+        if (candidates.isEmpty() && brief.isPresent()) {
+            return f.ask(Rule.SWITCHOVER_ASKS, asking, Purpose.SWITCHOVER, Optional.empty(), CALM_PATIENCE);
+        }
         if (candidates.isEmpty()) {
             notes.add(Note.warning(action + ": no healthy members found, " + plain(action) + " is not possible"));
             return clear(f, request, notes.toArray(Note[]::new));
         }
-        Move move = new Move(candidates.get(0), action, request.modified(), Optional.empty());
+        boolean writable = f.postgres().isRunningPrimary(); // otherwise nothing is gained by waiting for replay
+        Optional<MemberName> ready = candidates.stream().filter(name -> !writable || CandidateReplay.isReady(answers.get().get(name))).findFirst();
+        return Facts.noting(ready.map(name -> stop(f, request, action, name))
+                .orElseGet(() -> awaitReplay(f, request, action, CandidateReplay.checked(f, request, candidates, answers.get()))), notes);
+    }
+
+    /** If replay has stalled, a switchover is refused and a manual failover proceeds. */
+    private static Decision awaitReplay(Facts f, FailoverRequest request, String action, ReplayWait wait) {
+        if (!CandidateReplay.isStalled(wait)) {
+            return f.decide(Rule.SWITCHOVER_CATCHES_UP, action + ": waiting for " + wait.candidate() + " to replay the WAL that it has received", Facts.SOON,
+                    f.memory().with(m -> m.upkeep.replayWait = Optional.of(wait)));
+        }
+        return !request.isSwitchover() ? stop(f, request, action, wait.candidate()) : clear(f, request, Note.warning("switchover is not possible: "
+                + wait.candidate() + " has " + (wait.backlog() >> 20) + " MB of WAL to replay, and the backlog has not shrunk for "
+                + CandidateReplay.STALLED.toSeconds() + " s. Check whether its replay is paused or delayed, or use a failover and wait for the replay"));
+    }
+
+    private static Decision stop(Facts f, FailoverRequest request, String action, MemberName candidate) {
         HaMemory memory = f.memory().with(m -> {
             m.asked = Optional.empty();
-            m.switchover = Optional.of(move);
+            m.switchover = Optional.of(new Move(candidate, action, request.modified(), Optional.empty()));
         });
-        return Facts.noting(f.decide(Rule.SWITCHOVER_STOPS, action + ": demoting myself", Facts.CALM, memory,
-                new Effect.Begin(new Operation.Stop(Operation.StopMode.FAST, true, f.primaryStopTimeout(), f.drain(request.drain())))), notes);
+        return f.decide(Rule.SWITCHOVER_STOPS, action + ": demoting myself", Facts.CALM, memory, new Effect.Begin(new Operation.Stop(
+                Operation.StopMode.FAST, true, f.primaryStopTimeout(), f.drain(request.drain()), Set.of(firstHop(f, candidate)))));
+    }
+
+    /** Returns the standby of this primary through which the candidate receives WAL: the candidate itself, unless it is cascaded. */
+    private static MemberName firstHop(Facts f, MemberName candidate) {
+        return Stream.iterate(Optional.of(candidate), Optional::isPresent, name -> name.flatMap(f::member).flatMap(WantedSlots::from))
+                .limit(f.view().orElseThrow().members().size()).flatMap(Optional::stream)
+                .filter(name -> f.postgres().replicas().stream().anyMatch(row -> row.applicationName().equalsIgnoreCase(name.value())))
+                .findFirst().orElse(candidate);
     }
 
     /** The primary has stopped under the lock: give the lock to a member that has everything, or take it up again. */

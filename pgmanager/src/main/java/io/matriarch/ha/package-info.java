@@ -31,7 +31,7 @@
  * <li>Long operations (begun by an effect, observed on later ticks): {@link Operation}, {@link RunningTask}, {@link Founding}
  * <li>Operators (and the end of the agent): {@link OperatorIntent}, {@link OperatorRequests}, {@link DrainProgress}, {@link Drained}, {@link Switchover},
  * {@link Paused}, {@link Appointment}, {@link RestartSchedule}, {@link ScheduledRestart}, {@link RestartConditions},
- * {@link Shutdown}, {@link LeaveRunning}, {@link Forecast}
+ * {@link Shutdown}, {@link LeaveRunning}, {@link Forecast}, {@link CandidateReplay}, {@link ReplayWait}
  * <li>The user's callbacks: {@link Callbacks}, {@link CallbackAction}
  * </ul>
  */

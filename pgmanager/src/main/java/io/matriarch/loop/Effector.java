@@ -207,6 +207,9 @@ final class Effector {
             postgres.nudge();
             return Optional.of(Outcome.DONE);
         }
+        if (effect instanceof Effect.UnblockReplay) {
+            return Optional.of(Outcome.of(postgres.unblockReplay(), "the server does not report its recovery conflicts"));
+        }
         if (effect instanceof Effect.ResumeReplay) {
             return Optional.of(Outcome.of(postgres.resumeReplay(), "the server does not go on replaying"));
         }

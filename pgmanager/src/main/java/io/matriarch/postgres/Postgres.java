@@ -77,6 +77,11 @@ public interface Postgres extends AutoCloseable {
     /** Makes a replica go on replaying; false when it could not be told. It may end instead, where its settings are too small. */
     boolean resumeReplay();
 
+    /** Terminates the sessions that block WAL replay on a replica. Returns false if the server could not be asked. */
+    default boolean unblockReplay() {
+        return true;
+    }
+
     /**
      * Changes replication slots, beside everything else: what takes longer than a moment goes on after the call.
      *

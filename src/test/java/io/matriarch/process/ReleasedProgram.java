@@ -7,6 +7,7 @@ import io.matriarch.tools.drill.AgentSite;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,15 +29,9 @@ record ReleasedProgram(Path released, Path current, AgentLaunch launch) {
      * @param which a commit, which is built from the repository, or the directory of an installation
      */
     static ReleasedProgram find(String which, Path dir) throws Exception {
-        Path built = Path.of(which);
-        if (!Files.isDirectory(built)) {
-            Path sources = Files.createDirectory(dir.resolve("sources"));
-            run(Path.of("").toAbsolutePath(), "git archive '" + which + "' $(git rev-parse --show-cdup) | tar -x -C '" + sources + "'");
-            run(sources, "mvn -q -B -pl packaging -am package -DskipTests");
-            built = sources.resolve("packaging/target/matriarch");
-        }
-        Path released = copy(built, dir.resolve("released"));
-        Path current = copy(Path.of(System.getProperty("matriarch.home")), dir.resolve("current"));
+        Path built = Files.isDirectory(Path.of(which)) ? Path.of(which) : build(which);
+        Path released = readable(built.toAbsolutePath(), dir.resolve("released"));
+        Path current = readable(Path.of(System.getProperty("matriarch.home")), dir.resolve("current"));
         Path script = dir.resolve("launch");
         Files.writeString(script, "#!/bin/sh\nexec \"$(cat \"$(dirname \"$2\")/" + NAMED + "\")/bin/matriarch\" \"$@\"\n");
         run(dir, "chmod -R a+rX . && chmod a+x launch");
@@ -58,8 +53,31 @@ record ReleasedProgram(Path released, Path current, AgentLaunch launch) {
         agent.start();
     }
 
-    /** Recorded classes are bound to the place where they were recorded, and are left out. */
-    private static Path copy(Path from, Path to) throws Exception {
+    /** Returns the installation of a commit. It is built once, and kept in {@code target/released}. */
+    private static Path build(String revision) throws IOException, InterruptedException {
+        Process git = new ProcessBuilder("git", "rev-parse", "--verify", "--quiet", revision + "^{commit}").redirectErrorStream(true).start();
+        String commit = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        assertEquals(0, git.waitFor(), () -> revision + " is neither a directory nor a commit of this checkout. In a shallow clone, run git fetch --unshallow. "
+                + commit);
+        Path sources = Path.of("target/released", commit).toAbsolutePath();
+        Path complete = sources.resolve("complete");
+        if (!Files.exists(complete)) {
+            Files.createDirectories(sources);
+            run(Path.of("").toAbsolutePath(), "git archive " + commit + " | tar -x -C '" + sources + "'");
+            run(sources, "MAVEN_OPTS=\"-XX:TieredStopAtLevel=1 $MAVEN_OPTS\" mvn -q -B -pl packaging -am package -DskipTests");
+            Files.createFile(complete);
+        }
+        return sources.resolve("packaging/target/matriarch");
+    }
+
+    /**
+     * Returns the installation, or a copy if the account of the servers cannot read it. Programs start more slowly from a copy, because recorded
+     * classes are bound to the place where they were recorded.
+     */
+    private static Path readable(Path from, Path to) throws Exception {
+        if (ServerAccount.choose().canRead(from.resolve("lib"))) {
+            return from;
+        }
         run(from, "mkdir '" + to + "' && tar --exclude=./cds -c . | tar -x -C '" + to + "'");
         return to;
     }

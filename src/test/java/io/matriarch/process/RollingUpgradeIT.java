@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.harness.Part;
+import io.matriarch.harness.Releases;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
@@ -20,16 +21,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A cluster of the released version, whose agents are replaced one by one under a writer, while a script that was written for
- * that version goes on. Takes two minutes and the build of a commit: {@code -Dmatriarch.released=1857a3f}.
+ * A cluster of a released version, whose agents are replaced one by one under a writer, while a script that was written for
+ * that version goes on. Runs for each release; {@code -Dmatriarch.released=} selects one commit, or the directory of one installation.
  */
 @Tag(Part.CLUSTERS)
-@EnabledIfSystemProperty(named = "matriarch.released", matches = ".+")
 class RollingUpgradeIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -55,9 +55,15 @@ class RollingUpgradeIT {
 
     private ReleasedProgram programs;
 
-    @Test
-    void agentsAreReplacedOneByOne(@TempDir Path dir) throws Exception {
-        programs = ReleasedProgram.find(System.getProperty("matriarch.released"), dir);
+    static List<String> releases() {
+        String selected = System.getProperty("matriarch.released", "");
+        return selected.isEmpty() ? Releases.COMMITS : List.of(selected);
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void agentsAreReplacedOneByOne(String release, @TempDir Path dir) throws Exception {
+        programs = ReleasedProgram.find(release, dir);
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
         try (RunningCluster running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), programs.launch(),
                 LocalNetwork.loopback(), usual.replication(), ""), agent -> ReleasedProgram.use(agent.site(), programs.released()))) {

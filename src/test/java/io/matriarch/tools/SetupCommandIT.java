@@ -11,6 +11,7 @@ import io.matriarch.contract.FreeAddresses;
 import io.matriarch.harness.Part;
 import io.matriarch.tls.TestCertificates;
 import io.matriarch.tools.drill.HaproxyProcess;
+import io.matriarch.tools.drill.ServerAccount;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -93,7 +94,7 @@ class SetupCommandIT {
         String sent = TestCertificates.run("sh", "-c", setup + "2>&1", matriarch, directory.toString());
         assertTrue(sent.contains("Sent to n, 203.0.113.1\nSent to w, 203.0.113.3\n") && !sent.contains("tar -C"), sent);
         assertTrue(sent.endsWith("matriarch tls issue makes new ones.\n"), sent);
-        assertEquals("-rw------- postgres matriarch/matriarch.yml\n-rw-r--r-- root matriarch/witness.yml\n", TestCertificates.run("sh", "-c",
+        assertEquals("-rw------- postgres matriarch/matriarch.yml\n-rw-r--r-- postgres matriarch/witness.yml\n", TestCertificates.run("sh", "-c",
                 "for host in 1 3; do tar -tvf \"$0.root@203.0.113.$host\"; done | sed -n 's,/[^ ]* .* , ,; /yml/p'", ssh.toString()));
 
         String partly = TestCertificates.run("sh", "-c", setup + "--force --node m=203.0.113.2 2>&1 || echo \"failed with $?\"", matriarch, directory.toString());
@@ -115,6 +116,7 @@ class SetupCommandIT {
     /** On ports of the loopback interface that belong to this test. */
     @Test
     void checksTheMachineItRunsOn() throws Exception {
+        ServerAccount.choose().give(directory);
         List<HostPort> ports = Stream.generate(FreeAddresses::address).limit(4).toList();
         Path file = Files.writeString(directory.resolve("m.yml"), """
                 scope: s

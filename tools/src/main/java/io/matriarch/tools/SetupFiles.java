@@ -56,8 +56,6 @@ final class SetupFiles {
             }
             for (Node witness : plan.witnesses()) {
                 certificates.peer(witness.name(), witness.hosts(), DAYS);
-                // a service without a user of its own reads it; the directory around it is closed
-                Files.setPosixFilePermissions(directory.resolve(witness.name()), PosixFilePermissions.fromString("rwxr-xr-x"));
             }
             certificates.user("root", DAYS);
             for (Map.Entry<Path, String> file : texts.entrySet()) {

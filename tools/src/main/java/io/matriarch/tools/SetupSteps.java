@@ -27,6 +27,8 @@ final class SetupSteps {
                 .orElse("PostgreSQL: none here, each agent takes the one of its node")).append('\n');
         if (plan.clients().isEmpty()) {
             out.append("Clients: PostgreSQL lets in the nodes alone. HAProxy or a program elsewhere: write again with --client 10.0.0.0/24 --force\n");
+        } else {
+            out.append("Clients: through HAProxy, PostgreSQL sees only HAProxy's address. Restrict who can reach HAProxy with a firewall\n");
         }
         int voters = plan.voters().size();
         if (voters % 2 == 0) {
@@ -51,8 +53,7 @@ final class SetupSteps {
 
     /** What brings a machine its files. Those that are there already are kept, with ~ at the end of their names. */
     String sending(Node node) {
-        String owner = plan.witnesses().contains(node) ? "root" : "postgres";
-        return "tar -C " + ShellWord.of(directory.toString()) + " --owner=" + owner + " --group=" + owner + " --transform 's,^" + node.name()
+        return "tar -C " + ShellWord.of(directory.toString()) + " --owner=postgres --group=postgres --transform 's,^" + node.name()
                 + ",matriarch,' -c " + node.name() + (isHere(node.hosts().get(0)) ? " | " : " | ssh root@" + node.hosts().get(0) + " ")
                 + "tar -C /etc --backup -x";
     }

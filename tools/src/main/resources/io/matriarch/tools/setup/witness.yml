@@ -5,6 +5,5 @@ raft:
   self_addr: {{raft}}{{bind}}
   partner_addrs:{{partners}}
   certfile: {{at}}/raft.crt
-  # Where matriarch-witness.service puts {{at}}/raft.key, which root alone can read.
-  keyfile: /run/credentials/matriarch-witness.service/raft.key
+  keyfile: {{at}}/raft.key
   cafile: {{at}}/raft-ca.crt

@@ -10,6 +10,7 @@ import io.matriarch.tools.setup.ClusterPlan.Node;
 import io.matriarch.tools.setup.ClusterPlan.Programs;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -188,6 +189,33 @@ class NodeCheckTest {
                 "/etc/matriarch/node.key is not there",
                 "no PostgreSQL of version 13 or newer is in /usr/lib/postgresql/17/bin (postgresql.bin_dir); type: apt-get install postgresql",
                 "postgresql.data_dir: 100 MiB are left for " + DATA + ", and 1024 are needed", "the clock of this machine is not synchronized");
+    }
+
+    @Test
+    void thePasswordsOfTheSample() throws Exception {
+        String sample = Files.readString(Path.of("config/samples/matriarch.yml"))
+                .replaceAll("(?m)^( *)# (root_password: .*|rewind:|  username: rewind.*|  password: and-that)$", "$1$2");
+        AgentConfig config = ConfigLoader.load(Optional.empty(), Map.of("PATRONI_CONFIGURATION", sample)).config();
+        List<String> found = new NodeCheck(around).agent(config, FILE);
+        assertEquals(List.of("restapi.authentication.password", "etcd_adapter.root_password", "postgresql.authentication.superuser.password",
+                "postgresql.authentication.replication.password", "postgresql.authentication.rewind.password"),
+                found.stream().map(line -> line.substring(0, line.indexOf(':'))).toList());
+        assertTrue(found.stream().noneMatch(line -> line.contains("change-this")), found::toString);
+    }
+
+    @Test
+    void aWitnessWhoseKeyBelongsToRoot() throws Exception {
+        String yaml = files().ofWitness(new Node("w", List.of("10.0.0.13")));
+        Path key = Path.of("/etc/matriarch/raft.key");
+        Path credential = Path.of("/run/credentials/matriarch-witness.service/raft.key");
+        around.ofRoot.add(key);
+        around.missing.add(credential);
+        assertEquals(List.of(key + " can be read by root alone, and the agent runs as postgres; type: chown -R postgres: /etc/matriarch"), ofWitness(yaml));
+        assertEquals(List.of(), ofWitness(yaml.replace(key.toString(), credential.toString())));
+    }
+
+    private List<String> ofWitness(String yaml) throws Exception {
+        return new NodeCheck(around).witness(ConfigLoader.loadWitness(Optional.empty(), Map.of("PATRONI_CONFIGURATION", yaml)).config().raft());
     }
 
     @Test

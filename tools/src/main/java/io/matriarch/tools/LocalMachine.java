@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
+import io.matriarch.tools.drill.DrillException;
 import io.matriarch.tools.drill.PostgresPrograms;
+import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.setup.Machine;
 import java.io.IOException;
 import java.net.BindException;
@@ -169,6 +171,41 @@ final class LocalMachine implements Machine {
     private static Optional<String> firstLine(Path file) {
         try (Stream<String> lines = Files.lines(file)) {
             return lines.findFirst();
+        } catch (IOException e) {
+            // not there
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Optional<Path> unwritableAbove(Path path) {
+        Path above = realPath(path).getParent();
+        while (above != null && !Files.exists(above)) {
+            above = above.getParent();
+        }
+        try {
+            List<String> asAgent = ServerAccount.choose().prefix();
+            return Optional.ofNullable(above).filter(directory -> said(Stream.concat(asAgent.stream(), Stream.of("/bin/sh", "-c",
+                    "test -w \"$1\" || echo no", "sh", directory.toString())).toArray(String[]::new)).filter("no"::equals).isPresent());
+        } catch (DrillException e) {
+            // root cannot become another user here, so the answer is unknown
+            return Optional.empty();
+        }
+    }
+
+    private static Path realPath(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException e) {
+            // not there yet
+            return path.toAbsolutePath();
+        }
+    }
+
+    @Override
+    public Optional<Permissions> permissions(Path file) {
+        try {
+            return Optional.of(new Permissions(Files.getAttribute(file, "unix:uid").equals(0), (int) Files.getAttribute(file, "unix:mode") & 0777));
         } catch (IOException e) {
             // not there
             return Optional.empty();

@@ -1,6 +1,7 @@
 package io.matriarch.tools;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Network;
 import io.matriarch.tools.drill.PostgresPrograms;
 import io.matriarch.tools.setup.ClusterPlan;
 import io.matriarch.tools.setup.ClusterPlan.Node;
@@ -28,6 +29,8 @@ final class SetupCommand implements Callable<Integer> {
     private static final String NO_MORE = "no more";
     private static final String NONE = "none";
     private static final Pattern FILE = Pattern.compile(".*\\.(?:crt|key|cfg)");
+    /** Digits and dots alone are a mistyped address. With a leading dot, {@code pg_hba.conf} matches a whole domain. */
+    private static final Pattern HOST_NAME = Pattern.compile("(?![0-9.]+$)\\.?[\\w-]+(?:\\.[\\w-]+)*\\.?");
 
     private final MatriarchCommand root;
 
@@ -135,7 +138,8 @@ final class SetupCommand implements Callable<Integer> {
         Map.Entry<String, List<String>> node = NodeOption.parse(option, List.of(typed)).entrySet().iterator().next();
         String addresses = typed.substring(typed.indexOf('=') + 1).replaceAll("[\\[\\]\\s]", "");
         if (!addresses.equals(String.join(",", node.getValue()))
-                || !node.getValue().stream().allMatch(host -> host.matches("[A-Za-z0-9_:][A-Za-z0-9_.:%-]*") && !new HostPort(host, 1).isWildcard())) {
+                || !node.getValue().stream().allMatch(host -> host.matches("[A-Za-z0-9_:][A-Za-z0-9_.:%-]*") && !new HostPort(host, 1).isWildcard()
+                        && isNetworkOrName(host.replaceFirst("%.*", "")))) {
             throw new UsageError("Invalid value for option '" + option + "': '" + typed + "' needs an address or a host name that the others"
                     + " reach, without a port; ports can be changed in the files");
         }
@@ -146,10 +150,14 @@ final class SetupCommand implements Callable<Integer> {
     }
 
     private static void requireClient(String client) {
-        if (!client.matches("[A-Za-z0-9_.:-]+(?:/\\d{1,3})?")) {
+        if (!client.equals(client.strip()) || !isNetworkOrName(client)) {
             throw new UsageError("Invalid value for option '--client': '" + client + "' is not an address, a network or a host name,"
-                    + " as in 10.0.0.7, 10.0.0.0/24 or app.example.org");
+                    + " as in 10.0.0.7, 10.0.0.0/24 or app.example.org, without a port");
         }
+    }
+
+    private static boolean isNetworkOrName(String text) {
+        return Network.parse(text).isPresent() || HOST_NAME.matcher(text).matches();
     }
 
     private static void requireDistinct(List<Node> all) {

@@ -1,6 +1,7 @@
 package io.matriarch.tools.setup;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,4 +72,23 @@ public interface Machine {
 
     /** Whether a file is there, and a user other than root can read it. */
     Optional<Boolean> isForAgent(Path file);
+
+    /** Returns the nearest existing directory above a path, if the agent's user is known to be unable to write to it. */
+    default Optional<Path> unwritableAbove(Path path) {
+        return Optional.empty();
+    }
+
+    /** Returns the owner and the mode of a file; empty if it does not exist or they are unknown. */
+    default Optional<Permissions> permissions(Path file) {
+        return Optional.empty();
+    }
+
+    /**
+     * The owner and the mode of a file.
+     *
+     * @param mode the permission bits, as {@code chmod} takes them
+     */
+    @Internal
+    record Permissions(boolean ownedByRoot, int mode) {
+    }
 }

@@ -1,11 +1,13 @@
 package io.matriarch.tools.setup;
 
 import io.matriarch.config.AgentConfig;
+import io.matriarch.config.Credentials;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.KeyFiles;
 import io.matriarch.config.PeerTls;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.config.RaftConfig;
+import io.matriarch.config.Secret;
 import io.matriarch.config.ServerTls;
 import io.matriarch.tools.setup.Machine.Answer;
 import io.matriarch.tools.setup.Machine.Content;
@@ -17,10 +19,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Looks for what keeps a node from starting, or from being found by the others. A finding is a line with what to type. */
 public final class NodeCheck {
@@ -31,6 +36,13 @@ public final class NodeCheck {
     /** A new cluster with its first segments of WAL. */
     private static final long ROOM_FOR_DATA = 1024 * MIB;
     private static final Duration EXACT = Duration.ofSeconds(5);
+    /** The passwords in the sample configuration, in the manual and in a generated configuration. */
+    private static final Pattern SAMPLE_PASSWORD = Pattern.compile("change-(?:this|me)(?:-[a-z-]+)?|and-this|and-that");
+    private static final Pattern TRUE = Pattern.compile("on|true|yes|1", Pattern.CASE_INSENSITIVE);
+    /** The permission bits that make PostgreSQL refuse its data directory, or a key that root owns or its own user owns. */
+    private static final int REFUSED_FOR_DATA = 0027;
+    private static final int REFUSED_FOR_KEY_OF_ROOT = 0037;
+    private static final int REFUSED_FOR_KEY = 0077;
 
     private final Machine machine;
     private final Set<String> findings = new LinkedHashSet<>();
@@ -50,7 +62,10 @@ public final class NodeCheck {
         readable(file);
         config.raft().flatMap(RaftConfig::tls).map(PeerTls::own).ifPresent(this::readable);
         config.restapi().tls().map(ServerTls::own).ifPresent(this::readable);
+        passwords(config, file);
+        serverTls(postgresql.parameters());
         if (!inService) {
+            dataPermissions(postgresql.dataDir());
             free("restapi.listen", config.restapi().listen());
             for (String host : postgresql.listenAddresses().split(",", 0)) {
                 if (machine.postmaster(postgresql.dataDir()).isEmpty()) {
@@ -71,6 +86,9 @@ public final class NodeCheck {
 
     /** Looks at a machine without PostgreSQL. */
     public List<String> witness(RaftConfig raft) {
+        // A credential of systemd exists only while the unit runs.
+        raft.tls().map(PeerTls::own).stream().flatMap(own -> Stream.of(own.certificate(), own.key()))
+                .filter(file -> !file.startsWith("/run/credentials")).forEach(this::readable);
         peer(raft, machine.reach(raft.selfAddr().orElseThrow()) == Answer.SERVED);
         partners(raft);
         clock();
@@ -82,6 +100,53 @@ public final class NodeCheck {
             raft.bindAddr().or(raft::selfAddr).ifPresent(address -> free(raft.bindAddr().isPresent() ? "raft.bind_addr" : "raft.self_addr", address));
         }
         room("raft.data_dir", raft.dataDir(), ROOM_FOR_RAFT);
+    }
+
+    private void passwords(AgentConfig config, Path file) {
+        PostgresqlConfig.Authentication roles = config.postgresql().authentication();
+        password("restapi.authentication.password", config.restapi().authentication().flatMap(Credentials::password), file);
+        password("etcd_adapter.root_password", config.etcdAdapter().rootPassword(), file);
+        password("postgresql.authentication.superuser.password", roles.superuser().password(), file);
+        password("postgresql.authentication.replication.password", roles.replication().password(), file);
+        password("postgresql.authentication.rewind.password", roles.rewind().flatMap(Credentials::password), file);
+    }
+
+    private void password(String key, Optional<Secret> password, Path file) {
+        if (password.filter(secret -> SAMPLE_PASSWORD.matcher(secret.reveal()).matches()).isPresent()) {
+            findings.add(key + ": this is a published sample password. Set your own on every node, before the first start; type: editor " + quoted(file));
+        }
+    }
+
+    /** Checks PostgreSQL's certificate and key. A relative path names a file in the data directory, which may not exist yet. */
+    private void serverTls(Map<String, String> parameters) {
+        if (!TRUE.matcher(parameters.getOrDefault("ssl", "")).matches()) {
+            return;
+        }
+        Optional<Path> key = Optional.ofNullable(parameters.get("ssl_key_file")).map(Path::of).filter(Path::isAbsolute);
+        Optional.ofNullable(parameters.get("ssl_cert_file")).map(Path::of).filter(Path::isAbsolute).ifPresent(this::readable);
+        key.ifPresent(this::readable);
+        key.flatMap(machine::permissions).filter(found -> (found.mode() & (found.ownedByRoot() ? REFUSED_FOR_KEY_OF_ROOT : REFUSED_FOR_KEY)) != 0)
+                .ifPresent(found -> findings.add("postgresql.parameters.ssl_key_file: other users have access to the key, so PostgreSQL refuses to start;"
+                        + " type: chmod " + (found.ownedByRoot() ? "0640 " : "0600 ") + quoted(key.get())));
+    }
+
+    private void dataPermissions(Path directory) {
+        if (machine.content(directory).postgres().isEmpty()) {
+            // A new data directory is prepared next to its place, and then renamed.
+            machine.unwritableAbove(directory).ifPresent(above -> findings.add("postgresql.data_dir: the agent cannot write to " + above
+                    + ", so it cannot create " + directory + ". Use a data_dir inside a directory that belongs to postgres; to make one, type:"
+                    + " install -d -o postgres -g postgres DIRECTORY"));
+            return;
+        }
+        machine.permissions(directory).ifPresent(found -> {
+            if (found.ownedByRoot()) {
+                findings.add("postgresql.data_dir: root owns the directory, so PostgreSQL refuses to start; type: chown -R postgres: " + quoted(directory));
+            }
+            if ((found.mode() & REFUSED_FOR_DATA) != 0) {
+                findings.add("postgresql.data_dir: other users have access to the directory, so PostgreSQL refuses to start; type: chmod 0700 "
+                        + quoted(directory));
+            }
+        });
     }
 
     private void readable(KeyFiles files) {

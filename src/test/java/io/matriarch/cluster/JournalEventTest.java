@@ -53,4 +53,12 @@ class JournalEventTest {
         assertEquals(events.subList(1000 - read.size(), 1000), read);
         assertEquals("[]", JournalEvent.newest(List.of(), 8192));
     }
+
+    @Test
+    void largeFactsAreTruncatedOnce() {
+        List<String> notes = IntStream.range(0, 100).mapToObj(i -> "\u00e4".repeat(500)).toList();
+        JournalEvent large = new JournalEvent(event(2).at(), event(2).member(), "config", "text", Map.of("notes", notes, "epoch", 7));
+        assertEquals(7, large.facts().get("epoch"));
+        assertEquals(List.of(event(1), large), JournalEvent.parseAll(JournalEvent.newest(List.of(event(1), large), 8192)));
+    }
 }

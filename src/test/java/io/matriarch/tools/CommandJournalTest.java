@@ -7,8 +7,10 @@ import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What commands that write the store themselves leave in the journal. */
@@ -39,5 +41,18 @@ class CommandJournalTest {
         world.write = new WriteResult.Rejected("changed");
         assertEquals(1, world.run("", "edit-config", "--force", "-s", "ttl=20"));
         assertEquals(List.of(), events());
+    }
+
+    @Test
+    void aLargeChangeDoesNotEmptyTheJournal() {
+        assertEquals(0, world.run("", "edit-config", "--force", "-s", "pause=true"));
+        List<String> words = new ArrayList<>(List.of("edit-config", "--force"));
+        IntStream.range(0, 160).forEach(i -> words.addAll(List.of("-p", "some_extension.some_parameter_" + i + "=text")));
+        assertEquals(0, world.run("", words.toArray(String[]::new)));
+
+        List<JournalEvent> events = events();
+        assertEquals(List.of("pause", "config"), events.stream().map(JournalEvent::name).toList());
+        assertEquals(System.getProperty("user.name"), events.get(1).facts().get("by"));
+        assertEquals(true, events.get(1).facts().get("truncated"));
     }
 }

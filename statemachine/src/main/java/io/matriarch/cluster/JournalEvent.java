@@ -6,6 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,16 +19,19 @@ import java.util.Optional;
  * @param member who saw it
  * @param name   of the rule that decided, in capitals, or of the operator's action, in small letters
  * @param text   a sentence without line feeds
- * @param facts  what it rested on, as JSON values
+ * @param facts  what it rested on, as JSON values. Beyond 2 KiB the largest are shortened and {@code truncated} is set, so that one event does not
+ *               displace all others from a journal in the store
  */
 public record JournalEvent(Instant at, MemberName member, String name, String text, Map<String, Object> facts) {
 
     private static final int LONGEST_TEXT = 500;
+    private static final int LARGEST_FACTS = 2048;
+    private static final String TRUNCATED = "truncated";
 
     public JournalEvent {
         at = at.truncatedTo(ChronoUnit.MILLIS);
         text = plain(text);
-        facts = Collections.unmodifiableMap(plain(facts));
+        facts = Collections.unmodifiableMap(bounded(plain(facts)));
     }
 
     /** The event as a JSON object. */
@@ -99,6 +103,26 @@ public record JournalEvent(Instant at, MemberName member, String name, String te
         Map<String, Object> plain = new LinkedHashMap<>();
         facts.forEach((key, value) -> plain.put(plain(String.valueOf(key)), plainValue(value)));
         return plain;
+    }
+
+    private static Map<String, Object> bounded(Map<String, Object> facts) {
+        while (Json.write(facts).length() > LARGEST_FACTS) {
+            facts.put(TRUNCATED, true);
+            facts.keySet().stream().filter(key -> !key.equals(TRUNCATED))
+                    .max(Comparator.comparingInt(key -> Json.write(Collections.singletonMap(key, facts.get(key))).length()))
+                    .ifPresent(largest -> facts.compute(largest, (key, value) -> firstHalf(value)));
+        }
+        return facts;
+    }
+
+    /** Returns the first half of a map or list; null for a value that cannot be halved. */
+    private static Object firstHalf(Object value) {
+        if (value instanceof Map<?, ?> map && map.size() > 1) {
+            Map<Object, Object> half = new LinkedHashMap<>();
+            map.entrySet().stream().limit(map.size() / 2).forEach(entry -> half.put(entry.getKey(), entry.getValue()));
+            return half;
+        }
+        return value instanceof List<?> list && list.size() > 1 ? list.stream().limit(list.size() / 2).toList() : null;
     }
 
     private static Object plainValue(Object value) {

@@ -13,6 +13,8 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.core.spi.FilterReply;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.LogConfig;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +63,43 @@ class AgentLogTest {
         event.setInstant(LocalDateTime.of(2026, 11, 20, 6, 2, 26, 123_000_000).atZone(ZoneId.systemDefault()).toInstant());
         ConsoleAppender<ILoggingEvent> out = (ConsoleAppender<ILoggingEvent>) own.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("STDERR");
         assertEquals("2026-11-20 06:02:26,123 - WARNING - late\n", new String(out.getEncoder().encode(event), StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void ratisCannotFloodTheLog() {
+        LoggerContext own = new LoggerContext();
+        own.setMDCAdapter(new LogbackMDCAdapter());
+        PatroniLog.install(own);
+        ListAppender<ILoggingEvent> written = new ListAppender<>();
+        written.start();
+        own.getLogger(Logger.ROOT_LOGGER_NAME).detachAndStopAllAppenders();
+        own.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(written);
+        for (int i = 0; i < 1000; i++) {
+            own.getLogger("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker").error("entry " + i, new IOException("No space left on device"));
+        }
+        assertTrue(written.list.size() < 20, written.list.size() + " messages");
+        assertEquals("entry 0", written.list.get(0).getMessage());
+
+        written.list.clear();
+        own.getLogger("org.apache.ratis.server.RaftServer").error("another fault");
+        for (int i = 0; i < 100; i++) {
+            own.getLogger("io.matriarch.ha").error("our own");
+        }
+        assertEquals(101, written.list.size());
+    }
+
+    @Test
+    void ratisIsLoggedAgainAfterAMinute() {
+        long[] nanos = {0};
+        RatisLogLimit limit = new RatisLogLimit(() -> nanos[0]);
+        Logger ratis = context.getLogger("org.apache.ratis.server.RaftServer");
+        ratis.setLevel(Level.ERROR);
+        List<FilterReply> replies = new ArrayList<>();
+        for (int second : new int[] {0, 1, 2, 59, 60}) {
+            nanos[0] = second * 1_000_000_000L;
+            replies.add(limit.decide(null, ratis, Level.ERROR, "fault", null, null));
+        }
+        assertEquals(List.of(FilterReply.NEUTRAL, FilterReply.NEUTRAL, FilterReply.NEUTRAL, FilterReply.DENY, FilterReply.NEUTRAL), replies);
     }
 
     @BeforeEach

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.eclipse.jetty.io.ssl.SslHandshakeListener;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -75,12 +76,17 @@ final class SecureConnections implements AutoCloseable {
             @Override
             public void handshakeFailed(Event event, Throwable failure) {
                 String from = event.getEndPoint() == null ? "somebody" : String.valueOf(event.getEndPoint().getRemoteSocketAddress());
-                // a client that goes away in the middle, as probes of ports do, is nothing to speak of
-                if (!(failure instanceof java.nio.channels.ClosedChannelException) && !(failure instanceof java.io.EOFException)) {
+                if (!isDisconnect(failure)) {
                     refusals.tell(from, failure);
                 }
             }
         };
+    }
+
+    /** Returns whether the client closed or reset the connection, as a health check does when it times out. Jetty wraps the error of the socket. */
+    private static boolean isDisconnect(Throwable failure) {
+        Throwable cause = failure instanceof SSLException && failure.getCause() != null ? failure.getCause() : failure;
+        return (cause instanceof IOException && !(cause instanceof SSLException)) || "Abruptly closed by peer".equals(failure.getMessage());
     }
 
     @Override

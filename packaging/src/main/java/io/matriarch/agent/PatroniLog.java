@@ -105,5 +105,10 @@ public final class PatroniLog extends LogbackServiceProvider {
     static void levels(LoggerContext context, Level ours) {
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(ours);
         LIBRARIES.forEach((name, theirs) -> context.getLogger(name).setLevel(ours.isGreaterOrEqual(theirs) ? ours : theirs));
+        if (context.getTurboFilterList().stream().noneMatch(RatisLogLimit.class::isInstance)) {
+            RatisLogLimit limit = new RatisLogLimit(System::nanoTime);
+            limit.start();
+            context.addTurboFilter(limit);
+        }
     }
 }

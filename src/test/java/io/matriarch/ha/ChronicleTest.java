@@ -103,4 +103,15 @@ class ChronicleTest {
         assertEquals("", name(after));
         assertEquals("RACE_ASKS", name(Situation.unlocked()));
     }
+
+    @Test
+    void everyFenceIsToldAndMarked() {
+        for (int time = 0; time < 3; time++) {
+            assertEquals("LEADING", name(Situation.leading()));
+            Situation unproven = Situation.leading().holdingUntil(Situation.NOW);
+            assertEquals(Optional.of("FENCE_NOT_RENEWED fence"), tell(unproven).map(event -> event.name() + " " + event.facts().get("demotion")));
+            assertEquals("", name(unproven), "the same fence is tried again");
+            tell(Situation.leading().postgres(Situation.stopped(PostgresRole.PRIMARY, "in production", false)));
+        }
+    }
 }

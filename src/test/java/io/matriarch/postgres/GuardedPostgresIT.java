@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.GuardKill;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.MemberName;
@@ -29,6 +30,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -47,6 +49,7 @@ class GuardedPostgresIT {
     Path directory;
 
     private TestMember a;
+    private final List<GuardKill> kills = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void end() {
@@ -59,7 +62,8 @@ class GuardedPostgresIT {
         TestMember.giveToPostgres(directory);
         Path home = GuardFiles.copy(directory, List.of(guard));
         Program.require(Files.exists(home.resolve(guard)), "the compiled guard", "gcc libc6-dev");
-        a = TestMember.of("a", directory, true, Optional.empty(), GuardFiles.of(home, mode, device));
+        GuardSetup setup = GuardFiles.of(home, mode, device);
+        a = TestMember.of("a", directory, true, Optional.empty(), new GuardSetup(setup.home(), setup.watchdog(), kills::add));
     }
 
     private void founded(String guard) throws IOException {
@@ -109,6 +113,14 @@ class GuardedPostgresIT {
         mustDieBy(deadline);
         assertEquals(PostgresState.CRASHED, a.look().state());
         assertEquals(GuardState.NONE, a.look().guard());
+
+        TestMember.await("the kill is reported", () -> !kills.isEmpty());
+        assertEquals(List.of(6L), kills.stream().map(GuardKill::epoch).toList());
+        TestMember.await("an agent that starts later finds the kill", () -> {
+            a.reopen().close();
+            return kills.size() > 1;
+        });
+        assertEquals(kills.get(0).incarnation(), kills.get(1).incarnation());
     }
 
     @ParameterizedTest

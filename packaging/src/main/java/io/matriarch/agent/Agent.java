@@ -38,6 +38,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -122,6 +123,9 @@ final class Agent {
         eventFile = config.raft().filter(raft -> raft.selfAddr().isPresent()).map(raft -> new EventFile(raft.dataDir(), ForkJoinPool.commonPool()));
         eventFile.ifPresent(kept -> kept.keep(events));
         SharedJournal.share(events, dcs, new MemberName(config.name()));
+        HostEvents host = new HostEvents(events, new MemberName(config.name()));
+        host.started(Instant.now(), firstRenewal.uptime());
+        postgres.onGuardKill(host::killed);
         if (postgres.server().filter(LocalPostgres::isLeftInPause).isPresent()) {
             LOG.info("PostgreSQL runs, and its cluster was paused when an agent last looked: it is left alone until the store is read");
             loop.foundPaused();

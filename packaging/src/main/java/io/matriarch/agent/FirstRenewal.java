@@ -271,4 +271,9 @@ final class FirstRenewal implements LeaseRenewals, AutoCloseable {
             thread.interrupt();
         }
     }
+
+    /** Returns the time since the host was booted. */
+    Duration uptime() {
+        return Duration.ofNanos(suspendAware.now().nanos());
+    }
 }

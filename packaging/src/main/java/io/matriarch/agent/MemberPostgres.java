@@ -1,9 +1,11 @@
 package io.matriarch.agent;
 
+import io.matriarch.cluster.GuardKill;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.GuardMode;
 import io.matriarch.config.RaftConfig;
+import io.matriarch.dcs.Background;
 import io.matriarch.ha.Decision;
 import io.matriarch.ha.Rule;
 import io.matriarch.postgres.GuardSetup;
@@ -18,6 +20,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -35,6 +38,8 @@ final class MemberPostgres implements AutoCloseable {
     private static final long LOOK_SECONDS = 10;
 
     private final boolean votes;
+    /** The server is opened before there is a journal. */
+    private final CompletableFuture<Consumer<GuardKill>> kills = new CompletableFuture<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Postgres port = (Postgres) Proxy.newProxyInstance(Postgres.class.getClassLoader(), new Class<?>[] {Postgres.class},
             (proxy, method, arguments) -> call(method, arguments));
@@ -77,9 +82,10 @@ final class MemberPostgres implements AutoCloseable {
         }
     }
 
-    private static GuardSetup guarding(AgentConfig config) {
+    private GuardSetup guarding(AgentConfig config) {
         Optional<Path> home = Optional.ofNullable(System.getProperty("matriarch.home")).map(h -> Path.of(h, "guard"));
-        return new GuardSetup(config.guard() == GuardMode.OFF ? Optional.empty() : home, config.watchdog());
+        return new GuardSetup(config.guard() == GuardMode.OFF ? Optional.empty() : home, config.watchdog(),
+                kill -> Background.run(LOG, "record a kill by the guard", kills.thenAccept(listener -> listener.accept(kill))));
     }
 
     /** Root is refused in any case: its peer would leave files that the right user cannot use. */
@@ -118,6 +124,11 @@ final class MemberPostgres implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.error("Unexpected exception raised, please report it as a BUG", e);
         }
+    }
+
+    /** Sets the listener of {@link GuardSetup#kills}, and reports the kills that are already known. */
+    void onGuardKill(Consumer<GuardKill> listener) {
+        kills.complete(listener);
     }
 
     /** Leads to the server, or to what stands for it. */

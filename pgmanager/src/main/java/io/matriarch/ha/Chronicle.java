@@ -18,7 +18,8 @@ import java.util.TreeMap;
 
 /**
  * Picks the decisions of one member that belong into its journal: those that change something, or begin or end its leadership. What is
- * done again and again is told once in ten minutes for each holder of the lock. One thread.
+ * done again and again is told once in ten minutes for each holder of the lock; a fence or a stop of a primary is told every time.
+ * One thread.
  */
 public final class Chronicle {
 
@@ -35,6 +36,7 @@ public final class Chronicle {
     private Rule before = Rule.TASK_RUNS;
     private Revision epoch = Revision.ABSENT;
     private boolean leads;
+    private boolean demotedBefore;
 
     /**
      * The event that a decision is.
@@ -56,8 +58,11 @@ public final class Chronicle {
         leads |= begins;
         boolean weighs = !LEADS.contains(rule) && decision.effects().stream().anyMatch(Chronicle::weighs);
         boolean changes = rule != before && (weighs || TELLING.contains(rule));
+        boolean demotes = demotion(seen, decision).isPresent();
+        boolean demotesAnew = demotes && (rule != before || !demotedBefore);
         before = rule;
-        if (!begins && !(changes && isNew(rule, decision.reason(), seen.now()))) {
+        demotedBefore = demotes;
+        if (!begins && !demotesAnew && !(changes && isNew(rule, decision.reason(), seen.now()))) {
             return Optional.empty();
         }
         String text = begins ? rule == Rule.LEADING ? "is the primary: writes are accepted" : "leads the standby cluster" : decision.reason();
@@ -76,6 +81,18 @@ public final class Chronicle {
         told.remove(key); // so that it counts as the youngest
         told.put(key, now);
         return true;
+    }
+
+    /** Returns {@code fence} or {@code stop} if the decision ends a server that may accept writes. */
+    private static Optional<String> demotion(Observation seen, Decision decision) {
+        if (!seen.postgres().mayWrite() && !Observation.isBecomingPrimary(seen.task())) {
+            return Optional.empty();
+        }
+        if (decision.effects().stream().anyMatch(Effect.Fence.class::isInstance)) {
+            return Optional.of("fence");
+        }
+        return decision.effects().stream().anyMatch(effect -> effect instanceof Effect.Begin begin && begin.operation() instanceof Operation.Stop)
+                ? Optional.of("stop") : Optional.empty();
     }
 
     /** Upkeep and questions leave the cluster as it is. */
@@ -119,6 +136,7 @@ public final class Chronicle {
         if (!decision.notes().isEmpty()) {
             facts.put("notes", decision.notes().stream().map(Decision.Note::text).toList());
         }
+        demotion(seen, decision).ifPresent(how -> facts.put("demotion", how));
         failed.ifPresent(effect -> facts.put("failed", effect.getClass().getSimpleName()));
         return facts;
     }

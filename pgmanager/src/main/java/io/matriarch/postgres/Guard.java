@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.cluster.GuardKill;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.Revision;
 import io.matriarch.config.WatchdogConfig;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -39,6 +41,8 @@ final class Guard implements AutoCloseable {
     private final Optional<GuardLaunch> launch;
     private final Optional<String> missing;
     private final Runnable ended;
+    private final ServerLog log;
+    private final Consumer<GuardKill> kills;
     private final Object ordering = new Object();
     private volatile Told told = new Told(0, 0);
     private volatile Standing standing;
@@ -48,10 +52,12 @@ final class Guard implements AutoCloseable {
     private GuardChannel channel;
     private long incarnation;
 
-    private Guard(Optional<GuardLaunch> launch, Optional<String> missing, Runnable ended) {
+    private Guard(Optional<GuardLaunch> launch, Optional<String> missing, Runnable ended, ServerLog log, Consumer<GuardKill> kills) {
         this.launch = launch;
         this.missing = missing;
         this.ended = ended;
+        this.log = log;
+        this.kills = kills;
     }
 
     /**
@@ -66,7 +72,8 @@ final class Guard implements AutoCloseable {
                 ? Optional.of("Watchdog device is not usable: there is no guard to hold it") : Optional.empty();
         Watchdog watchdog = new Watchdog(setup.watchdog(), settings);
         GuardPlace place = new GuardPlace(dataDirectory, () -> settings.get().local().listenPort());
-        return new Guard(program.map(p -> new GuardLaunch(dataDirectory, place, programs, p, watchdog, log)), missing, ended);
+        log.lastKill().ifPresent(setup.kills());
+        return new Guard(program.map(p -> new GuardLaunch(dataDirectory, place, programs, p, watchdog, log)), missing, ended, log, setup.kills());
     }
 
     private record Told(long epoch, long deadline) {
@@ -84,6 +91,14 @@ final class Guard implements AutoCloseable {
 
     boolean isUsed() {
         return launch.isPresent();
+    }
+
+    /** An agent that was frozen hears of a kill late, so the time is taken from the log. Its disk may hang, hence the thread. */
+    private void killed(GuardKill heard) {
+        Thread report = new Thread(() -> kills.accept(log.lastKill()
+                .filter(logged -> logged.epoch() == heard.epoch() && logged.incarnation() == heard.incarnation()).orElse(heard)), "guard-kill");
+        report.setDaemon(true);
+        report.start();
     }
 
     void feed(LeaderLock lock, Tick deadline) {
@@ -326,6 +341,7 @@ final class Guard implements AutoCloseable {
             if (other.isPresent()) {
                 closeChannel();
                 channel = other.get();
+                channel.onKill(this::killed);
             }
             return other.isPresent();
         } catch (IOException e) {

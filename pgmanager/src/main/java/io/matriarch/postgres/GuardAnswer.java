@@ -1,7 +1,10 @@
 package io.matriarch.postgres;
 
+import io.matriarch.cluster.GuardKill;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -22,6 +25,7 @@ record GuardAnswer(String watch, long epoch, long incarnation, long deadline, lo
     private static final String FAILED = "failed";
     /** Epoch and incarnation. */
     private static final Pattern ORDER = Pattern.compile("^killed \\d+ \\d+ (?=\\d)");
+    private static final Pattern KILL = Pattern.compile("(?:matriarch-guard: )?killed (\\d{1,18}) (\\d{1,18}) .*");
 
     /** Empty for any other line. */
     static Optional<GuardAnswer> parse(String line) {
@@ -41,6 +45,12 @@ record GuardAnswer(String watch, long epoch, long incarnation, long deadline, lo
     /** What a line says that tells of killed processes, without the numbers of the order behind it; empty for any other line. */
     static Optional<String> killed(String line) {
         return line.startsWith("killed ") ? Optional.of(ORDER.matcher(line).replaceFirst("killed ")) : Optional.empty();
+    }
+
+    /** Returns the kill that a line reports, on the FIFO or in the log of the server; empty for any other line. */
+    static Optional<GuardKill> kill(String line, Instant at) {
+        Matcher kill = KILL.matcher(line);
+        return kill.matches() ? Optional.of(new GuardKill(at, Long.parseLong(kill.group(1)), Long.parseLong(kill.group(2)))) : Optional.empty();
     }
 
     /** Whether a watchdog device is held. */

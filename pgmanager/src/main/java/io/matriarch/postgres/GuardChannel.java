@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.cluster.GuardKill;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -9,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +40,7 @@ final class GuardChannel implements AutoCloseable {
     private final Thread reader;
     private GuardAnswer last;
     private volatile boolean closed;
+    private volatile Consumer<GuardKill> kills = kill -> { };
 
     private GuardChannel(FileChannel feed, FileChannel reply, Object key) {
         this.feed = feed;
@@ -76,6 +80,11 @@ final class GuardChannel implements AutoCloseable {
 
     private static Object key(Path file) throws IOException {
         return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+    }
+
+    /** Reports kills to a listener, on the thread that reads the answers. The listener must not block. */
+    void onKill(Consumer<GuardKill> listener) {
+        kills = listener;
     }
 
     /** Hands a line over to be written; the oldest that waits gives way when there are too many. */
@@ -142,6 +151,7 @@ final class GuardChannel implements AutoCloseable {
         Optional<String> killed = GuardAnswer.killed(text);
         if (killed.isPresent()) {
             LOG.warn("the guard has {}", killed.get());
+            GuardAnswer.kill(text, Instant.now()).ifPresent(kills);
         } else {
             LOG.debug("the guard says: {}", text);
         }

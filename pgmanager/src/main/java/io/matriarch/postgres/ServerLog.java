@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.cluster.GuardKill;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -8,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +59,18 @@ final class ServerLog {
             }
         } catch (IOException e) {
             LOG.warn("cannot bound {}: {}", file, e.getMessage());
+        }
+    }
+
+    /** Returns the kill that the guard has reported in the last line, with the time of that line. */
+    Optional<GuardKill> lastKill() {
+        try {
+            Instant written = Files.getLastModifiedTime(file).toInstant();
+            String tail = tail(0);
+            return GuardAnswer.kill(tail.substring(Math.max(0, tail.lastIndexOf("matriarch-guard: "))), written).filter(kill -> tail.endsWith(" after the deadline"));
+        } catch (IOException e) {
+            LOG.debug("cannot read {}", file, e);
+            return Optional.empty();
         }
     }
 

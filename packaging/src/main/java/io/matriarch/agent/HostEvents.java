@@ -1,0 +1,32 @@
+package io.matriarch.agent;
+
+import io.matriarch.cluster.GuardKill;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Reboot;
+import io.matriarch.loop.EventJournal;
+import java.time.Duration;
+import java.time.Instant;
+
+/** Records what happened to this member without a decision of the loop. Threads: any. */
+final class HostEvents {
+
+    private final EventJournal journal;
+    private final MemberName me;
+
+    HostEvents(EventJournal journal, MemberName me) {
+        this.journal = journal;
+        this.me = me;
+    }
+
+    /** Records a reboot since the last event. Must be called before this agent adds any other event. */
+    void started(Instant now, Duration uptime) {
+        Reboot.after(journal.events(), now, uptime).ifPresent(reboot -> journal.add(reboot.event(me)));
+    }
+
+    /** Records a kill, unless this agent or an earlier one has done so. */
+    synchronized void killed(GuardKill kill) {
+        if (journal.events().stream().noneMatch(kill::isRecordedBy)) {
+            journal.add(kill.event(me));
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.matriarch.agent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.matriarch.cluster.GuardKill;
+import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.loop.EventJournal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Reboots and kills by the guard in the journal, across restarts of the agent. */
+class HostEventsTest {
+
+    private static final MemberName A = new MemberName("a");
+    private static final Instant LED = Instant.parse("2026-12-22T03:00:00Z");
+
+    @TempDir
+    private Path directory;
+
+    private EventJournal startAgent(int second, int uptime) {
+        EventJournal journal = new EventJournal();
+        new EventFile(directory, Runnable::run).keep(journal);
+        new HostEvents(journal, A).started(LED.plusSeconds(second), Duration.ofSeconds(uptime));
+        return journal;
+    }
+
+    private static List<String> names(EventJournal journal) {
+        return journal.events().stream().map(JournalEvent::name).toList();
+    }
+
+    @Test
+    void onlyTheFirstStartAfterARebootIsAnEvent() {
+        startAgent(-10, 5).add(new JournalEvent(LED, A, "LEADING", "is the primary", Map.of()));
+        assertEquals(List.of("LEADING"), names(startAgent(60, 75)));
+
+        EventJournal rebooted = startAgent(200, 15);
+        assertEquals(List.of("LEADING", "STARTED_AFTER_REBOOT"), names(rebooted));
+        assertEquals(Map.of("booted", "2026-12-22T03:03:05Z"), rebooted.events().get(1).facts());
+        assertEquals(names(rebooted), names(startAgent(210, 25)));
+    }
+
+    @Test
+    void aKillIsRecordedOnce() {
+        new HostEvents(startAgent(0, 100), A).killed(new GuardKill(LED, 5, 90_000));
+        EventJournal next = startAgent(10, 110);
+        new HostEvents(next, A).killed(new GuardKill(LED.plusMillis(3), 5, 90_000));
+        assertEquals(List.of("GUARD_KILLED"), names(next));
+        new HostEvents(next, A).killed(new GuardKill(LED.plusSeconds(20), 5, 115_000));
+        assertEquals(List.of("GUARD_KILLED", "GUARD_KILLED"), names(next));
+    }
+}

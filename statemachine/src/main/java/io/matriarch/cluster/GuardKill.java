@@ -1,0 +1,29 @@
+package io.matriarch.cluster;
+
+import io.matriarch.config.Internal;
+import java.time.Instant;
+import java.util.Map;
+
+/**
+ * The guard has fenced PostgreSQL because the agent did not prove the leader lock in time.
+ *
+ * @param epoch       of that lock
+ * @param incarnation the number of the agent's last request to the guard; with the epoch it identifies the kill
+ */
+@Internal
+public record GuardKill(Instant at, long epoch, long incarnation) {
+
+    /** The name of the event in the journal. */
+    public static final String EVENT = "GUARD_KILLED";
+
+    public JournalEvent event(MemberName member) {
+        return new JournalEvent(at, member, EVENT, "the guard killed PostgreSQL because the agent did not renew the leader lock in time",
+                Map.of("epoch", epoch, "incarnation", incarnation));
+    }
+
+    /** Returns whether an event records this kill. */
+    public boolean isRecordedBy(JournalEvent event) {
+        return event.name().equals(EVENT) && event.facts().get("epoch") instanceof Number e && e.longValue() == epoch
+                && event.facts().get("incarnation") instanceof Number i && i.longValue() == incarnation;
+    }
+}

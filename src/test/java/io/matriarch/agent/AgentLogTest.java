@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +75,8 @@ class AgentLogTest {
         written.start();
         own.getLogger(Logger.ROOT_LOGGER_NAME).detachAndStopAllAppenders();
         own.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(written);
+        own.getLogger("org.apache.ratis.server.RaftServer$Division").error("{}: Failed appendEntries* {}", "peer", "HEARTBEAT", new ServerNotReadyException("starting"));
+        assertEquals(List.of(), written.list, "a heartbeat that reaches a starting peer is repeated");
         for (int i = 0; i < 1000; i++) {
             own.getLogger("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker").error("entry " + i, new IOException("No space left on device"));
         }

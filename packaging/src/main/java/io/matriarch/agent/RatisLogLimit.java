@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -35,11 +36,19 @@ final class RatisLogLimit extends TurboFilter {
         if (level != Level.ERROR || format == null || !logger.getName().startsWith("org.apache.ratis") || logger.getEffectiveLevel() != Level.ERROR) {
             return FilterReply.NEUTRAL;
         }
+        if (isNotReady(thrown) || (arguments != null && Arrays.stream(arguments).anyMatch(RatisLogLimit::isNotReady))) {
+            return FilterReply.DENY;
+        }
         long count = count(logger.getName());
         if (count == MOST + 1) {
             logger.getLoggerContext().getLogger(RatisLogLimit.class).warn("Further errors of {} are not logged for up to a minute", logger.getName());
         }
         return count > MOST ? FilterReply.DENY : FilterReply.NEUTRAL;
+    }
+
+    /** The Raft leader's requests reach a peer before that peer has finished starting. They are repeated, so this is no fault. */
+    private static boolean isNotReady(Object argument) {
+        return argument != null && argument.getClass().getSimpleName().equals("ServerNotReadyException");
     }
 
     private synchronized long count(String logger) {

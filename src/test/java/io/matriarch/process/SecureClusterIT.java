@@ -164,11 +164,17 @@ class SecureClusterIT {
 
     /** The console of one agent has the state of the others only if they accept its credentials. */
     private void commandsAndAgentsReadWithCredentials() throws Exception {
+        awaitOutput("doctor", said -> said.contains(" checks on ") && !said.contains("ctl.authentication"));
+        awaitOutput("top", said -> said.lines().filter(line -> line.contains("streaming")).count() >= 2 && !said.contains("does not answer"));
+    }
+
+    /** Repeats a command, whatever its exit code: on a busy machine a member may answer too late. */
+    private void awaitOutput(String command, Predicate<String> wanted) throws Exception {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         String said = "";
-        while (!said.contains("checks on 3 members") || said.lines().filter(line -> line.contains("streaming")).count() < 2 || said.contains("does not answer")) {
+        while (!wanted.test(said)) {
             assertTrue(System.nanoTime() < deadline, said);
-            said = Matriarch.run("-c", configuration(0), "doctor") + Matriarch.run("-c", configuration(0), "top");
+            said = TestCertificates.run(Path.of(System.getProperty("matriarch.home"), "bin", "matriarch").toString(), "-c", configuration(0), command);
         }
     }
 

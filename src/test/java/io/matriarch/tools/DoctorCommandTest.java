@@ -81,6 +81,13 @@ class DoctorCommandTest {
     }
 
     @Test
+    void anElectionThatEndsMeanwhileIsNoLossOfTheMajority() {
+        world.majority = false;
+        world.onRequest = () -> world.majority = true;
+        assertEquals(0, world.run("", "doctor"), world.out());
+    }
+
+    @Test
     void aStoreThatCannotBeReachedProvesNothing() {
         world.storeDown = true;
         assertEquals(3, world.run("", "doctor"));

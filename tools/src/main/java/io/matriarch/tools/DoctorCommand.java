@@ -55,13 +55,14 @@ final class DoctorCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (CtlSession session = CtlSession.open(root, cluster)) {
-            DiagnosisText result = examined(session);
+            DiagnosisText result = examined(session, true);
             session.terminal().print(result.render(format));
             return result.exitCode();
         }
     }
 
-    private DiagnosisText examined(CtlSession session) {
+    /** @param first whether a store without a majority is read again, since it may only be electing a Raft leader */
+    private DiagnosisText examined(CtlSession session, boolean first) {
         ClusterAccess.Known known;
         try {
             known = session.store().readKnown();
@@ -74,7 +75,8 @@ final class DoctorCommand implements Callable<Integer> {
         Map<MemberName, String> status = new MemberAnswers(view, api, "patroni").within(STATUS);
         Map<MemberName, String> facts = askedFacts.within(FACTS);
         if (!known.current() && !status.isEmpty()) {
-            return new DiagnosisText(session.cluster(), Diagnosis.withoutStore("no peer that this command reaches has a majority"), List.of());
+            return first ? examined(session, false)
+                    : new DiagnosisText(session.cluster(), Diagnosis.withoutStore("no peer that this command reaches has a majority"), List.of());
         }
         Diagnosis ofMembers = Diagnosis.of(session.cluster(), view, status, facts, root.context().clock().instant());
         List<Finding> findings = new ArrayList<>(known.current() ? ofMembers.findings() : List.of());

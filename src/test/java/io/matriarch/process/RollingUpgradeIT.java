@@ -19,8 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -62,6 +64,7 @@ class RollingUpgradeIT {
 
     @ParameterizedTest
     @MethodSource("releases")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES) // includes the build of the release
     void agentsAreReplacedOneByOne(String release, @TempDir Path dir) throws Exception {
         programs = ReleasedProgram.find(release, dir);
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
@@ -103,6 +106,7 @@ class RollingUpgradeIT {
     private static void script(RunningCluster running, Path program) throws IOException, InterruptedException {
         LocalAgent asked = running.replica();
         move(running, running.cluster().agent("node1"));
+        running.writeSlowly();
         for (Map.Entry<String, String> entry : COMMANDS.entrySet()) {
             List<String> command = new ArrayList<>(List.of(program.resolve("bin/matriarch").toString(), "-c", asked.site().configFile().toString()));
             Pattern.compile(" ").splitAsStream(entry.getKey().replace("SCOPE", LocalCluster.SCOPE)).forEach(command::add);
@@ -113,6 +117,7 @@ class RollingUpgradeIT {
             assertTrue(out.matches(entry.getValue().replace("SCOPE", LocalCluster.SCOPE)), () -> entry.getKey() + "\n" + out);
         }
         running.awaitWhole();
+        running.writeFast();
     }
 
     private static Map<String, JsonNode> answers(RunningCluster running) throws IOException {

@@ -54,6 +54,7 @@ class BesideIT {
         for (String step : sequence.steps()) {
             steps.run(step);
         }
+        site.awaitAgents();
         outcomes.judge(sequence.name(), quiet -> with(steps, site.steady(picture, sequence.isBlindToReplicas(), quiet)));
     }
 

@@ -78,6 +78,12 @@ final class Site implements AutoCloseable {
         }
     }
 
+    /** Waits until every agent whose process runs answers. Nothing changes while a JVM starts, which would look like the end of a sequence. */
+    void awaitAgents() {
+        await("the agents that were started answer", () -> cluster.agents().stream()
+                .allMatch(agent -> !agent.isAlive() || agent.rest().get("/liveness").isPresent()));
+    }
+
     static void pause() {
         try {
             Thread.sleep(STEP_MILLIS);

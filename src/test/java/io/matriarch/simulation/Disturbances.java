@@ -69,7 +69,21 @@ final class Disturbances {
                 agent.leave();
             });
             case FOREIGN_STANDBY -> standIn(chance.oneOf(world.databases()), world.now() + time);
+            case SUBTRANSACTIONS -> subtransactions(leader().server().orElseThrow(), 2 * time);
             default -> throw new IllegalArgumentException(fault.name());
+        }
+    }
+
+    /** Runs a transaction with many subtransactions on a primary. */
+    void subtransactions(PgServer server, long time) {
+        if (server.process() == PgServer.Process.PRIMARY) {
+            server.hotStandby().overflow(true);
+            int generation = server.life().generation();
+            world.loop().after(time, () -> {
+                if (server.life().generation() == generation) {
+                    server.hotStandby().overflow(false);
+                }
+            });
         }
     }
 

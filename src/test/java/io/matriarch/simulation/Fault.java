@@ -69,7 +69,9 @@ enum Fault {
     /** A program that is no member streams under the name of one for a while. */
     FOREIGN_STANDBY,
     /** An agent is restarted, as for another version of the program, and leaves PostgreSQL running. */
-    AGENT_RESTART;
+    AGENT_RESTART,
+    /** The primary runs a transaction with many subtransactions for a while. A standby that starts meanwhile accepts no connections. */
+    SUBTRANSACTIONS;
 
     boolean isOperator() {
         return ordinal() >= SWITCHOVER.ordinal() && ordinal() < STORE_LOSS.ordinal();

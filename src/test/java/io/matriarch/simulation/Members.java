@@ -56,7 +56,11 @@ record Members(List<String> names, List<Map<String, Object>> tags, List<String> 
         }
         List<String> slots = chance.happens(0.5) ? List.of("backup") : List.of();
         long firstAnswer = chance.happens(0.3) ? chance.between(0, 500 * Options.MILLI) : 0;
-        return new Members(names, tags, slots, firstAnswer, faults, chance.between(20 * Options.SECOND, 90 * Options.SECOND));
+        long every = chance.between(20 * Options.SECOND, 90 * Options.SECOND);
+        if (chance.happens(0.6)) {
+            faults.add(Fault.SUBTRANSACTIONS);
+        }
+        return new Members(names, tags, slots, firstAnswer, faults, every);
     }
 
     static List<String> names(Chance chance, int databases) {

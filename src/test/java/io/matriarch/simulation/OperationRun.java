@@ -20,6 +20,7 @@ final class OperationRun {
     private Optional<LongTaskStatus.Outcome> outcome = Optional.empty();
     private boolean wantsHold;
     private boolean holdAnnounced;
+    private boolean launched;
 
     OperationRun(Machine machine, Operation operation, Tick begun, BooleanSupplier permit, Runnable onEnd) {
         this.machine = machine;
@@ -103,5 +104,14 @@ final class OperationRun {
     private void end(boolean success, String message) {
         outcome = Optional.of(new LongTaskStatus.Outcome(success, message));
         onEnd.run();
+    }
+
+    /** Notes that the operation has started a standby and only waits for it to open. */
+    void launched() {
+        launched = true;
+    }
+
+    boolean hasLaunched() {
+        return launched;
     }
 }

@@ -3,6 +3,7 @@ package io.matriarch.simulation;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.ha.Closed;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.Upstream;
 import io.matriarch.postgres.Divergence;
@@ -152,14 +153,19 @@ final class Operations {
     }
 
     private void launchReplica(PgServer server, OperationRun run, long patience) {
+        run.launched();
         server.launch(false, startTime());
         untilUp(server, run, patience);
     }
 
     private static void untilUp(PgServer server, OperationRun run, long patience) {
         untilUp(server, run, patience, () -> {
-            server.kill(true);
-            run.fail("not started in time");
+            if (server.closed() == Closed.NO) {
+                server.kill(true);
+                run.fail("not started in time");
+            } else {
+                run.succeed("accepts no connections yet");
+            }
         });
     }
 
@@ -266,6 +272,7 @@ final class Operations {
                     run.fail("the rewind broke off");
                     return;
                 }
+                server.hotStandby().rewound(source.hotStandby());
                 server.endRewind(Branch.fork(server.branch(), server.end(), source.branch(), source.end()));
                 launchReplica(server, run, upstream, timeout.toNanos());
             });

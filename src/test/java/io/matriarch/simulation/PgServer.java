@@ -1,6 +1,7 @@
 package io.matriarch.simulation;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.ha.Closed;
 import io.matriarch.ha.StandbyNames;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,7 @@ final class PgServer {
     private String syncNames = "";
     private boolean syncManaged;
     private long cutEpoch;
+    private final HotStandby hotStandby = new HotStandby();
 
     PgServer(Machine machine, EventLoop loop, Streaming streaming, PgListener listener) {
         this.machine = machine;
@@ -191,7 +193,25 @@ final class PgServer {
     }
 
     boolean isConnectable() {
-        return (process == Process.PRIMARY || process == Process.REPLICA) && !life.isFrozen();
+        return (process == Process.PRIMARY || process == Process.REPLICA && hotStandby.isOpen()) && !life.isFrozen();
+    }
+
+    HotStandby hotStandby() {
+        return hotStandby;
+    }
+
+    /** Returns whether it is a standby that waits for WAL and accepts no connections. */
+    Closed closed() {
+        if (process != Process.REPLICA || hotStandby.isOpen() || life.isFrozen() || stopping) {
+            return Closed.NO;
+        }
+        return hotStandby.isConsistent() ? Closed.CONSISTENT : Closed.INCONSISTENT;
+    }
+
+    /** Replaces the WAL by an earlier state of it, as the restore of a disk snapshot does. */
+    void rollBack(long earlierEnd) {
+        end = earlierEnd;
+        cleanlyStopped = false;
     }
 
     /** Appends to the log. */
@@ -228,6 +248,7 @@ final class PgServer {
         systemIdentifier = source.systemIdentifier;
         branch = source.branch;
         end = source.end;
+        hotStandby.copied(source.hotStandby);
         advancedAt = loop.now();
         standbyFile = true;
         cleanlyStopped = false;
@@ -310,6 +331,7 @@ final class PgServer {
 
     private void started() {
         process = asPrimary ? Process.PRIMARY : Process.REPLICA;
+        hotStandby.started(asPrimary);
         commits.setting(syncNames, List.of());
         cleanlyStopped = false;
         if (process == Process.REPLICA) {
@@ -328,6 +350,7 @@ final class PgServer {
         streaming.leave(this);
         life.later(duration, () -> {
             promoting = false;
+            hotStandby.started(true);
             branch = branch.fork(end, name());
             process = Process.PRIMARY;
             commits.setting(syncNames, List.of());

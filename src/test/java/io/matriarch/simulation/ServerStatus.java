@@ -4,6 +4,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.ha.Closed;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Operation;
@@ -25,26 +26,29 @@ final class ServerStatus {
     private ServerStatus() {
     }
 
-    static PostgresStatus of(PgServer server, Streaming streaming, Optional<LongTaskStatus> task, Machine machine) {
+    static PostgresStatus of(PgServer server, Closed closed, Streaming streaming, Optional<LongTaskStatus> task, Machine machine) {
         boolean connectable = server.isConnectable();
         boolean primary = connectable && server.process() == PgServer.Process.PRIMARY;
-        boolean replica = connectable && !primary;
+        boolean replica = connectable && !primary || closed != Closed.NO;
+        boolean measured = replica && closed != Closed.INCONSISTENT;
         Lsn end = new Lsn(server.end());
         return PostgresStatus.of(facts -> {
             facts.dataDirectory = server.isPresent() ? DataDirectory.PRESENT : DataDirectory.EMPTY;
             facts.systemIdentifier = server.systemIdentifier();
             facts.control = control(server);
+            facts.walEnd = facts.control.isPresent() && !server.hasStandbyFile() ? end : Lsn.ZERO;
             facts.state = state(server, task);
             facts.role = role(server);
             facts.mayWrite = server.mayWrite();
             facts.alive = server.process() != PgServer.Process.DOWN;
             facts.connectable = connectable;
+            facts.closed = closed;
             facts.startTime = startTime(server, machine);
             facts.serverVersion = VERSION;
             facts.timeline = server.isPresent() ? new Timeline(server.branch().timeline()) : Timeline.UNKNOWN;
             facts.flushed = primary ? end : Lsn.ZERO;
-            facts.received = replica ? end : Lsn.ZERO;
-            facts.replayed = replica ? new Lsn(server.replay().position()) : Lsn.ZERO;
+            facts.received = measured ? end : Lsn.ZERO;
+            facts.replayed = measured ? new Lsn(server.replay().position()) : Lsn.ZERO;
             facts.replayPaused = server.replay().isStuck();
             facts.receiver = replica ? receiver(server, streaming) : Optional.empty();
             facts.following = following(server, streaming);
@@ -90,7 +94,8 @@ final class ServerStatus {
         }
         return switch (server.process()) {
             case STARTING -> PostgresState.STARTING;
-            case PRIMARY, REPLICA -> PostgresState.RUNNING;
+            case PRIMARY -> PostgresState.RUNNING;
+            case REPLICA -> server.hotStandby().isOpen() ? PostgresState.RUNNING : PostgresState.STARTING;
             case DOWN -> server.isPresent() && !server.isCleanlyStopped()
                     ? PostgresState.CRASHED : PostgresState.STOPPED;
         };

@@ -180,6 +180,11 @@ final class SimulatedAgent {
         loop.leave();
     }
 
+    /** Stops the agent and its PostgreSQL in order. */
+    void shutdown() {
+        loop.shutdown();
+    }
+
     /** An operator has changed the configuration file. */
     void reload() {
         loop.control().reload();

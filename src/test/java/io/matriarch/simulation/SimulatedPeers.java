@@ -2,6 +2,7 @@ package io.matriarch.simulation;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.ha.Closed;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.PeerReport;
@@ -109,7 +110,7 @@ final class SimulatedPeers implements PeerProbe {
 
     private PeerReport report(NodeStatus status) {
         PostgresStatus postgres = status.postgres();
-        return new PeerReport(me.now(), postgres.connectable(), postgres.role(), postgres.position(),
+        return new PeerReport(me.now(), postgres.connectable() || postgres.closed() == Closed.CONSISTENT, postgres.role(), postgres.position(),
                 postgres.timeline(), postgres.guard().trouble().isPresent(), status.tags());
     }
 

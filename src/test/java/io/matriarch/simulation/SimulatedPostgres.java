@@ -6,6 +6,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.ha.Closed;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.GuardState;
 import io.matriarch.ha.LongTaskStatus;
@@ -70,7 +71,8 @@ final class SimulatedPostgres implements Postgres {
         } else {
             machine.spend(Math.min(machine.work(chance.between(MILLI, 8 * MILLI)), machine.clock().toReal(timeout.toNanos())));
         }
-        return ServerStatus.of(server, operations.streaming(), task(), machine).withGuard(guardState()).withSync(
+        Closed closed = run == null || !run.isRunning() || run.hasLaunched() ? server.closed() : Closed.NO;
+        return ServerStatus.of(server, closed, operations.streaming(), task(), machine).withGuard(guardState()).withSync(
                 server.standbyNames(), new Revision(server.cutEpoch()));
     }
 

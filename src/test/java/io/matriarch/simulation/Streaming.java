@@ -280,6 +280,7 @@ final class Streaming {
             arm(replica, link);
             return;
         }
+        replica.hotStandby().received(source.hotStandby());
         replica.advanceTo(branch, end);
         tell(replica, source, link);
         if (link.connected && !link.ending) {

@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.ha.ApplicationNames;
+import io.matriarch.ha.Closed;
 import io.matriarch.ha.Decision;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.ScheduledRestart;
@@ -88,6 +89,9 @@ public final class StatusDocument {
             if (!pg.replicas().isEmpty()) {
                 doc.put("replication", pg.replicas().stream().map(row -> sender(row, cluster)).toList());
             }
+        } else if (pg.closed() == Closed.CONSISTENT && !facts.state().equals(NodeFacts.UNKNOWN)) {
+            doc.put("xlog", replay(pg));
+            doc.put("timeline", pg.timeline().value());
         }
     }
 

@@ -101,7 +101,7 @@ final class Election {
     }
 
     /** Whether an operator asked for a failover to this member, come what may. */
-    private static boolean isForced(Facts f) {
+    static boolean isForced(Facts f) {
         return isForced(f, f.me());
     }
 
@@ -181,8 +181,15 @@ final class Election {
 
     /** Has the key say that this member leads; nothing to be done when it does already. */
     static List<Effect> keyOfPromotion(Facts f) {
-        return key(f).filter(k -> !promoted(f, k).isIn(key(f))).map(k -> List.<Effect>of(
-                new Effect.WriteSync(promoted(f, k).state(), k.modified()))).orElse(List.of());
+        List<Effect> effects = new ArrayList<>();
+        key(f).filter(k -> !promoted(f, k).isIn(key(f))).ifPresent(k -> {
+            // The former primary may have published WAL that nobody acknowledged. The leader of the key must not appear to have lost it.
+            if (f.postgres().position().compareTo(f.view().orElseThrow().status().optime()) < 0) {
+                effects.add(new Effect.WriteStatus(f.statusAt(f.postgres().position())));
+            }
+            effects.add(new Effect.WriteSync(promoted(f, k).state(), k.modified()));
+        });
+        return effects;
     }
 
     private static Optional<Decision> vote(Facts f, SyncState key, LeaderLock lock) {

@@ -28,7 +28,7 @@ final class Following {
         if (f.isCutFrom(f.leader())) {
             String reason = "cut off from " + leader + ", waiting for a later holder of the lock";
             return !f.postgres().alive() ? start(f, Optional.empty())
-                    : f.postgres().isRunningReplica() ? upkeep(f, Rule.CUT_OFF, reason, Facts.SOON)
+                    : f.postgres().canFollow() ? upkeep(f, Rule.CUT_OFF, reason, Facts.SOON)
                     : f.decide(Rule.CUT_OFF, reason, Facts.SOON);
         }
         Optional<Decision> request = OperatorRequests.ofReplica(f, leader);
@@ -38,10 +38,10 @@ final class Following {
         if (!f.postgres().alive()) {
             return start(f, wanted(f, leader));
         }
-        if (!f.postgres().isRunningReplica()) {
+        if (!f.postgres().canFollow()) {
             return f.decide(Rule.STARTING_REPLICA, "Still starting up as a standby.", Facts.CALM);
         }
-        return follow(f, leader, noAction(f, leader));
+        return follow(f, leader, f.postgres().connectable() ? noAction(f, leader) : "Still starting up as a standby.");
     }
 
     static String noAction(Facts f, MemberName leader) {
@@ -66,7 +66,8 @@ final class Following {
 
     /** A running replica: sees to it that it gets the log, or what stands for it. */
     static Decision follow(Facts f, MemberName leader, String calmReason) {
-        return LeftBehind.decide(f, leader).orElseGet(() -> Facts.noting(stream(f, leader, calmReason), LeftBehind.notes(f)));
+        return AheadOfPrimary.decide(f, leader).or(() -> LeftBehind.decide(f, leader))
+                .orElseGet(() -> Facts.noting(stream(f, leader, calmReason), LeftBehind.notes(f)));
     }
 
     /** Points it at its upstream and sees to it that it streams. */
@@ -88,7 +89,8 @@ final class Following {
                     && f.member(wanted.get().name()).filter(member -> isReady(f, member)).isPresent();
             return sourceReady ? reconnect(f, wanted.get(), calmReason) : upkeep(f, Rule.FOLLOWING, calmReason, pace(f));
         }
-        return SlotDuty.copy(f, leader).orElseGet(() -> upkeep(f, Rule.FOLLOWING, calmReason, pace(f)));
+        Optional<Decision> copy = f.postgres().connectable() ? SlotDuty.copy(f, leader) : Optional.empty();
+        return copy.orElseGet(() -> upkeep(f, Rule.FOLLOWING, calmReason, pace(f)));
     }
 
     /** The switchover that is on: the leader stops for it, so that nobody streams from it any more. */

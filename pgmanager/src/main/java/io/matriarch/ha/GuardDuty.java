@@ -33,7 +33,7 @@ final class GuardDuty {
         if (lock.filter(held -> guard.mustBeArmed(held.epoch())).isPresent()) {
             return first(new Effect.ArmGuard(lock.get().lease(), lock.get().epoch(), isAwaited(decision)), decision);
         }
-        boolean idle = f.running().isEmpty() && f.seen().lock().lock().isEmpty() && f.postgres().isRunningReplica();
+        boolean idle = f.running().isEmpty() && f.seen().lock().lock().isEmpty() && f.postgres().canFollow();
         return !armed && idle && guard.mayBeArmed() ? first(new Effect.DisarmGuard(), decision) : decision;
     }
 

@@ -5,6 +5,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
+import io.matriarch.config.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -159,6 +160,15 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
     }
 
     /**
+     * A replica has stayed at a position beyond the one that its primary reported.
+     *
+     * @param confirmed whether a report that was asked for well after {@code since} has shown the same
+     */
+    @Internal
+    public record Ahead(Tick since, Lsn position, boolean confirmed) {
+    }
+
+    /**
      * @param statusAt          when the status key was last written
      * @param statusWritten     the position written then
      * @param applied           the settings that PostgreSQL was given last
@@ -170,12 +180,13 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
      * @param restartTried      the operator's restart that was begun last
      * @param reinitializeTried the operator's reinitialization that was begun last
      * @param leftBehind        the WAL that a replica misses for good
+     * @param ahead             the position of a replica that seems to be ahead of its primary
      * @param replayWait        the last wait for the candidate of a switchover to replay its WAL
      */
     public record Upkeep(Optional<Tick> statusAt, Lsn statusWritten, Applied applied,
                          Map<String, Object> config, Optional<Tick> historyAt, Optional<Tick> notStreamingSince,
                          Optional<Tick> nudgedAt, Optional<Tick> refollowAt, long restartTried,
-                         long reinitializeTried, Optional<Gap> leftBehind, Optional<ReplayWait> replayWait) {
+                         long reinitializeTried, Optional<Gap> leftBehind, Optional<Ahead> ahead, Optional<ReplayWait> replayWait) {
 
         public static final Upkeep NONE = new Draft().done();
 
@@ -184,7 +195,7 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
                       Optional<Tick> notStreamingSince, Optional<Tick> nudgedAt, Optional<Tick> refollowAt, long restartTried, long reinitializeTried,
                       Optional<Gap> leftBehind) {
             this(statusAt, statusWritten, applied, config, historyAt, notStreamingSince, nudgedAt, refollowAt, restartTried, reinitializeTried, leftBehind,
-                    Optional.empty());
+                    Optional.empty(), Optional.empty());
         }
 
         /** The upkeep of a member that misses no WAL. */
@@ -206,6 +217,7 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
             long restartTried;
             long reinitializeTried;
             Optional<Gap> leftBehind = Optional.empty();
+            Optional<Ahead> ahead = Optional.empty();
             Optional<ReplayWait> replayWait = Optional.empty();
 
             private Draft() {
@@ -223,12 +235,13 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
                 restartTried = known.restartTried;
                 reinitializeTried = known.reinitializeTried;
                 leftBehind = known.leftBehind;
+                ahead = known.ahead;
                 replayWait = known.replayWait;
             }
 
             private Upkeep done() {
                 return new Upkeep(statusAt, statusWritten, applied, config, historyAt, notStreamingSince, nudgedAt, refollowAt,
-                        restartTried, reinitializeTried, leftBehind, replayWait);
+                        restartTried, reinitializeTried, leftBehind, ahead, replayWait);
             }
         }
     }

@@ -26,7 +26,11 @@ final class Holder {
         if (postgres.isRunningPrimary()) {
             return primary(f);
         }
-        return postgres.isRunningReplica() ? promote(f) : Recovery.notWritable(f);
+        if (postgres.closed() == Closed.INCONSISTENT) {
+            return Recovery.release(f, Rule.RELEASE_INCONSISTENT, "released the leader lock: this standby lacks WAL that it needs to become consistent",
+                    List.of());
+        }
+        return postgres.canBePromoted() ? promote(f) : Recovery.notWritable(f);
     }
 
     static Decision primary(Facts seen) {
@@ -61,7 +65,7 @@ final class Holder {
             return f.decide(Rule.PROMOTE_BACKOFF, "waiting before the next try to promote", Facts.SOON);
         }
         LeaderLock lock = f.seen().lock().lock().orElseThrow();
-        Optional<Decision> first = Election.beforePromotion(f, lock);
+        Optional<Decision> first = StaleData.beforePromotion(f).or(() -> Election.beforePromotion(f, lock));
         if (first.isPresent()) {
             return first.get();
         }

@@ -47,9 +47,9 @@ final class LeaderRace {
             return claim.get();
         }
         if (!f.postgres().alive()) {
-            return Following.start(f, f.standbyCluster().flatMap(StandbyCluster::upstream));
+            return restartInPlace(f, view).orElseGet(() -> Following.start(f, f.standbyCluster().flatMap(StandbyCluster::upstream)));
         }
-        if (!f.postgres().isRunningReplica()) {
+        if (!f.postgres().canBePromoted()) {
             return f.decide(Rule.STARTING_UNLOCKED, "Still starting up as a standby.", Facts.SOON);
         }
         Optional<Decision> restart = f.memory().unlockedSince().filter(t -> f.now().since(t).compareTo(LEADERLESS) >= 0)
@@ -112,6 +112,25 @@ final class LeaderRace {
                 : used.decide(Rule.RACE_NOT_HEALTHIEST, "following a different leader because i am not the healthiest node",
                         Facts.SOON, lostConfig(f, view));
         return Facts.noting(decision, notes);
+    }
+
+    /** The last primary takes the lock while it is stopped. A promotion would begin a timeline and empty the unlogged tables. */
+    private static Optional<Decision> restartInPlace(Facts f, ClusterView view) {
+        boolean mayLead = f.standbyCluster().isEmpty() && !f.settings().nofailover() && f.postgres().guard().trouble().isEmpty()
+                && f.memory().dropped().isEmpty() && f.memory().backoff().failures() == 0 && f.seen().intent().promise().isEmpty()
+                && failsafe(f, view).isEmpty() && view.failover().filter(r -> Switchover.isNamed(r) && !Switchover.isAhead(f, r)).isEmpty();
+        if (!mayLead || !StaleData.isLastPrimary(f, view)) {
+            return Optional.empty();
+        }
+        if (f.seen().lock().lock().isPresent()) {
+            return Optional.of(f.decide(Rule.LOCK_PENDING, "waiting for proof of the leader lock", Facts.SOON));
+        }
+        Optional<Map<MemberName, PeerReport>> answers = f.answers(Purpose.ADOPTION);
+        if (answers.isEmpty()) {
+            return Optional.of(f.ask(Rule.START_ASKS, "asking whether another primary has taken over", Purpose.ADOPTION, Optional.empty()));
+        }
+        return StaleData.isOvertaken(f, answers.get()) ? Optional.empty()
+                : Optional.of(Founding.acquire(f, Rule.ACQUIRE, "acquiring the leader lock to start the primary"));
     }
 
     /** Who has no key is not asked how far it is. Where commits are synchronous the votes tell. */
@@ -179,6 +198,10 @@ final class LeaderRace {
 
     private static boolean mayTake(Facts f, ClusterView view, Map<MemberName, PeerReport> answers, List<Note> notes) {
         if (!Election.mayTry(f, f.me())) {
+            return false;
+        }
+        if (StaleData.lacksOwnCommits(f)) {
+            notes.add(Note.info("My wal position is behind the published position: a synchronous standby has to lead"));
             return false;
         }
         if (view.failover().filter(r -> Switchover.isNamed(r) && !Switchover.isAhead(f, r)).isPresent()) {

@@ -24,7 +24,7 @@ final class LeftBehind {
     /** Notes since when the same WAL is missing. Whatever gets on is being helped. */
     static void remember(Facts f, HaMemory.Upkeep.Draft upkeep) {
         boolean isLookOver = f.ended(Operation.Follow.class);
-        if (f.postgres().isRunningReplica()) {
+        if (f.postgres().canFollow()) {
             upkeep.leftBehind = upkeep.leftBehind
                     .filter(old -> old.position().equals(f.postgres().position()) && (!isLookOver || missing(f).isPresent()))
                     .or(() -> missing(f).map(found -> new Gap(f.now(), f.postgres().position())));

@@ -56,7 +56,7 @@ public final class OperatorRequests {
 
     /** A restart of a replica although nobody leads, or nobody can tell who does. */
     static Optional<Decision> restartUnled(Facts f) {
-        return f.postgres().isRunningReplica() ? restart(f) : Optional.empty();
+        return f.postgres().canFollow() ? restart(f) : Optional.empty();
     }
 
     /** A restart of a server that does not run. In a pause nothing else starts it. */

@@ -34,7 +34,7 @@ final class Paused {
 
     private static Decision holder(Facts f) {
         PostgresStatus postgres = f.postgres();
-        if (postgres.isRunningReplica() && f.holds() && f.standbyCluster().isPresent()) {
+        if (postgres.canFollow() && f.holds() && f.standbyCluster().isPresent()) {
             return StandbyLeader.decide(f, f.standbyCluster().get());
         }
         if (!postgres.alive()) {
@@ -45,7 +45,7 @@ final class Paused {
             return f.holds() ? Holder.primary(f) : f.decide(Rule.PAUSED_PRIMARY,
                     "continue to run as primary after failing to update leader lock in DCS", Facts.CALM);
         }
-        if (!postgres.connectable()) {
+        if (!postgres.connectable() && !postgres.canBePromoted()) {
             return f.decide(Rule.PAUSED_WAITS, "PostgreSQL does not answer", Facts.CALM);
         }
         if (f.standbyCluster().isPresent()) {
@@ -104,11 +104,11 @@ final class Paused {
                     ? Founding.acquire(f, Rule.ACQUIRE_IN_PLACE, "acquiring the leader lock for the running primary") : withoutLock(f);
         }
         boolean mayTry = Election.mayTry(f, f.me()) && f.memory().noRaceUntil().filter(until -> f.now().isBefore(until)).isEmpty();
-        if (unlocked && isCandidate(f) && mayTry && postgres.isRunningReplica() && sameCluster) {
+        if (unlocked && isCandidate(f) && mayTry && postgres.canBePromoted() && sameCluster) {
             return Founding.acquire(f, Rule.ACQUIRE, "trying to acquire the leader lock");
         }
         Optional<MemberName> leader = f.otherLeader();
-        if (leader.isPresent() && postgres.isRunningReplica()) {
+        if (leader.isPresent() && postgres.canFollow()) {
             return OperatorRequests.ofReplica(f, leader.get())
                     .orElseGet(() -> Following.follow(f, leader.get(), Following.noAction(f, leader.get())));
         }

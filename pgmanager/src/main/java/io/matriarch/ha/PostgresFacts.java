@@ -18,6 +18,7 @@ public final class PostgresFacts {
     public DataDirectory dataDirectory = DataDirectory.EMPTY;
     public Optional<String> systemIdentifier = Optional.empty();
     public Optional<ControlData> control = Optional.empty();
+    public Lsn walEnd = Lsn.ZERO;
 
     public PostgresState state = PostgresState.STOPPED;
     public PostgresRole role = PostgresRole.UNINITIALIZED;
@@ -25,6 +26,7 @@ public final class PostgresFacts {
     public boolean alive;
     public boolean connectable;
     public boolean refusesAgent;
+    public Closed closed = Closed.NO;
     public Optional<String> startTime = Optional.empty();
     public int serverVersion;
     public Map<String, List<String>> pendingRestart = Map.of();
@@ -58,12 +60,14 @@ public final class PostgresFacts {
         dataDirectory = known.dataDirectory();
         systemIdentifier = known.systemIdentifier();
         control = known.control();
+        walEnd = known.walEnd();
         state = known.state();
         role = known.role();
         mayWrite = known.mayWrite();
         alive = known.alive();
         connectable = known.connectable();
         refusesAgent = known.refusesAgent();
+        closed = known.closed();
         startTime = known.startTime();
         serverVersion = known.serverVersion();
         pendingRestart = known.pendingRestart();
@@ -89,8 +93,8 @@ public final class PostgresFacts {
     }
 
     PostgresStatus done() {
-        return new PostgresStatus(new PostgresStatus.Data(dataDirectory, systemIdentifier, control),
-                new PostgresStatus.Server(state, role, mayWrite, alive, connectable, refusesAgent, startTime, serverVersion, pendingRestart),
+        return new PostgresStatus(new PostgresStatus.Data(dataDirectory, systemIdentifier, control, walEnd),
+                new PostgresStatus.Server(state, role, mayWrite, alive, connectable, refusesAgent, startTime, serverVersion, pendingRestart, closed),
                 new PostgresStatus.Wal(timeline, flushed, received, replayed, replayedTimestamp, replayPaused, restores, replaysOwnLog, awaitsCheckpoint, outgrown),
                 new PostgresStatus.Replication(receiver, following, applicationName, replicas, slots, slotStates),
                 new PostgresStatus.Protection(guard, standbyNames, cutEpoch));

@@ -72,8 +72,14 @@ public record PostgresStatus(Data data, Server server, Wal wal, Replication repl
      * @param directory        what it is
      * @param systemIdentifier when there is one
      * @param control          control data, read when PostgreSQL does not run
+     * @param walEnd           the end of the WAL on the disk of a stopped primary; zero if it is unknown, and for any other server
      */
-    public record Data(DataDirectory directory, Optional<String> systemIdentifier, Optional<ControlData> control) {
+    public record Data(DataDirectory directory, Optional<String> systemIdentifier, Optional<ControlData> control, Lsn walEnd) {
+
+        /** A data directory whose WAL has not been read. */
+        public Data(DataDirectory directory, Optional<String> systemIdentifier, Optional<ControlData> control) {
+            this(directory, systemIdentifier, control, Lsn.ZERO);
+        }
     }
 
     /**
@@ -89,12 +95,19 @@ public record PostgresStatus(Data data, Server server, Wal wal, Replication repl
      * @param startTime      postmaster start time as SQL text
      * @param version        {@code server_version_num}, 0 when unknown
      * @param pendingRestart parameters whose new value waits for a restart: name to old and new value
+     * @param closed         whether it is a standby that waits for WAL and accepts no connections
      */
     public record Server(PostgresState state, PostgresRole role, boolean mayWrite, boolean alive, boolean connectable,
-                         boolean refusesAgent, Optional<String> startTime, int version, Map<String, List<String>> pendingRestart) {
+                         boolean refusesAgent, Optional<String> startTime, int version, Map<String, List<String>> pendingRestart, Closed closed) {
 
         public Server {
             pendingRestart = Map.copyOf(pendingRestart);
+        }
+
+        /** A server that is not a closed standby. */
+        public Server(PostgresState state, PostgresRole role, boolean mayWrite, boolean alive, boolean connectable, boolean refusesAgent,
+                      Optional<String> startTime, int version, Map<String, List<String>> pendingRestart) {
+            this(state, role, mayWrite, alive, connectable, refusesAgent, startTime, version, pendingRestart, Closed.NO);
         }
     }
 
@@ -156,6 +169,14 @@ public record PostgresStatus(Data data, Server server, Wal wal, Replication repl
 
     public Optional<ControlData> control() {
         return data.control();
+    }
+
+    public Lsn walEnd() {
+        return data.walEnd();
+    }
+
+    public Closed closed() {
+        return server.closed();
     }
 
     public PostgresState state() {
@@ -340,6 +361,16 @@ public record PostgresStatus(Data data, Server server, Wal wal, Replication repl
     /** Whether it runs and is in recovery. */
     public boolean isRunningReplica() {
         return server.alive() && server.connectable() && server.role() != PostgresRole.PRIMARY;
+    }
+
+    /** Checks whether it is a standby that can use a source, even if it accepts no connections. */
+    boolean canFollow() {
+        return isRunningReplica() || server.closed() != Closed.NO;
+    }
+
+    /** Checks whether it is a standby that can end recovery, even if it accepts no connections. */
+    boolean canBePromoted() {
+        return isRunningReplica() || server.closed() == Closed.CONSISTENT;
     }
 
     /** The position that counts in a leader race. */

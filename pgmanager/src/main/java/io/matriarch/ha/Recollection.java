@@ -32,6 +32,7 @@ final class Recollection {
             lock(facts, memory);
             streaming(facts, memory.upkeep);
             LeftBehind.remember(facts, memory.upkeep);
+            AheadOfPrimary.remember(facts, memory.upkeep);
             memory.slots = SlotDuty.forgetCopies(facts, SlotDuty.remember(facts, memory.slots));
         });
     }
@@ -89,7 +90,7 @@ final class Recollection {
 
     private static void lock(Facts facts, Draft memory) {
         boolean healthy = facts.postgres().isRunningPrimary() || !facts.holds()
-                || facts.standbyCluster().isPresent() && facts.postgres().isRunningReplica();
+                || facts.standbyCluster().isPresent() && facts.postgres().canFollow();
         if (healthy == memory.troubleSince.isPresent()) {
             memory.troubleSince = healthy ? Optional.empty() : Optional.of(facts.now());
         }
@@ -104,7 +105,7 @@ final class Recollection {
     private static void streaming(Facts facts, Upkeep.Draft upkeep) {
         PostgresStatus postgres = facts.postgres();
         boolean streams = postgres.receiver().filter(r -> r.status().equals("streaming")).isPresent();
-        boolean asItShould = streams || !postgres.isRunningReplica();
+        boolean asItShould = streams || !postgres.canFollow();
         if (asItShould == upkeep.notStreamingSince.isPresent()) {
             upkeep.notStreamingSince = asItShould ? Optional.empty() : Optional.of(facts.now());
             upkeep.nudgedAt = Optional.empty();

@@ -49,7 +49,7 @@ final class Recovery {
                     Facts.CALM, new Effect.DisarmGuard(), new Effect.Begin(new Operation.StartReplica(Optional.empty(),
                             f.settings().pgCtlTimeout())));
         }
-        return startPrimary(used, Rule.START_PRIMARY, "starting primary after failure");
+        return StaleData.beforeStart(f).orElseGet(() -> startPrimary(used, Rule.START_PRIMARY, "starting primary after failure"));
     }
 
     static Decision startPrimary(Facts f, Rule rule, String reason, Effect... more) {

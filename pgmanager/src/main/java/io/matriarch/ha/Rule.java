@@ -45,6 +45,8 @@ public enum Rule {
     TASK_RUNS,
     /** A forced reinitialization ends the operation under way. */
     CANCEL_FOR_REINITIALIZE,
+    /** A start waits for a standby that will not open without another source: stop waiting. */
+    CANCEL_WAIT_FOR_STANDBY,
 
     // Data and identity
     /** The data directory belongs to another cluster. */
@@ -106,10 +108,16 @@ public enum Rule {
     PROMOTE, PROMOTE_BACKOFF, GIVE_UP_PROMOTION,
     /** The watchdog device that is required cannot be used: whoever else can lead gets the lock. */
     WATCHDOG_UNUSABLE,
+    /** The primary is stopped: ask whether a member has more WAL before starting it. */
+    START_ASKS,
+    /** The local data is provably older than the cluster's: release the lock and join the race. */
+    RELEASE_STALE_DATA,
     /** PostgreSQL died under the lock: start it in place. */
     START_PRIMARY,
     /** A stopped replica got the lock: start it, then promote. */
     START_READONLY,
+    /** A standby that lacks WAL to become consistent got the lock: it cannot be promoted. */
+    RELEASE_INCONSISTENT,
     PRIMARY_STARTS,
     /** The primary does not answer, not for long yet. */
     PRIMARY_SILENT,
@@ -155,6 +163,8 @@ public enum Rule {
     NUDGE,
     /** The upstream has removed the log that is needed next, and nothing else brings it: make the replica anew. */
     REPLACE_LEFT_BEHIND,
+    /** The replica has more WAL than its primary on the same timeline: raise an alarm and keep the data. */
+    AHEAD_OF_PRIMARY,
     /** The primary has logical slots that this replica is to have too. */
     COPY_LOGICAL_SLOTS,
 

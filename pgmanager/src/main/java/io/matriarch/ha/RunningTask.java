@@ -20,6 +20,10 @@ final class RunningTask {
             return Optional.of(f.decide(Rule.CANCEL_FOR_REINITIALIZE, "Cancelling long running task " + label,
                     Facts.SOON, new Effect.CancelOperation()));
         }
+        if (awaitsClosedStandbyInVain(f, operation)) {
+            return Optional.of(f.decide(Rule.CANCEL_WAIT_FOR_STANDBY, "the standby waits for WAL and accepts no connections: no longer waiting for it to open",
+                    Facts.SOON, new Effect.CancelOperation()));
+        }
         if (operation instanceof Operation.StartPrimary && !f.paused()) {
             Optional<Decision> overtaken = Switchover.whileStarting(f).or(() -> Recovery.overtaken(f));
             if (overtaken.isPresent()) {
@@ -28,6 +32,15 @@ final class RunningTask {
         }
         String reason = f.holds() ? "updated leader lock during " + label : label + " in progress";
         return Optional.of(f.decide(Rule.TASK_RUNS, reason, Facts.CALM));
+    }
+
+    /** A start ends by waiting for connections. Cancelling that wait leaves the standby running, free to vote, to follow or to be promoted. */
+    private static boolean awaitsClosedStandbyInVain(Facts f, Operation operation) {
+        if (f.postgres().closed() == Closed.NO || operation instanceof Operation.Bootstrap) {
+            return false;
+        }
+        boolean fedByLeader = f.otherLeader().filter(leader -> Upstreams.isFollowed(f, Following.wanted(f, leader))).isPresent();
+        return !fedByLeader || f.seen().intent().cut().isPresent();
     }
 
     private static String label(Facts f, Operation operation) {

@@ -26,7 +26,7 @@ final class StandbyLeader {
             effects.add(new Effect.Begin(new Operation.Stop(Operation.StopMode.FAST, true, f.settings().pgCtlTimeout())));
             return new Decision(Rule.DEMOTE_CLUSTER, "cannot be a real primary in standby cluster", effects, memory, Facts.CALM);
         }
-        if (!postgres.isRunningReplica()) {
+        if (!postgres.canFollow()) {
             return postgres.mayWrite() ? Recovery.notWritable(f)
                     : f.decide(Rule.STARTING_REPLICA, "Still starting up as a standby.", Facts.CALM);
         }

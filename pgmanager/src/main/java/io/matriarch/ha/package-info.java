@@ -12,7 +12,7 @@
  * <li>Settings (the agent's own and the dynamic ones, merged): {@link HaSettings}, {@link HaOptions}, {@link SettingsMerge},
  * {@link SyncSettings}, {@link SlotSettings}, {@link StandbyCluster}
  * <li>What is seen (of PostgreSQL, its guard, the lock and the other members): {@link PostgresStatus}, {@link PostgresFacts},
- * {@link ControlData}, {@link LongTaskStatus}, {@link TaskProgress}, {@link GuardState}, {@link LockHold}, {@link PeerReport}
+ * {@link Closed}, {@link ControlData}, {@link LongTaskStatus}, {@link TaskProgress}, {@link GuardState}, {@link LockHold}, {@link PeerReport}
  * <li>Safety (the rules that come before all others): {@link LockSafety}, {@link GuardDuty}, {@link WrongCluster},
  * {@link StoreAway}, {@link FailsafeSlots}, {@link Stalls}
  * <li>Nobody holds the lock (who takes it, and when): {@link LeaderRace}, {@link Liveness}, {@link RaceBackoff},
@@ -20,9 +20,9 @@
  * <li>Elections (no acknowledged commit is lost where replication is synchronous): {@link Election}, {@link CutRules},
  * {@link CutVote}
  * <li>The holder of the lock (is the primary, or leads a standby cluster): {@link Holder}, {@link PrimaryDuties},
- * {@link Recovery}, {@link StandbyLeader}
+ * {@link Recovery}, {@link StaleData}, {@link StandbyLeader}
  * <li>A replica (whom it follows, and what becomes of one that cannot): {@link Following}, {@link Upstreams}, {@link Upstream},
- * {@link LeftBehind}
+ * {@link LeftBehind}, {@link AheadOfPrimary}
  * <li>Synchronous replication (the sync key and {@code synchronous_standby_names}, one safe step at a time):
  * {@link SyncReplication}, {@link SyncCandidates}, {@link SyncStep}, {@link PrioritySteps}, {@link QuorumSteps},
  * {@link SyncRelease}, {@link StandbyNames}, {@link StandbyRule}, {@link ApplicationNames}, {@link PrivateName}

@@ -41,8 +41,9 @@ final class ControlFile {
     /**
      * @param data   what decisions need
      * @param limits the settings a standby must not undercut, by parameter name, as the primary had them
+     * @param inBackup whether recovery from a base backup or a rewind has yet to reach the end of the backup
      */
-    record Contents(ControlData data, Map<String, Integer> limits, int walSegmentBytes) {
+    record Contents(ControlData data, Map<String, Integer> limits, int walSegmentBytes, boolean inBackup) {
     }
 
     /** Empty when the file is missing or unreadable. */
@@ -139,7 +140,7 @@ final class ControlFile {
                 }
             }
             int segment = Integer.parseInt(values.getOrDefault("Bytes per WAL segment", "16777216"));
-            return Optional.of(new Contents(data, Map.copyOf(limits), segment));
+            return Optional.of(new Contents(data, Map.copyOf(limits), segment, Lsn.parse(values.getOrDefault("Backup start location", "0/0")).isKnown()));
         } catch (IllegalArgumentException e) {
             LOG.warn("pg_controldata says something unexpected: {}", e.getMessage());
             return Optional.empty();

@@ -3,7 +3,6 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
-import io.matriarch.ha.ControlData;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.PostgresStatus;
 import java.io.IOException;
@@ -111,11 +110,7 @@ final class Cut {
         }
         ControlFile.Contents contents = parts.control.read().orElseThrow(() -> new OperationFailedException(
                 "the control file of " + parts.dataDirectory.path() + " cannot be read"));
-        ControlData data = contents.data();
-        Timeline timeline = data.minRecoveryTimeline().compareTo(data.checkpointTimeline()) > 0 ? data.minRecoveryTimeline()
-                : data.checkpointTimeline();
-        LogOnDisk log = new LogOnDisk(parts.programs, parts.dataDirectory.path(), contents.walSegmentBytes());
-        LogOnDisk.End end = log.find(timeline, data.checkpoint().max(data.minRecoveryEnd())).orElseThrow(() ->
+        WalOnDisk.End end = new WalOnDisk(parts.dataDirectory.path()).find(contents).orElseThrow(() ->
                 new OperationFailedException("the end of the log on disk cannot be told"));
         return new CutVote(epoch, end.timeline(), end.position());
     }

@@ -32,9 +32,7 @@ final class FollowedSource {
 
     /** @param cut whether the replica is kept from following anybody: then the files alone tell */
     ConfigurationFiles.Source under(ServerSettings settings, boolean cut) throws IOException, SQLException, OperationFailedException {
-        ConfigurationFiles.Source now = cut || server.postmaster().isEmpty() ? files.sourceOnDisk().orElse(ConfigurationFiles.Source.NOBODY)
-                : new ConfigurationFiles.Source(sql.ask("SHOW primary_conninfo", QUESTION).orElse(""),
-                        sql.ask("SHOW primary_slot_name", QUESTION).orElse(""));
+        ConfigurationFiles.Source now = cut || server.postmaster().isEmpty() ? onDisk() : running();
         Optional<Upstream> upstream = upstream(now.conninfo(), settings);
         if (upstream.isEmpty()) {
             return now;
@@ -47,6 +45,21 @@ final class FollowedSource {
         Map<String, String> values = Conninfo.parse(wanted.conninfo());
         values.put(APPLICATION_NAME, name); // only a new decision to follow changes it
         return new ConfigurationFiles.Source(Conninfo.format(values), wanted.slotName());
+    }
+
+    private ConfigurationFiles.Source running() throws IOException, SQLException {
+        try {
+            return new ConfigurationFiles.Source(sql.ask("SHOW primary_conninfo", QUESTION).orElse(""), sql.ask("SHOW primary_slot_name", QUESTION).orElse(""));
+        } catch (SQLException e) {
+            if (ClosedStandby.isCauseOf(e)) {
+                return onDisk();
+            }
+            throw e;
+        }
+    }
+
+    private ConfigurationFiles.Source onDisk() throws IOException {
+        return files.sourceOnDisk().orElse(ConfigurationFiles.Source.NOBODY);
     }
 
     private static Optional<Upstream> upstream(String conninfo, ServerSettings settings) {

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class Heartbeat implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
-    private static final String CANNOT_CONNECT_NOW = "57P03";
+    static final String CANNOT_CONNECT_NOW = "57P03";
     private static final Set<String> WAITS_FOR_LOG = Set.of("RecoveryWalStream", "RecoveryWalAll", "RecoveryRetrieveRetryInterval");
     private static final Set<String> SENDING = Set.of("catchup", "streaming");
     private static final String SEPARATOR = "\u001f";

@@ -4,9 +4,11 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.ha.Closed;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.StandbyNames;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +23,7 @@ final class Monitor {
     private final DataDirectory dataDirectory;
     private final ControlFile control;
     private final ServerProcess server;
+    private final ClosedStandby closed;
     private final Heartbeat heartbeat;
     private final PendingRestart pendingRestart;
     private final SlotProofs slotProofs;
@@ -33,6 +36,7 @@ final class Monitor {
         this.dataDirectory = dataDirectory;
         this.control = control;
         this.server = server;
+        this.closed = new ClosedStandby(dataDirectory, control, server);
         this.heartbeat = heartbeat;
         this.pendingRestart = pendingRestart;
         this.slotProofs = slotProofs;
@@ -55,7 +59,35 @@ final class Monitor {
             refusal = "";
             return running(known, work);
         }
-        return silent(answer, work);
+        PostgresStatus silent = silent(answer, work);
+        // An operation that has not come to its start yet is about to change or replace the standby.
+        boolean settled = work.filter(running -> !running.shown().equals(Optional.of(PostgresState.STARTING))).isEmpty();
+        return silent.mayWrite() || !answer.startingUp() || !settled ? silent
+                : closed.examine().map(state -> closed(silent, state)).orElse(silent);
+    }
+
+    /** Adds what the files and processes show of a standby that accepts no connections. */
+    private PostgresStatus closed(PostgresStatus silent, ClosedStandby.State state) {
+        String conninfo;
+        try {
+            conninfo = closed.conninfo();
+        } catch (IOException e) {
+            LOG.warn("cannot read primary_conninfo from the configuration file: {}", e.toString());
+            return silent;
+        }
+        Lsn position = state.consistent() ? state.position() : Lsn.ZERO;
+        Map<String, String> source = Conninfo.parse(conninfo);
+        return silent.with(facts -> {
+            facts.closed = state.consistent() ? Closed.CONSISTENT : Closed.INCONSISTENT;
+            facts.timeline = state.timeline();
+            facts.received = position;
+            facts.replayed = position;
+            facts.following = following(conninfo);
+            facts.applicationName = Optional.ofNullable(source.get("application_name"));
+            if (source.containsKey("host") && closed.streams()) {
+                facts.receiver = Optional.of(new PostgresStatus.Receiver("streaming", position, position, state.timeline(), source.get("host"), 0, false));
+            }
+        });
     }
 
     private PostgresStatus running(Heartbeat.Facts f, Optional<Work> work) {
@@ -144,10 +176,13 @@ final class Monitor {
         boolean replica = marked || dataDirectory.isHalfRewound() || data.filter(Rewind::wasReplica).isPresent();
         PostgresStatus.DataDirectory seen = kind;
         Lsn end = data.map(d -> d.minRecoveryEnd().max(d.checkpoint())).orElse(Lsn.ZERO);
+        Lsn walEnd = data.filter(d -> !replica && work.isEmpty()).flatMap(d -> control.read()).flatMap(new WalOnDisk(dataDirectory.path())::find)
+                .map(WalOnDisk.End::written).orElse(Lsn.ZERO);
         return PostgresStatus.of(facts -> {
             facts.dataDirectory = seen;
             facts.systemIdentifier = data.map(ControlData::systemIdentifier);
             facts.control = data;
+            facts.walEnd = walEnd;
             facts.state = work.flatMap(Work::shown).orElse(crashed ? PostgresState.CRASHED : PostgresState.STOPPED);
             facts.role = seen == PostgresStatus.DataDirectory.EMPTY ? PostgresRole.UNINITIALIZED
                     : replica ? PostgresRole.REPLICA : PostgresRole.PRIMARY;

@@ -3,10 +3,12 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyDual;
 import org.slf4j.Logger;
@@ -28,12 +30,26 @@ record NextLog(Path dataDir, Lsn position, int bytes) {
     /** Whether a server has surely removed what the running replica needs: one that gives no answer proves nothing. */
     static boolean isRemovedFrom(UpstreamServer source, LocalSql sql, Path dataDir) {
         try {
-            String[] mine = sql.ask("SELECT concat_ws(' ', greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()),"
-                    + " pg_size_bytes(current_setting('wal_segment_size')))", QUESTION).orElse("").split(" ", -1);
-            return mine.length == 2 && new NextLog(dataDir, Lsn.parse(mine[0]), Integer.parseInt(mine[1])).isRemovedFrom(source);
+            Optional<NextLog> next = of(sql, dataDir);
+            return next.isPresent() && next.get().isRemovedFrom(source);
         } catch (SQLException | IOException | OperationFailedException e) {
             LOG.info("it cannot be told whether {} still has the WAL that this replica needs: {}", source, e.getMessage());
             return false;
+        }
+    }
+
+    /** Asks the server for its position. The position of a standby that accepts no connections is the end of its WAL on disk. */
+    private static Optional<NextLog> of(LocalSql sql, Path dataDir) throws SQLException, IOException {
+        try {
+            String[] mine = sql.ask("SELECT concat_ws(' ', greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()),"
+                    + " pg_size_bytes(current_setting('wal_segment_size')))", QUESTION).orElse("").split(" ", -1);
+            return mine.length == 2 ? Optional.of(new NextLog(dataDir, Lsn.parse(mine[0]), Integer.parseInt(mine[1]))) : Optional.empty();
+        } catch (SQLException e) {
+            if (!ClosedStandby.isCauseOf(e)) {
+                throw e;
+            }
+            return ControlLayout.read(Files.readAllBytes(dataDir.resolve("global/pg_control"))).flatMap(control ->
+                    new WalOnDisk(dataDir).find(control).map(end -> new NextLog(dataDir, end.position(), control.walSegmentBytes())));
         }
     }
 

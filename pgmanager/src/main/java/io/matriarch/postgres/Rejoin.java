@@ -172,20 +172,36 @@ final class Rejoin {
             return false;
         }
         try {
-            String[] mine = parts.sql().ask("SELECT concat_ws(' ', greatest(c.timeline_id, r.min_recovery_end_timeline, w.received_tli),"
-                    + " coalesce(pg_last_wal_replay_lsn(), '0/0'), pg_size_bytes(current_setting('wal_segment_size')))"
-                    + " FROM pg_control_checkpoint() c CROSS JOIN pg_control_recovery() r"
-                    + " LEFT JOIN pg_stat_wal_receiver w ON true", QUESTION).orElseThrow().split(" ");
-            Timeline timeline = new WalSegments(parts.dataDirectory().path(), Integer.parseInt(mine[2]))
-                    .newestTimeline(new Timeline(Integer.parseInt(mine[0])));
-            Divergence.Local local = new Divergence.Local(Divergence.Kind.REPLICA, timeline, Lsn.parse(mine[1]), Optional.empty(),
-                    parts.dataDirectory().history(timeline).orElse(TimelineHistory.ABSENT));
-            Divergence.Verdict verdict = Divergence.judge(local, other.timeline(), other.history());
+            Divergence.Verdict verdict = Divergence.judge(runningReplica(), other.timeline(), other.history());
             boolean diverged = verdict == Divergence.Verdict.NEED || verdict == Divergence.Verdict.TWIN;
             return diverged && (!other.inRecovery() || upstream.isRemote());
         } catch (SQLException | IOException e) {
             LOG.info("the local data cannot be judged: {}; following without a comparison", e.getMessage());
             return false;
         }
+    }
+
+    private Divergence.Local runningReplica() throws SQLException, IOException {
+        try {
+            return openReplica();
+        } catch (SQLException e) {
+            ControlFile.Contents contents = parts.control().read().filter(read -> ClosedStandby.isCauseOf(e)).orElseThrow(() -> e);
+            ClosedStandby.State closed = ClosedStandby.State.of(parts.dataDirectory().path(), contents);
+            return replica(closed.timeline(), closed.position());
+        }
+    }
+
+    private Divergence.Local openReplica() throws SQLException, IOException {
+        String[] mine = parts.sql().ask("SELECT concat_ws(' ', greatest(c.timeline_id, r.min_recovery_end_timeline, w.received_tli),"
+                + " coalesce(pg_last_wal_replay_lsn(), '0/0'), pg_size_bytes(current_setting('wal_segment_size')))"
+                + " FROM pg_control_checkpoint() c CROSS JOIN pg_control_recovery() r"
+                + " LEFT JOIN pg_stat_wal_receiver w ON true", QUESTION).orElseThrow().split(" ");
+        return replica(new WalSegments(parts.dataDirectory().path(), Integer.parseInt(mine[2]))
+                .newestTimeline(new Timeline(Integer.parseInt(mine[0]))), Lsn.parse(mine[1]));
+    }
+
+    private Divergence.Local replica(Timeline timeline, Lsn replayed) {
+        return new Divergence.Local(Divergence.Kind.REPLICA, timeline, replayed, Optional.empty(),
+                parts.dataDirectory().history(timeline).orElse(TimelineHistory.ABSENT));
     }
 }

@@ -6,7 +6,7 @@
  * <li>The port (and who stands behind it): {@link Postgres}, {@link LocalPostgres}, {@link UnusablePostgres},
  * {@link SurvivingPrimary}, {@link UnledStart}, {@link PostgresSetupException}
  * <li>What is seen (of the server, without a new session for each look): {@link Monitor}, {@link Heartbeat},
- * {@link ControlFile}, {@link ControlLayout}, {@link PendingRestart}, {@link PausedReplay}, {@link ServerLog}
+ * {@link ControlFile}, {@link ControlLayout}, {@link PendingRestart}, {@link PausedReplay}, {@link ClosedStandby}, {@link ServerLog}
  * <li>What the doctor asks (on sessions of its own): {@link PostgresFactFinder}, {@link ServerLook}, {@link BackupTool}
  * <li>Long operations (one at a time, on a thread of their own): {@link OperationRunner}, {@link Work}, {@link Operations},
  * {@link Starter}, {@link Drain}, {@link Premises}, {@link RecoverySync}, {@link SlowArchive}, {@link OperationFailedException}
@@ -16,7 +16,7 @@
  * {@link CrashRecovery}, {@link Rewind}, {@link ReadyWal}
  * <li>Following (and being cut off from a former leader): {@link FollowedSource}, {@link UpstreamServer}, {@link ReceiverEnd},
  * {@link Cut}, {@link CutFile}
- * <li>The log of the server (in {@code pg_wal}): {@link LogOnDisk}, {@link WalSegments}, {@link WalEnd}, {@link NextLog}
+ * <li>The log of the server (in {@code pg_wal}): {@link WalOnDisk}, {@link WalScan}, {@link WalSegments}, {@link WalEnd}, {@link NextLog}
  * <li>Replication slots: {@link Slots}, {@link SlotProofs}, {@link SlotWal}, {@link LogicalSlotCopies}
  * <li>The guard (ends a primary whose agent cannot): {@link Guard}, {@link GuardSetup}, {@link GuardLaunch},
  * {@link GuardPlace}, {@link GuardProgram}, {@link GuardChannel}, {@link GuardAnswer}, {@link Watchdog}, {@link Uptime}

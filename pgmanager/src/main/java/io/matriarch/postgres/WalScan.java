@@ -1,0 +1,157 @@
+package io.matriarch.postgres;
+
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Timeline;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * One pass over the WAL records of a timeline, up to the first record that is incomplete or invalid. The layout is that of
+ * {@code access/xlog_internal.h} and {@code access/xlogrecord.h}. A scan runs in the HA loop, where pg_waldump would be too slow.
+ */
+final class WalScan implements AutoCloseable {
+
+    private static final int PAGE = 8192;
+    private static final int SHORT_HEADER = 24;
+    private static final int LONG_HEADER = 40;
+    private static final int PAGE_FLAGS = 2;
+    private static final int PAGE_ADDRESS = 8;
+    private static final int PAGE_REMAINING = 16;
+    private static final int PAGE_SIZE = 36;
+    private static final int CONTINUES_RECORD = 1;
+    private static final int OVERWRITES_RECORD = 8;
+
+    private static final int RECORD_HEADER = 24;
+    private static final int RECORD_PREVIOUS = 8;
+    private static final int RECORD_INFO = 16;
+    private static final int RECORD_MANAGER = 17;
+    private static final int RECORD_CHECKSUM = 20;
+    private static final int SWITCH = 0x40;
+
+    private final WalSegments segments;
+    private final Timeline timeline;
+    private final ByteBuffer page = ByteBuffer.allocate(PAGE).order(ByteOrder.nativeOrder());
+    private final ByteBuffer header = ByteBuffer.allocate(RECORD_HEADER).order(ByteOrder.nativeOrder());
+    private final CRC32C checksum = new CRC32C();
+    private Optional<FileChannel> file = Optional.empty();
+    /** The position of the next byte to read. */
+    private long at;
+
+    WalScan(WalSegments segments, Timeline timeline) {
+        this.segments = segments;
+        this.timeline = timeline;
+    }
+
+    private enum Result { VALID, INVALID, INCOMPLETE, OVERWRITTEN }
+
+    /** Scans from the first record that begins in a segment or after it. Returns empty if there is no complete record. */
+    Optional<WalOnDisk.End> from(long segment) throws IOException {
+        at = segment * segments.bytes();
+        if (!skipContinuation()) {
+            return Optional.empty();
+        }
+        long previous = 0;
+        long end = 0;
+        Result result = Result.VALID;
+        while ((result == Result.VALID || result == Result.OVERWRITTEN) && (at % PAGE != 0 || nextPage())) {
+            long start = at;
+            result = record(previous);
+            if (result == Result.VALID) {
+                boolean switches = header.get(RECORD_MANAGER) == 0 && (header.get(RECORD_INFO) & 0xF0) == SWITCH;
+                at = roundUp(at, switches ? segments.bytes() : Long.BYTES);
+                previous = start;
+                end = at;
+            }
+        }
+        return end == 0 ? Optional.empty()
+                : Optional.of(new WalOnDisk.End(timeline, new Lsn(end), new Lsn(result == Result.INCOMPLETE ? at : end)));
+    }
+
+    /** Skips the rest of a record that began in an earlier segment. Returns false if the WAL ends before another record begins. */
+    private boolean skipContinuation() throws IOException {
+        while (nextPage()) {
+            long remaining = hasFlag(CONTINUES_RECORD) ? roundUp(Integer.toUnsignedLong(page.getInt(PAGE_REMAINING)), Long.BYTES) : 0;
+            if (remaining < PAGE - at % PAGE) {
+                at += remaining;
+                return true;
+            }
+            at = roundUp(at, PAGE);
+        }
+        return false;
+    }
+
+    /** Reads one record. A recycled segment contains old records with valid checksums, so the link to the previous record is checked too. */
+    private Result record(long previous) throws IOException {
+        long length = Integer.toUnsignedLong(page.getInt((int) (at % PAGE)));
+        if (length < RECORD_HEADER) {
+            return Result.INVALID;
+        }
+        header.clear();
+        checksum.reset();
+        for (long left = length; left > 0;) {
+            if (at % PAGE == 0) {
+                if (!nextPage()) {
+                    return Result.INCOMPLETE;
+                }
+                if (!hasFlag(CONTINUES_RECORD)) {
+                    return hasFlag(OVERWRITES_RECORD) ? Result.OVERWRITTEN : Result.INVALID;
+                }
+            }
+            int offset = (int) (at % PAGE);
+            int count = (int) Math.min(left, PAGE - offset);
+            int ofHeader = Math.min(count, header.remaining());
+            header.put(page.array(), offset, ofHeader);
+            checksum.update(page.array(), offset + ofHeader, count - ofHeader);
+            at += count;
+            left -= count;
+        }
+        checksum.update(header.array(), 0, RECORD_CHECKSUM);
+        boolean linked = previous == 0 || header.getLong(RECORD_PREVIOUS) == previous;
+        return linked && (int) checksum.getValue() == header.getInt(RECORD_CHECKSUM) ? Result.VALID : Result.INVALID;
+    }
+
+    /** Loads the page that begins at the current position and skips its header. Returns false if the page has not been written. */
+    private boolean nextPage() throws IOException {
+        long offset = at % segments.bytes();
+        if (offset == 0) {
+            close();
+            try {
+                file = Optional.of(FileChannel.open(segments.wal().resolve(segments.nameAt(timeline, new Lsn(at)))));
+            } catch (NoSuchFileException e) {
+                return false;
+            }
+        }
+        page.clear();
+        while (page.hasRemaining()) {
+            if (file.orElseThrow().read(page, offset + page.position()) < 0) {
+                return false;
+            }
+        }
+        if (page.getLong(PAGE_ADDRESS) != at || (offset == 0 && page.getInt(PAGE_SIZE) != PAGE)) {
+            return false;
+        }
+        at += offset == 0 ? LONG_HEADER : SHORT_HEADER;
+        return true;
+    }
+
+    private boolean hasFlag(int flag) {
+        return (page.getShort(PAGE_FLAGS) & flag) != 0;
+    }
+
+    private static long roundUp(long value, long unit) {
+        return (value + unit - 1) / unit * unit;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (file.isPresent()) {
+            file.get().close();
+            file = Optional.empty();
+        }
+    }
+}

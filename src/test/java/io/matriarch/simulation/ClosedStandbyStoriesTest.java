@@ -1,0 +1,80 @@
+package io.matriarch.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.matriarch.ha.Closed;
+import io.matriarch.ha.SyncSettings;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A cluster gets a primary and all its replicas back although standbys accept no connections. */
+class ClosedStandbyStoriesTest {
+
+    private static final long HOUR = 3_600 * Options.SECOND;
+
+    @BeforeAll
+    static void quiet() {
+        Quiet.loop();
+    }
+
+    @ParameterizedTest
+    @EnumSource(SyncSettings.Mode.class)
+    void aClosedStandbyIsPromotedAfterAPowerCut(SyncSettings.Mode mode) {
+        try (Story story = new Story(1, Options.quiet().with(new SyncSettings(mode, false, 1, -1)))) {
+            story.pass(15);
+            Host old = story.primary();
+            List<Host> replicas = story.replicas();
+            beginBatch(story);
+            story.world().hosts().forEach(story.world()::crash);
+            replicas.forEach(story.world()::boot);
+            story.until("a new primary", 20, () -> replicas.stream().anyMatch(host -> server(host).acceptsWrites()));
+            story.world().boot(old);
+            story.whole(30);
+        }
+    }
+
+    @Test
+    void aFencedPrimaryLeadsOrFollowsAfterTheMajorityReturns() {
+        try (Story story = new Story(2)) {
+            Host old = story.primary();
+            beginBatch(story);
+            story.nemesis().isolate(old, 15 * Options.SECOND);
+            story.until("a closed standby", 15, () -> server(old).closed() == Closed.CONSISTENT);
+            story.whole(40);
+        }
+    }
+
+    @Test
+    void aStandbyThatIsNotConsistentFollowsTheNextLeaderAndIsNotPromoted() {
+        try (Story story = new Story(3)) {
+            Host first = story.primary();
+            story.nemesis().isolate(first, 10 * Options.SECOND);
+            story.until("another primary", 10, () -> story.replicas().contains(first) && story.world().locks().current().isPresent()
+                    && server(story.primary()).acceptsWrites());
+            Host second = story.primary();
+            beginBatch(story);
+            story.until("a rewind", 40, () -> !server(first).hotStandby().isConsistent());
+            server(second).life().freeze(HOUR);
+            story.until("a standby that lacks WAL", 5, () -> server(first).closed() == Closed.INCONSISTENT);
+            story.world().crash(second);
+            Host third = story.world().databases().stream().filter(host -> host != first && host != second).findFirst().orElseThrow();
+            story.isPrimary(third);
+            story.until("an open standby", 30, () -> server(first).isConnectable());
+            assertFalse(server(first).acceptsWrites());
+            assertEquals(server(third).branch(), server(first).branch());
+        }
+    }
+
+    private static void beginBatch(Story story) {
+        story.nemesis().disturbances().subtransactions(server(story.primary()), HOUR);
+        story.pass(1);
+    }
+
+    private static PgServer server(Host host) {
+        return host.server().orElseThrow();
+    }
+}

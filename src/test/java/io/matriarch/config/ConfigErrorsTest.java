@@ -178,7 +178,8 @@ class ConfigErrorsTest {
         dynamic wrong word     | 'name: node1' | 'name: node1\nbootstrap: {initdb: {auth: md5}, dcs: {synchronous_mode: sync}}' | m.yml:3: bootstrap.dcs.synchronous_mode: 'sync' is not valid; allowed: true, false or quorum
         dynamic parameter      | 'name: node1' | 'name: node1\nbootstrap: {initdb: {auth: md5}, dcs: {postgresql: {parameters: {max_connections: 0}}}}' | m.yml:3: bootstrap.dcs.postgresql.parameters.max_connections: '0' is not valid; allowed: a whole number from 1 to 262143
         short ttl              | 'name: node1' | 'name: node1\nbootstrap: {initdb: {auth: md5}, dcs: {ttl: 10, loop_wait: 1, retry_timeout: 3}}' | m.yml:3: bootstrap.dcs.ttl: 10 is below 20; 20 will be used
-        contradicting tags     | 'name: node1' | 'name: node1\ntags: {nofailover: true, failover_priority: 2}' | m.yml:3: tags.nofailover: true and tags.failover_priority: 2 contradict each other; nofailover counts
+        contradicting tags     | 'name: node1' | 'name: node1\ntags: {nofailover: true, failover_priority: 2}' | Conflicting configuration between nofailover: True and failover_priority: 2. Defaulting to nofailover: True
+        contradicting sync tags | 'name: node1' | 'name: node1\ntags: {nosync: false, sync_priority: 0}' | Conflicting configuration between nosync: False and sync_priority: 0. Defaulting to nosync: False
         number as a password   | '      username: postgres' | '      username: postgres\n      password: 0123' | m.yml:11: postgresql.authentication.superuser.password is not quoted and reads as a number or a boolean; it is used letter by letter, quote it to be sure
         """)
     void oddityIsWarnedOf(String name, String from, String to, String warning) throws Exception {

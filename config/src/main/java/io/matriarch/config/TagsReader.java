@@ -42,8 +42,9 @@ final class TagsReader {
 
     private static void contradiction(Section tags, Map<String, Boolean> flags, String flag, String key, Optional<Integer> priority) {
         if (flags.containsKey(flag) && priority.isPresent() && flags.get(flag) != (priority.get() <= 0)) {
-            tags.findings().warn(tags.origin(flag), "tags." + flag + ": " + flags.get(flag) + " and tags." + key + ": " + priority.get()
-                + " contradict each other; " + flag + " counts");
+            String given = flag + ": " + (flags.get(flag) ? "True" : "False");
+            // Patroni's message, with nothing added: alerts match it
+            tags.findings().warn("Conflicting configuration between " + given + " and " + key + ": " + priority.get() + ". Defaulting to " + given);
         }
     }
 

@@ -269,6 +269,11 @@ public final class LocalPostgres implements Postgres {
     }
 
     @Override
+    public boolean unblockReplay() {
+        return Starter.RecoveryConflicts.resolve(sql, server);
+    }
+
+    @Override
     public boolean changeSlots(List<SlotStep> steps) {
         return slots.change(steps);
     }

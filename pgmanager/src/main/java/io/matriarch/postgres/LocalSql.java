@@ -42,6 +42,11 @@ final class LocalSql {
         return heartbeat.ask(open -> ask(open, sql), timeout);
     }
 
+    /** Runs a short query that returns more than one value. */
+    <T> T query(Heartbeat.Question<T> query, Duration timeout) throws SQLException {
+        return heartbeat.ask(query, timeout);
+    }
+
     /** Has a replica replay on. At a recovery target, which somebody else may have started it with, it would promote itself: false. */
     boolean resumeReplay(Duration timeout) throws SQLException {
         return ask("SELECT pg_wal_replay_resume() IS NOT NULL WHERE NOT EXISTS (SELECT FROM pg_settings"

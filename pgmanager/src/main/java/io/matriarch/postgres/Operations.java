@@ -7,6 +7,7 @@ import io.matriarch.ha.Operation.StopMode;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.StandbyCluster;
 import io.matriarch.ha.Upstream;
+import io.matriarch.postgres.Drain.LateWalSenders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -14,7 +15,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -105,18 +108,23 @@ final class Operations {
     }
 
     private void halt(Work work, StopMode mode, Duration timeout) throws OperationFailedException {
-        halt(work, mode, timeout, Optional.empty());
+        halt(work, mode, timeout, Optional.empty(), LateWalSenders.of(Set.of()));
     }
 
     /** The drain comes after the checkpoint and the user's command, so that no connection is held for as long as those take. */
-    private void halt(Work work, StopMode mode, Duration timeout, Optional<Duration> drain) throws OperationFailedException {
+    private void halt(Work work, StopMode mode, Duration timeout, Optional<Duration> drain, UnaryOperator<List<LateWalSenders.WalSender>> successors)
+            throws OperationFailedException {
+        Runnable meanwhile = () -> { };
         if (parts.server.postmaster().isPresent()) {
             parts.hooks.beforeStop(work);
             if (drain.isPresent()) {
                 sessions.drain(work, drain.get());
             }
+            if (mode == StopMode.FAST) {
+                meanwhile = LateWalSenders.list(parts.server, parts.control, parts.sql, successors)::terminate;
+            }
         }
-        parts.server.stop(mode, timeout);
+        parts.server.stop(mode, timeout, meanwhile);
     }
 
     private String cloneFrom(Work work, Upstream source, boolean leader) throws OperationFailedException {
@@ -256,7 +264,7 @@ final class Operations {
         if (stop.checkpointFirst() && stop.mode() != StopMode.IMMEDIATE && parts.server.postmaster().isPresent()) {
             parts.starter.checkpoint(stop.timeout());
         }
-        halt(work, stop.mode(), stop.timeout(), stop.drain());
+        halt(work, stop.mode(), stop.timeout(), stop.drain(), LateWalSenders.of(stop.successors()));
         work.show(PostgresState.STOPPED);
         return "stopped";
     }
@@ -268,7 +276,7 @@ final class Operations {
         if (parts.server.postmaster().isPresent()) {
             parts.starter.checkpoint(patience());
         }
-        halt(work, StopMode.FAST, patience(), drain);
+        halt(work, StopMode.FAST, patience(), drain, UnaryOperator.identity()); // one standby gets all WAL, in case the start fails
         work.show(PostgresState.RESTARTING);
         boolean ready = primary ? parts.starter.startPrimary(work, timeout)
                 : parts.starter.startReplica(work, source.orElse(ConfigurationFiles.Source.NOBODY), timeout);

@@ -231,9 +231,10 @@ final class ServerProcess implements AutoCloseable {
      * Stops. Returns when no process of the data directory is left; what does not stop in time is stopped immediately,
      * then killed.
      *
+     * @param meanwhile is run repeatedly while the server shuts down
      * @throws OperationFailedException when something could not even be killed
      */
-    void stop(StopMode mode, Duration timeout) throws OperationFailedException {
+    void stop(StopMode mode, Duration timeout, Runnable meanwhile) throws OperationFailedException {
         meantToRun = false;
         Optional<ProcessTable.Identity> postmaster = postmaster();
         if (postmaster.isPresent()) {
@@ -242,7 +243,12 @@ final class ServerProcess implements AutoCloseable {
                 case FAST -> "INT";
                 case IMMEDIATE -> "QUIT";
             });
-            if (!awaitEnd(postmaster.get(), timeout, new SlowArchive(this, control)::isAllThatIsLeft)) {
+            SlowArchive archive = new SlowArchive(this, control);
+            BooleanSupplier enough = () -> {
+                meanwhile.run();
+                return archive.isAllThatIsLeft();
+            };
+            if (!awaitEnd(postmaster.get(), timeout, enough)) {
                 LOG.warn("PostgreSQL did not stop in time, stopping it immediately");
                 signal(postmaster.get(), "QUIT");
                 awaitEnd(postmaster.get(), Duration.ofSeconds(1), () -> false);

@@ -19,6 +19,7 @@ final class Starter {
     private static final Logger LOG = LoggerFactory.getLogger(Starter.class);
     private static final Duration TO_KILL = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(5);
+    private static final Duration CONFLICT_POLL = Duration.ofMillis(50);
     private static final Duration QUESTION = Duration.ofSeconds(5);
     private static final String PROMOTED = "promoted";
 
@@ -172,8 +173,9 @@ final class Starter {
     }
 
     /**
-     * Promotes; returns when writes are accepted. What has been received is replayed first, however long that takes. A promotion that
-     * makes no headway for {@code timeout} is killed: it might end, and write, at any later moment.
+     * Promotes; returns when writes are accepted. What has been received is replayed first, however long that takes; sessions
+     * that block the replay are terminated. A promotion that makes no headway for {@code timeout} is killed: it might end, and write,
+     * at any later moment.
      */
     void promote(Work work, Duration timeout) throws OperationFailedException {
         try {
@@ -185,12 +187,16 @@ final class Starter {
         boolean changed = takeOverSettings();
         try {
             String before = "";
+            long resolved = moved;
             for (String stage = promotion(); !stage.equals(PROMOTED); stage = promotion()) {
                 if (!stage.equals(before)) {
                     before = stage;
                     moved = System.nanoTime();
                 } else if (System.nanoTime() - moved > timeout.toNanos()) {
                     throw new OperationFailedException("the promotion has made no headway for " + timeout.toMillis() + " ms");
+                } else if (System.nanoTime() - resolved > CONFLICT_POLL.toNanos()) {
+                    RecoveryConflicts.resolve(sql, server);
+                    resolved = System.nanoTime();
                 }
                 work.pause(POLL);
             }
@@ -296,5 +302,50 @@ final class Starter {
         controlled.forEach((name, value) -> arguments.add("--" + name + "=" + value));
         sync.option().ifPresent(arguments::add);
         return arguments;
+    }
+
+    /**
+     * Terminates the sessions that block WAL replay on a standby that is about to be promoted. A promotion waits for them as long as
+     * {@code max_standby_streaming_delay} allows, and the startup process does not reload that setting while it waits.
+     */
+    static final class RecoveryConflicts {
+
+        private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
+        /**
+         * PostgreSQL shows who holds a lock, but not whose snapshot, temporary file or buffer pin conflicts: then every transaction older than
+         * 100 ms is terminated. A cancel request would not end a transaction that is idle or has a savepoint.
+         */
+        private static final String TERMINATE = """
+                SELECT (SELECT count(pg_terminate_backend(a.pid)) FROM pg_stat_activity a
+                 WHERE a.backend_type = 'client backend' AND a.pid <> pg_backend_pid()
+                  AND CASE WHEN startup.wait_event_type = 'Lock' THEN a.pid IN (SELECT held.pid FROM pg_locks held
+                    JOIN pg_locks wanted USING (database, relation) WHERE wanted.pid = startup.pid AND NOT wanted.granted AND held.granted)
+                   ELSE coalesce(a.xact_start < clock_timestamp() - interval '100 ms', a.backend_xmin IS NOT NULL) END)
+                FROM pg_stat_activity startup WHERE startup.backend_type = 'startup' AND (startup.wait_event_type IN ('Lock', 'BufferPin')
+                 OR startup.wait_event IN ('RecoveryConflictSnapshot', 'RecoveryConflictTablespace'))""";
+
+        private RecoveryConflicts() {
+        }
+
+        /** Terminates the current blockers, if any. Returns false if the server could not be asked. */
+        static boolean resolve(LocalSql sql, ServerProcess server) {
+            try {
+                Optional<Integer> sessions = sql.ask(TERMINATE, QUERY_TIMEOUT).map(Integer::valueOf);
+                if (sessions.isEmpty()) {
+                    return true;
+                }
+                if (sessions.get() > 0) {
+                    LOG.warn("terminated {} session(s) because a recovery conflict blocks WAL replay before the promotion", sessions.get());
+                }
+                Optional<ProcessTable.Identity> startup = server.startupProcess();
+                if (startup.isPresent()) {
+                    server.signal(startup.get(), "HUP"); // it sleeps up to a second between its checks for the end of a conflict
+                }
+                return true;
+            } catch (SQLException | OperationFailedException e) {
+                LOG.debug("cannot resolve recovery conflicts", e);
+                return false;
+            }
+        }
     }
 }

@@ -138,7 +138,7 @@ class ExplainIT {
         String secret = PatientSql.run(primary.sql(), "select rolpassword from pg_authid where rolname = 'replicator'").get(0);
         alter(primary, "another");
         PatientSql.run(primary.sql(), "select count(pg_terminate_backend(pid)) from pg_stat_replication");
-        String told = awaitWords(primary, 1, "needs attention", "password authentication failed for user \"replicator\"", "postgresql.authentication");
+        String told = awaitWords(primary, 1, "needs attention", "rejects the password of the replication user", "postgresql.authentication");
         assertEquals(-1, told.indexOf("reinit"), told);
         alter(primary, secret);
         running.awaitWhole();

@@ -236,14 +236,14 @@ class ExplanationTest {
         replication.put("node3", "in archive recovery");
         replica("node3", END - 5000, "");
         facts.put(new MemberName("node3"), "{\"facts\": {\"program\": \"0.1.0\", \"mesh\": {\"links\": [{\"member\": \"node1\", "
-                + "\"replication\": \"password authentication failed for user 'replicator'\"}]}}}");
+                + "\"replication\": \"password authentication failed for user 'replicator'\", \"replication_state\": \"28P01\"}]}}}");
         assertExplained(1, """
                 Cluster main accepts writes, but needs attention. node1 is the primary.
                 What is wrong:
-                  node3: Its replication user may not log in to node1, which it needs after a failover: password authentication failed for user 'replicator'.
+                  PostgreSQL rejects the password of the replication user (node3 to node1), so a replica can neither reconnect nor be reinitialized.
                   node3 does not stream WAL; it is 4.9 kB behind.
                 To do:
-                  node3: Let it in under postgresql.pg_hba, for all members: matriarch edit-config
+                  Set postgresql.authentication.replication.password to the role's password in the file of every member, then: matriarch reload main
                 Replicas:
                   node2  streaming, 0 bytes behind
                   node3  in archive recovery, 4.9 kB behind

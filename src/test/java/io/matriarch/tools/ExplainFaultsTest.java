@@ -92,7 +92,7 @@ class ExplainFaultsTest {
     @Test
     void anUnreachablePrimaryIsUnknownAndTheOtherMembersAreAsked() {
         unreachable("a");
-        facts("b", peer("b", true, true) + ", \"mesh\": {\"links\": [{\"member\": \"a\", \"ahead\": 0}]}");
+        facts("b", peer("b", true, true) + ", \"mesh\": {\"links\": [{\"member\": \"a\", \"answers\": true}]}");
         assertExplains(3, List.of("It is UNKNOWN whether cluster batman accepts writes.", "a is up, and b reaches it"), "NO PRIMARY", "Writes fail", "systemctl");
     }
 
@@ -178,6 +178,19 @@ class ExplainFaultsTest {
         assertFalse(world.out().contains("works"), world.out());
         assertTrue(world.out().contains("no answer within 3 s"), world.out());
         assertEquals(3, exitCode);
+    }
+
+    @Test
+    void aPrimaryThatRefusesTheDoctorIsNotCalledHealthy() {
+        world.replies.put("a/doctor", new MemberApi.Reply(401, "no auth header received"));
+        assertExplains(3, List.of("a is the primary, but could not be checked", "ctl.authentication"), "works");
+    }
+
+    @Test
+    void thePlanOfAPauseDoesNotPromiseAFailoverWhileAMemberIsUnreachable() {
+        unreachable("c");
+        world.run("", "pause", "--plan");
+        assertTrue(world.out().contains("b leads after about 3 s, provided that the store keeps a majority."), world.out());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.matriarch.rest;
 
 import io.matriarch.cluster.FailoverRequest;
+import io.matriarch.explain.Messages;
 import io.matriarch.ha.Succession;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,8 +9,6 @@ import java.util.Optional;
 
 /** What nobody does while a cluster is paused. Pure. */
 public final class PausePlan {
-
-    private static final double MILLIS = 1000.0;
 
     private PausePlan() {
     }
@@ -23,7 +22,7 @@ public final class PausePlan {
         ground.leader().ifPresent(leader -> {
             Succession.Outlook outlook = Succession.without(ground.leader(), ground.view(), ground.reports(), PlanGround.MOMENT, ground.now());
             remarks.add("If " + leader + " is lost meanwhile, writes fail until somebody acts." + outlook.cost().map(cost -> " Without the pause "
-                    + outlook.successors().get(0) + " leads after about " + Math.max(1, Math.round(cost.outage().toMillis() / MILLIS)) + " s.").orElse(""));
+                    + outlook.successors().get(0) + " leads after about " + Messages.seconds(cost) + " s" + ground.majorityCaveat() + ".").orElse(""));
         });
         ground.view().failover().flatMap(FailoverRequest::scheduledAt).ifPresent(at ->
                 remarks.add("The switchover that is scheduled for " + at + " does not happen in a pause."));

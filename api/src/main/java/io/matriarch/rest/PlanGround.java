@@ -52,6 +52,12 @@ public record PlanGround(String cluster, ClusterView view, Map<MemberName, PeerR
         return view.leader().map(LeaderLock::holder);
     }
 
+    /** Returns the condition for a predicted failover. Plans do not know the Raft voters, and an unreachable member may be one. */
+    String majorityCaveat() {
+        boolean complete = reports.keySet().containsAll(view.members().keySet()) && view.status().retainSlots().size() <= view.members().size();
+        return complete ? "" : ", provided that the store keeps a majority";
+    }
+
     Forecast forecast() {
         return new Forecast(view, reports, MOMENT, now);
     }

@@ -60,7 +60,7 @@ public final class ReinitPlan {
         List<String> remarks = new ArrayList<>();
         Succession.Outlook outlook = Succession.without(ground.leader(), ground.view(), left, PlanGround.MOMENT, ground.now());
         remarks.add(outlook.successors().isEmpty() ? "Until that is done, NOBODY can take over from " + ground.leader().get() + "."
-                : "If " + ground.leader().get() + " is lost meanwhile, " + outlook.successors().get(0) + " leads.");
+                : "If " + ground.leader().get() + " is lost meanwhile, " + outlook.successors().get(0) + " leads" + ground.majorityCaveat() + ".");
         remarks.add("The old data is kept aside where the disk has room for both, and removed where it has not.");
         if (!busy.isEmpty()) {
             remarks.add("Refused by " + Plan.names(busy) + ": " + BUSY + ".");

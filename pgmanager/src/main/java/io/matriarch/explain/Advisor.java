@@ -72,17 +72,21 @@ final class Advisor {
                     : Advice.about(Kind.START_AGENT, name, START, seen.host(name))));
             case UNREACHABLE_FROM_HERE -> member.ifPresent(name -> steps.add(checkAccess(name)));
             case BROKEN_LINK -> {
-                if (faults.stream().flatMap(other -> other.finding().stream()).noneMatch(finding -> finding.check() == Check.NET_PARTIAL)) {
+                if (!hasFinding(Check.NET_PARTIAL)) {
                     steps.add(CHECK_NETWORK);
                 }
             }
             case VOTER_DOWN, NO_MAJORITY -> steps.add(CHECK_RAFT);
             case NOT_RUNNING, NOT_STREAMING -> member.ifPresent(this::investigate);
-            case DISK_UNCHECKED -> steps.add(WAIT);
+            case UNCHECKED -> steps.add(Advice.of(Kind.RUN_DOCTOR, "matriarch doctor"));
             case REPLAY_PAUSED -> member.ifPresent(name -> steps.add(Advice.about(Kind.RESUME_REPLAY, name,
                     "matriarch query " + cluster + " --member " + Words.shell(name.value()) + " --command 'SELECT pg_wal_replay_resume()'", Optional.empty())));
             case REPLAY_BACKLOG, CLONING, REWINDING, TOO_FAR_BEHIND -> { }
         }
+    }
+
+    private boolean hasFinding(Check check) {
+        return faults.stream().flatMap(fault -> fault.finding().stream()).anyMatch(finding -> finding.check() == check);
     }
 
     /** Returns whether a member holds a current lock, in which case its agent ran a moment ago. */
@@ -96,7 +100,8 @@ final class Advisor {
 
     /** Adds a step for a member whose PostgreSQL does not run or stream, unless another fault already explains that. */
     private void investigate(MemberName name) {
-        if (faults.stream().noneMatch(fault -> fault.member().equals(Optional.of(name))
+        boolean rejected = seen.reports().get(name).running() && hasFinding(Check.PASSWORD_REJECTED);
+        if (!rejected && faults.stream().noneMatch(fault -> fault.member().equals(Optional.of(name))
                 && (fault.kind() == Fault.Kind.FINDING || fault.kind() == Fault.Kind.BROKEN_LINK))) {
             boolean transitional = seen.status(name).filter(status -> status.problem().isEmpty()
                     && status.is(PostgresState.STARTING, PostgresState.RESTARTING, PostgresState.STOPPING)).isPresent();

@@ -34,7 +34,7 @@ public record Assessment(String cluster, Optional<MemberName> observer, Instant 
         STANDBY_LEADER(Truth.YES),
         /** The primary runs, but has a critical fault that can make writes fail. */
         PRIMARY_IMPAIRED(Truth.UNKNOWN),
-        /** The primary runs, but the check of its disks gave no result, as when a disk hangs. */
+        /** The primary runs, but its checks gave no result, as when a disk hangs. */
         PRIMARY_UNCHECKED(Truth.UNKNOWN),
         /** The agent that holds the lock gets no answer from a PostgreSQL that may be running. */
         PRIMARY_SILENT(Truth.UNKNOWN),

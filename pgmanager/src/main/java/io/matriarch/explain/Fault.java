@@ -30,8 +30,8 @@ public record Fault(Kind kind, Optional<MemberName> member, String detail, Optio
         /** The detail is the state of PostgreSQL, with the problem that its agent reports. */
         NOT_RUNNING,
         NOT_STREAMING, REPLAY_PAUSED, REPLAY_BACKLOG, CLONING, REWINDING, TOO_FAR_BEHIND,
-        /** The check of the primary's disks gave no result. The detail is the reason. */
-        DISK_UNCHECKED
+        /** The checks of the primary gave no result, as when a disk hangs. The detail is the reason. */
+        UNCHECKED
     }
 
     static Fault of(Kind kind, MemberName member, String detail) {

@@ -19,7 +19,7 @@ import java.util.Set;
 final class Faults {
 
     /** The assessment derives these from current answers, whereas a finding may be a minute old. */
-    private static final Set<Check> DERIVED = EnumSet.of(Check.FAILOVER_NOBODY, Check.QUORUM_MARGIN, Check.REPLICA_DOWN);
+    private static final Set<Check> DERIVED = EnumSet.of(Check.FAILOVER_NOBODY, Check.QUORUM_MARGIN, Check.REPLICA_DOWN, Check.REPLAY_PAUSED);
 
     private Faults() {
     }
@@ -29,7 +29,7 @@ final class Faults {
         seen.findings().stream().filter(finding -> finding.severity() == Severity.CRITICAL && !DERIVED.contains(finding.check())).distinct()
                 .forEach(finding -> faults.add(new Fault(Kind.FINDING, finding.member(), "", Optional.of(finding))));
         if (situation == Situation.PRIMARY_UNCHECKED) {
-            seen.primary().ifPresent(primary -> faults.add(Fault.of(Kind.DISK_UNCHECKED, primary, seen.survey().unchecked().get(primary))));
+            seen.primary().ifPresent(primary -> faults.add(Fault.of(Kind.UNCHECKED, primary, seen.survey().unchecked().get(primary))));
         }
         if (!seen.current() && situation.hasPrimary()) {
             faults.add(new Fault(Kind.NO_MAJORITY, Optional.empty(), "", Optional.empty()));

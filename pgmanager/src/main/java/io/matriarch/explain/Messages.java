@@ -54,7 +54,7 @@ public final class Messages {
             case PRIMARY -> verdict + " is the primary" + since + ".";
             case STANDBY_LEADER -> verdict + " leads this standby cluster" + since + ".";
             case PRIMARY_IMPAIRED -> verdict + " is the primary" + since + ". WRITES MAY FAIL.";
-            case PRIMARY_UNCHECKED -> unknown + leader + " is the primary, but its disks could not be checked.";
+            case PRIMARY_UNCHECKED -> unknown + leader + " is the primary, but could not be checked.";
             case PRIMARY_SILENT -> unknown + "PostgreSQL on " + leader + " does not respond to its agent.";
             case HOLDER_UNREACHABLE -> unknown + observer() + " cannot reach " + leader + ", which holds the leader lock.";
             case PRIMARY_WITHOUT_LOCK -> unknown + leader + " reports that it is the primary, but its leader lock cannot be confirmed from here.";
@@ -109,7 +109,7 @@ public final class Messages {
             case CLONING -> name + " is being cloned.";
             case REWINDING -> name + " is being rewound.";
             case TOO_FAR_BEHIND -> name + " is too far behind to take over.";
-            case DISK_UNCHECKED -> "The disk check on " + name + " gave no result" + error + ". A disk may hang.";
+            case UNCHECKED -> "The checks of " + name + " gave no result, so a full or hanging disk cannot be ruled out" + error + ".";
         };
     }
 
@@ -133,6 +133,7 @@ public final class Messages {
             case PROMOTE -> "or see what a promotion of " + name + " would lose";
             case ADD_MEMBER -> "add a node: an automatic failover needs a second member and three Raft voters";
             case REMOVE_OBSTACLES -> "remove what keeps the other members from leading";
+            case RUN_DOCTOR -> "see which checks fail";
             case REMEDY -> (name.isEmpty() ? "" : name + ": ") + step.finding().orElseThrow().remedy();
         };
     }

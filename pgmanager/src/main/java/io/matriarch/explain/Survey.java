@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * @param statuses of the members that answered
  * @param errors   why the observer could not reach a member, if the reason is known
  * @param reaches  for each member, whether it reaches the REST API of the others
- * @param unchecked the members whose disks could not be checked, with the reason
+ * @param unchecked the members whose checks gave no result, with the reason
  */
 @Internal
 public record Survey(Optional<MemberName> observer, Map<MemberName, MemberStatus> statuses, Map<MemberName, String> errors,
@@ -36,14 +36,21 @@ public record Survey(Optional<MemberName> observer, Map<MemberName, MemberStatus
         return new Survey(observer, statuses, reasons, reaches, group, unchecked);
     }
 
+    /** Adds members that did not answer {@code GET /doctor}, with the reason. */
+    public Survey withUnchecked(Map<MemberName, String> reasons) {
+        Map<MemberName, String> all = new TreeMap<>(unchecked);
+        all.putAll(reasons);
+        return new Survey(observer, statuses, errors, reaches, group, all);
+    }
+
     /** Adds what the members answered to {@code GET /doctor}. */
     public Survey withFacts(Map<MemberName, MemberFacts> facts) {
         Map<MemberName, Map<MemberName, Boolean>> links = new TreeMap<>();
         Map<MemberName, RaftGroup.PeerView> views = new TreeMap<>();
         Map<MemberName, String> disks = new TreeMap<>();
         facts.forEach((name, known) -> {
-            known.mesh().ifPresent(mesh -> mesh.links().stream().filter(link -> link.ahead().isPresent() || !link.rest().isEmpty()).forEach(link ->
-                    links.computeIfAbsent(name, key -> new TreeMap<>()).put(new MemberName(link.member()), link.rest().isEmpty())));
+            known.mesh().ifPresent(mesh -> mesh.links().stream().filter(link -> link.answers() || !link.rest().isEmpty()).forEach(link ->
+                    links.computeIfAbsent(name, key -> new TreeMap<>()).put(new MemberName(link.member()), link.answers())));
             known.peer().ifPresent(peer -> views.put(name, new RaftGroup.PeerView(peer.self(), peer.leads(),
                     peer.voters().stream().collect(Collectors.toMap(PeerFacts.Voter::address, PeerFacts.Voter::answers, Boolean::logicalOr)))));
             DISK_CHECKS.stream().filter(known.unknown()::containsKey).map(known.unknown()::get).findFirst().ifPresent(why -> disks.put(name, why));

@@ -144,8 +144,12 @@ final class ExplainCommand implements Callable<Integer> {
             return 0;
         }
         if (!documents.isEmpty()) { // a full disk or a cut link shows in no status. Asked afterwards, since its looks would delay that
-            Map<MemberName, String> facts = new MemberAnswers(view, api, "doctor").within(DoctorCommand.FACTS);
+            MemberAnswers asked = new MemberAnswers(view, api, "doctor");
+            Map<MemberName, String> facts = asked.within(DoctorCommand.FACTS);
+            Map<MemberName, String> unchecked = new TreeMap<>();
+            documents.keySet().stream().filter(name -> !facts.containsKey(name)).forEach(name -> unchecked.put(name, asked.failures().getOrDefault(name, "timeout")));
             seen = seen.with(Diagnosis.of(session.cluster(), view, documents, facts, now).findings()).withFacts(facts);
+            seen = seen.withSurvey(seen.survey().withUnchecked(unchecked));
         }
         Map<MemberName, String> reasons = new TreeMap<>();
         view.members().forEach((name, key) -> key.record().apiUrl().ifPresent(url -> reasons.put(name,

@@ -58,8 +58,7 @@ public final class Messages {
             case PRIMARY_SILENT -> unknown + "PostgreSQL on " + leader + " does not respond to its agent.";
             case HOLDER_UNREACHABLE -> unknown + observer() + " cannot reach " + leader + ", which holds the leader lock.";
             case PRIMARY_WITHOUT_LOCK -> unknown + leader + " reports that it is the primary, but its leader lock cannot be confirmed from here.";
-            case MINORITY -> unknown + observer() + " cannot reach " + state.members().stream().filter(member -> !member.answers())
-                    .map(member -> member.name().value()).collect(Collectors.joining(" and ")) + ", and has no majority.";
+            case MINORITY -> unknown + observer() + " cannot reach " + unreachable() + ", and has no majority.";
             case UNFENCED -> unknown + "No member holds the leader lock, but an unreachable member may still be a primary.";
             case NOTHING_KNOWN -> unknown + observer() + " cannot read the store, and knows no member.";
             case NO_MEMBERS -> "The store knows no member of cluster " + state.cluster() + ". Is the name right, and does any agent run?";
@@ -216,6 +215,11 @@ public final class Messages {
         long seconds = time.toSeconds();
         return seconds < 60 ? String.format(Locale.ROOT, "%.1f s", time.toMillis() / MILLIS)
                 : seconds < 7200 ? seconds / 60 + " min " + seconds % 60 + " s" : seconds / 3600 + " h " + seconds % 3600 / 60 + " min";
+    }
+
+    private String unreachable() {
+        List<String> names = state.members().stream().filter(member -> !member.answers()).map(member -> member.name().value()).toList();
+        return String.join(names.size() == 2 ? " and " : ", ", names);
     }
 
     private String observer() {

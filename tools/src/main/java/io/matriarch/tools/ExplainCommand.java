@@ -38,10 +38,10 @@ import picocli.CommandLine.Parameters;
         footer = "%nExample: ${COMMAND-FULL-NAME} failover")
 final class ExplainCommand implements Callable<Integer> {
 
-    /** A member that takes longer is no successor now. */
+    /** How long a replica is waited for. */
     private static final Duration STATUS = Duration.ofSeconds(2);
     /** The holder of a lock that is renewed is alive: on a busy machine, to call it silent would be a false alarm. */
-    private static final Duration STATUS_OF_THE_PRIMARY = Duration.ofSeconds(6);
+    private static final Duration LONGEST = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger(ExplainCommand.class);
     private static final String FAILOVER = "failover";
 
@@ -135,8 +135,11 @@ final class ExplainCommand implements Callable<Integer> {
         MemberAnswers status = new MemberAnswers(view, recording(api, errors), "patroni");
         List<JournalEvent> events = EventsOfMembers.read(session, view, api, Optional.empty());
         Map<MemberName, String> documents = new TreeMap<>(status.within(STATUS));
+        if (documents.isEmpty()) {
+            documents.putAll(status.within(LONGEST)); // this machine is more likely to be slow than all members
+        }
         view.leader().map(LeaderLock::holder).filter(holder -> known.current() && !documents.containsKey(holder))
-                .ifPresent(holder -> status.of(holder, STATUS_OF_THE_PRIMARY).ifPresent(late -> documents.put(holder, late)));
+                .ifPresent(holder -> status.of(holder, LONGEST).ifPresent(late -> documents.put(holder, late)));
         Instant now = root.context().clock().instant();
         Evidence seen = Evidence.of(session.cluster(), view, known.current(), documents, events, now, root.context().clock().getZone());
         if (failover.isPresent()) {
@@ -145,7 +148,11 @@ final class ExplainCommand implements Callable<Integer> {
         }
         if (!documents.isEmpty()) { // a full disk or a cut link shows in no status. Asked afterwards, since its looks would delay that
             MemberAnswers asked = new MemberAnswers(view, api, "doctor");
-            Map<MemberName, String> facts = asked.within(DoctorCommand.FACTS);
+            Map<MemberName, String> facts = new TreeMap<>(asked.within(DoctorCommand.FACTS));
+            seen.leader().filter(documents::containsKey).ifPresent(holder -> asked.of(holder, LONGEST).ifPresent(late -> facts.put(holder, late)));
+            facts.putAll(asked.within(Duration.ZERO));
+            documents.putAll(status.within(Duration.ZERO)); // a member that has answered in the meantime is not unreachable
+            seen = Evidence.of(session.cluster(), view, known.current(), documents, events, now, seen.zone());
             Map<MemberName, String> unchecked = new TreeMap<>();
             documents.keySet().stream().filter(name -> !facts.containsKey(name)).forEach(name -> unchecked.put(name, asked.failures().getOrDefault(name, "timeout")));
             seen = seen.with(Diagnosis.of(session.cluster(), view, documents, facts, now).findings()).withFacts(facts);

@@ -1,0 +1,194 @@
+package io.matriarch.simulation;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.explain.Assessment;
+import io.matriarch.explain.ExplainText;
+import io.matriarch.explain.LeaderChange;
+import io.matriarch.explain.Truth;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * One simulation that compares assessments with the simulated world. Faults strike for two minutes, and every node assesses the cluster at
+ * random moments. Then the cluster heals, perhaps loses a replica, and loses the primary's node to test the predicted successor.
+ */
+final class AssessmentTrial {
+
+    /** The statements that are checked. */
+    enum Claim { WRITES_WORK, NO_PRIMARY, NO_COMMIT_LOST, SUCCESSOR, OUTAGE_LENGTH }
+
+    /**
+     * A false statement.
+     *
+     * @param variant the assessor that made it
+     */
+    record Breach(UnaryOperator<Assessment> variant, Claim claim, String text) {
+    }
+
+    private static final long SECOND = Options.SECOND;
+    private static final long STEP = 50 * Options.MILLI;
+    private static final long FAULTS_END = 140 * SECOND;
+    private static final long HEALED = FAULTS_END + 60 * SECOND;
+    private static final long END = HEALED + 90 * SECOND;
+    /** A status document describes the last cycle of the HA loop, so a statement may be true of a moment this long ago. */
+    private static final long STALENESS = 3 * SECOND;
+    /** Covers the clocks' drift and the time that the first commit after an outage takes. */
+    private static final Duration TOLERANCE = Duration.ofSeconds(3);
+    private static final Set<Fault> FAULTS = EnumSet.of(Fault.AGENT_KILL, Fault.NODE_CRASH, Fault.POWER_CUT, Fault.POSTGRES_CRASH, Fault.GUARD_KILL,
+            Fault.AGENT_FREEZE, Fault.ISOLATION, Fault.ONE_WAY_CUT, Fault.SPLIT, Fault.RAFT_LEADER_CHANGE, Fault.REPLICATION_LAG, Fault.SWITCHOVER,
+            Fault.FAILOVER, Fault.RESTART, Fault.PAUSE);
+
+    private final long seed;
+    private final List<UnaryOperator<Assessment>> variants;
+    private final Tally tally;
+    private final Onlookers onlookers = new Onlookers();
+    private final Chance chance;
+    private final List<Breach> breaches = new ArrayList<>();
+    private final Map<MemberName, Long> acceptedAt = new TreeMap<>();
+    private final List<Period> losses = new ArrayList<>();
+    private final List<Period> outages = new ArrayList<>();
+    private World world;
+    private long unwritableAt;
+    private long writableAt;
+    private long lost;
+
+    /** An assessment with its origin. */
+    private record Statements(Host from, UnaryOperator<Assessment> variant, Assessment state) {
+    }
+
+    /** A span of simulated time. */
+    private record Period(long from, long to) {
+    }
+
+    /** Takes variants that each change an assessment before it is checked, so that one simulation serves the real assessor and all planted bugs. */
+    AssessmentTrial(long seed, List<UnaryOperator<Assessment>> variants, Tally tally) {
+        this.seed = seed;
+        this.variants = variants;
+        this.tally = tally;
+        this.chance = new Chance(seed * 31 + 7);
+    }
+
+    List<Breach> run() {
+        try (World created = new World(Options.of(seed).with(FAULTS).every(15 * SECOND), seed, onlookers, null)) {
+            world = created;
+            Nemesis nemesis = new Nemesis(world, world.chance().split(), new Chance(~seed));
+            world.loop().at(20 * SECOND, () -> holder().ifPresent(this::isolate));
+            world.loop().at(35 * SECOND, nemesis::start);
+            world.loop().at(STEP, this::watch);
+            world.loop().at(FAULTS_END, nemesis::healAll);
+            world.loop().at(HEALED, this::loseAnotherNode);
+            world.start();
+            world.runUntil(END);
+            if (world.violation().isPresent()) {
+                throw new AssertionError("seed " + seed + ": " + world.violation().get());
+            }
+            return breaches;
+        }
+    }
+
+    private void watch() {
+        onlookers.watchRenewals(world);
+        recordTruth();
+        if (chance.happens(0.02)) {
+            world.databases().forEach(host -> onlookers.assess(world, host).ifPresent(state -> {
+                tally.count("assessments", 1);
+                tally.count("writes " + state.writes().value().word(), 1);
+                variants.forEach(variant -> check(new Statements(host, variant, variant.apply(state))));
+            }));
+        }
+        world.loop().after(STEP, this::watch);
+    }
+
+    private void recordTruth() {
+        List<Host> accepting = world.databases().stream().filter(host -> host.server().orElseThrow().acceptsWrites()).toList();
+        accepting.forEach(host -> acceptedAt.put(host.name(), world.now()));
+        if (accepting.isEmpty()) {
+            unwritableAt = world.now();
+        } else {
+            if (writableAt > 0 && unwritableAt > writableAt) {
+                outages.add(new Period(writableAt, world.now()));
+            }
+            writableAt = world.now();
+        }
+        if (world.lostCommits() > lost) {
+            lost = world.lostCommits();
+            tally.count("failovers that lost commits", 1);
+            losses.add(new Period(world.now() - STEP, world.now()));
+        }
+    }
+
+    private void check(Statements said) {
+        Assessment state = said.state();
+        if (state.writes().value() == Truth.YES && world.now() - acceptedAt.getOrDefault(state.leader().orElseThrow(), 0L) > STALENESS) {
+            breach(Claim.WRITES_WORK, said);
+        }
+        if (state.writes().value() == Truth.NO && world.now() - Math.max(unwritableAt, world.writers().lastAt() + SECOND < world.now() ? world.now() : 0) > STALENESS) {
+            breach(Claim.NO_PRIMARY, said);
+        }
+        state.lastChange().ifPresent(change -> checkHistory(said, change));
+    }
+
+    private void checkHistory(Statements said, LeaderChange change) {
+        long ended = world.now() - (world.byName().get(change.to().value()).machine().clock().wallMillis(world.now()) - change.ended().toEpochMilli()) * Options.MILLI;
+        long began = ended - change.length().toNanos();
+        if (change.loss().lost() == Truth.NO && losses.stream().anyMatch(loss -> loss.to() >= began && loss.from() <= ended)) {
+            breach(Claim.NO_COMMIT_LOST, said);
+        }
+        if (!change.lowerBound() && outages.stream().anyMatch(real -> real.to() > began && real.from() < ended && Math.abs(real.to() - ended) < SECOND
+                && real.to() - real.from() > change.length().plus(TOLERANCE).toNanos())) {
+            breach(Claim.OUTAGE_LENGTH, said);
+        }
+    }
+
+    private Optional<Host> holder() {
+        return world.databases().stream().filter(host -> world.locks().isHeldBy(host.name())).findFirst();
+    }
+
+    /** Cuts a primary off for ten seconds. With asynchronous replication its last commits are lost, which random faults seldom achieve. */
+    private void isolate(Host primary) {
+        world.disturbed(world.now() + 10 * SECOND);
+        world.hosts().stream().filter(host -> host != primary).forEach(other -> {
+            world.network().cut(primary.id(), other.id());
+            world.network().cut(other.id(), primary.id());
+        });
+        world.loop().after(10 * SECOND, world.network()::restoreAll);
+    }
+
+    private void loseAnotherNode() {
+        if (chance.happens(0.5)) {
+            world.crash(chance.oneOf(world.hosts().stream().filter(host -> !holder().equals(Optional.of(host))).toList()));
+        }
+        world.loop().after(chance.between(SECOND, 45 * SECOND), () -> holder().ifPresent(this::testPrediction));
+    }
+
+    private void testPrediction(Host primary) {
+        List<Statements> predictions = world.databases().stream().flatMap(host -> onlookers.assess(world, host).stream()
+                        .flatMap(state -> variants.stream().map(variant -> new Statements(host, variant, variant.apply(state)))))
+                .filter(said -> said.state().situation().hasPrimary() && said.state().leader().equals(Optional.of(primary.name()))
+                        && said.state().outlook().majority() == Truth.YES && !said.state().outlook().successors().isEmpty()).toList();
+        world.crash(primary);
+        world.loop().after(40 * SECOND, () -> predictions.forEach(said -> {
+            tally.count("predictions", said.variant().equals(variants.get(0)) ? 1 : 0);
+            if (said.state().outlook().successors().stream().noneMatch(name -> world.byName().get(name.value()).server().orElseThrow().acceptsWrites())) {
+                breach(Claim.SUCCESSOR, said);
+            }
+        }));
+    }
+
+    private void breach(Claim claim, Statements said) {
+        if (breaches.stream().noneMatch(known -> known.claim() == claim && known.variant().equals(said.variant()))) {
+            List<String> journal = world.journal().lines();
+            breaches.add(new Breach(said.variant(), claim, "seed " + seed + " at " + world.now() / Options.MILLI + " ms, from " + said.from().name() + ":\n"
+                    + String.join("\n", new ExplainText(said.state(), Instant::toString).lines()) + "\n"
+                    + String.join("\n", journal.subList(Math.max(0, journal.size() - 30), journal.size()))));
+        }
+    }
+}

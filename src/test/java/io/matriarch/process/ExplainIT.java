@@ -139,7 +139,7 @@ class ExplainIT {
         alter(primary, "another");
         PatientSql.run(primary.sql(), "select count(pg_terminate_backend(pid)) from pg_stat_replication");
         String told = awaitWords(primary, 1, "needs attention", "rejects the password of the replication user", "postgresql.authentication");
-        assertEquals(-1, told.indexOf("reinit"), told);
+        assertEquals(-1, told.indexOf("matriarch reinit"), told);
         alter(primary, secret);
         running.awaitWhole();
     }

@@ -166,6 +166,25 @@ class ExplainFaultsTest {
     }
 
     @Test
+    void aKillByTheGuardIsNamedAsTheCause() {
+        event(900, "a", "LEADING", Map.of());
+        event(70, "a", "GUARD_KILLED", Map.of());
+        event(60, "a", "START_PRIMARY", Map.of());
+        event(59, "a", "LEADING", Map.of());
+        assertExplains(0, List.of("the guard on a fenced PostgreSQL", "for at least 11.0 s"), "exited");
+    }
+
+    @Test
+    void aRebootThatTheFormerPrimaryRecordsAfterTheFailoverIsNamedAsTheCause() {
+        event(900, "b", "LEADING", Map.of());
+        event(60, "a", "ACQUIRE", renewed(63));
+        event(59, "a", "LEADING", Map.of());
+        event(20, "b", "STARTED_AFTER_REBOOT", Map.of());
+        event(19, "b", "START_REPLICA", Map.of());
+        assertExplains(0, List.of("the host of b was rebooted or lost power", "for about 4.0 s"), "unknown reason");
+    }
+
+    @Test
     void aFullDiskComesFirstAndIsNotUnderAHeadlineThatAllIsWell() {
         facts("a", peer("a", false, true) + ", \"disks\": {\"volumes\": [{\"holds\": \"data\", \"path\": \"/data\", \"device\": \"1\", \"free\": 0, \"total\": 100000000000}]}");
         assertExplains(1, List.of("Cluster batman needs attention. a is the primary. WRITES MAY FAIL.\nWhat is wrong:\n  a: "), "works");

@@ -57,7 +57,8 @@ final class Advisor {
             case NO_MAJORITY, NOTHING_KNOWN -> steps.add(CHECK_RAFT);
             case MINORITY -> regainMajority();
             case NO_LEADER -> provideLeader();
-            case NO_MEMBERS, PROMOTING, HOLDER_UNREACHABLE, UNFENCED -> { }
+            case UNFENCED -> steps.add(WAIT);
+            case NO_MEMBERS, PROMOTING, HOLDER_UNREACHABLE -> { }
         }
         if (seen.view().isPaused()) {
             steps.add(Advice.of(Kind.RESUME, "matriarch resume"));

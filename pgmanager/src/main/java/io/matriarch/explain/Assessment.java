@@ -43,7 +43,7 @@ public record Assessment(String cluster, Optional<MemberName> observer, Instant 
         PRIMARY_WITHOUT_LOCK(Truth.UNKNOWN),
         /** The observer has no majority, and the unreachable members may have one. */
         MINORITY(Truth.UNKNOWN),
-        /** No member holds the lock, but in a pause or in failsafe mode an unreachable member may be a primary without it. */
+        /** No member holds the lock, but an unreachable member may be a primary without it: in a pause, in failsafe mode, or during a lapse. */
         UNFENCED(Truth.UNKNOWN),
         /** The observer has no majority, and knows no member. */
         NOTHING_KNOWN(Truth.UNKNOWN),

@@ -33,6 +33,8 @@ public final class Assessor {
     private static final Duration RECENT = Duration.ofDays(1);
     /** A switchover that stops writes for longer is an outage. */
     private static final Duration LONGEST_SWITCHOVER = Duration.ofSeconds(15);
+    /** The latest deadline of the guard in the synchronous modes, with a margin. */
+    private static final Duration LONGEST_LAPSE = Duration.ofSeconds(12);
     private static final Set<Check> STOP_WRITES = EnumSet.of(Check.DISK_DATA, Check.DATA_UNUSABLE, Check.POSTMASTER_SILENT, Check.RAFT_FSYNC,
             Check.SYNC_MISSING);
 
@@ -90,8 +92,14 @@ public final class Assessor {
             PeerReport holder = seen.reports().get(seen.holder().get());
             return holder == null ? Situation.HOLDER_UNREACHABLE : holder.running() ? Situation.PROMOTING : Situation.HOLDER_NOT_READY;
         }
-        boolean unfenced = seen.view().isPaused() || seen.survey().statuses().values().stream().anyMatch(MemberStatus::failsafe);
+        boolean unfenced = seen.view().isPaused() || seen.survey().statuses().values().stream().anyMatch(MemberStatus::failsafe) || isLapse();
         return unfenced && !seen.unreachable().isEmpty() ? Situation.UNFENCED : Situation.NO_LEADER;
+    }
+
+    /** Returns whether a synchronous primary may have outlived its lock. It commits while a standby streams, until its guard kills it. */
+    private boolean isLapse() {
+        return seen.view().sync().isPresent() && seen.survey().statuses().values().stream().anyMatch(MemberStatus::isStreaming)
+                && LeaderChanges.outageStart(seen.events()).filter(seen.now().minus(LONGEST_LAPSE)::isAfter).isEmpty();
     }
 
     private Situation ofPrimary(MemberName primary) {

@@ -1,8 +1,10 @@
 package io.matriarch.explain;
 
+import io.matriarch.cluster.GuardKill;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Reboot;
 import io.matriarch.config.Internal;
 import io.matriarch.ha.Rule;
 import java.time.Duration;
@@ -30,6 +32,10 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         SWITCHOVER,
         /** The former leader recorded a decision to stop: a restart, a shutdown or a fence. */
         DECISION,
+        /** The guard of the former leader killed PostgreSQL. */
+        GUARD,
+        /** The host of the former leader was started again, and its journal has no other cause. */
+        REBOOT,
         /** PostgreSQL exited while its agent held the lock. */
         POSTGRES_EXITED,
         /** The agent of the former leader found PostgreSQL stopped after it had lost the lock or was itself restarted. */
@@ -66,8 +72,15 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         if (isPlanned()) {
             return Cause.SWITCHOVER;
         }
+        if (later.stream().anyMatch(event -> event.name().equals(GuardKill.EVENT) && !event.at().isBefore(began)
+                && decision().filter(own -> own.at().isBefore(event.at())).isEmpty())) {
+            return Cause.GUARD;
+        }
         if (decision().isPresent()) {
             return Cause.DECISION;
+        }
+        if (later.stream().filter(event -> event.at().isAfter(began) || !isFailover()).anyMatch(event -> event.name().equals(Reboot.EVENT))) {
+            return Cause.REBOOT;
         }
         if (during(Rule.START_PRIMARY).noneMatch(this::isOfFormerLeader)) {
             return Cause.LOCK_EXPIRED;

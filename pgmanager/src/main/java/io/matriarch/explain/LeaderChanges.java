@@ -1,7 +1,9 @@
 package io.matriarch.explain;
 
+import io.matriarch.cluster.GuardKill;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Reboot;
 import io.matriarch.config.Internal;
 import io.matriarch.ha.Drained;
 import io.matriarch.ha.Rule;
@@ -77,7 +79,8 @@ public final class LeaderChanges {
         List<JournalEvent> witnesses = recent.stream().filter(event -> renewed(event).equals(Optional.of(start))
                 || (event.member().equals(from) && event.at().equals(start) && is(event, Rule.START_PRIMARY))).toList();
         return witnesses.stream().anyMatch(witness -> recent.stream().noneMatch(event -> event.member().equals(witness.member())
-                && !event.at().isAfter(witness.at()) && (is(event, STARTS) || (event.member().equals(from) && is(event, Rule.ADOPT_LOCK, Rule.ACQUIRE)))));
+                && !event.at().isAfter(witness.at()) && (is(event, STARTS) || event.name().equals(Reboot.EVENT)
+                || (event.member().equals(from) && is(event, Rule.ADOPT_LOCK, Rule.ACQUIRE)))));
     }
 
     /** Returns the end of the drain that followed a decision to stop. Clients were served until then. */
@@ -107,7 +110,8 @@ public final class LeaderChanges {
     }
 
     static boolean endsLeadership(JournalEvent event) {
-        return is(event, STOPS) || is(event, FENCES) || is(event, Rule.START_PRIMARY, Rule.LOCK_LOST, Rule.FROZEN_PRIMARY);
+        return is(event, STOPS) || is(event, FENCES) || event.name().equals(GuardKill.EVENT)
+                || is(event, Rule.START_PRIMARY, Rule.LOCK_LOST, Rule.FROZEN_PRIMARY);
     }
 
     static boolean isRequest(JournalEvent event) {

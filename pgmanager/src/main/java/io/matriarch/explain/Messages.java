@@ -184,6 +184,8 @@ public final class Messages {
             case SWITCHOVER -> "an operator asked for it" + change.events().stream().filter(LeaderChanges::isRequest).findFirst()
                     .flatMap(event -> LeaderChanges.fact(event, "from")).map(address -> " from " + address).orElse("");
             case DECISION -> former + ": " + change.decision().orElseThrow().text();
+            case GUARD -> "the guard on " + former + " fenced PostgreSQL, because the agent did not renew the leader lock in time";
+            case REBOOT -> "the host of " + former + " was rebooted or lost power";
             case POSTGRES_EXITED -> "PostgreSQL on " + former + " exited while its agent held the leader lock";
             case AGENT_INTERRUPTED -> "the agent of " + former + " was interrupted, and then found PostgreSQL stopped";
             case LOCK_EXPIRED -> former + " stopped renewing the leader lock for an unknown reason";

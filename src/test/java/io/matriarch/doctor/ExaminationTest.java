@@ -81,6 +81,8 @@ class ExaminationTest {
             p.plant("a", "server.archiver.segment", "00000001000000000000002A");
             p.plant("a", "server.archiver.idle", 11_000);
         }));
+        all.put(Check.ARCHIVE_GAP, new Fault(CRITICAL, "no copy (3 files, including 00000001000000000000002A)", p -> p.plant("a", "server.backlog",
+                Map.of("directory", "/data.unarchived/1", "lost", 3, "first_lost", "00000001000000000000002A"))));
         all.put(Check.BACKUP_OLD, new Fault(CRITICAL, "11 days old", p -> p.plant("a", "backups.age", 1_000_000)));
         all.put(Check.WAL_GONE, new Fault(CRITICAL, "It stopped at 0/1FFFF00, and a has removed the WAL that follows",
                 p -> p.stopAt("c", 0x1FFFF00)));

@@ -75,10 +75,10 @@ class SlowArchiveIT {
         assertEquals("shut down", a.look().control().orElseThrow().clusterState());
         assertTrue(marks(".ready").containsAll(List.of(first + ".ready", second + ".ready")), () -> "not archived");
 
-        Files.createFile(archive.resolve("open"));
         a.mustRun(new Operation.StartReplica(Optional.empty(), Duration.ofSeconds(30)));
         assertEquals(List.of(), marks(".ready"));
-        assertTrue(Files.exists(archive.resolve(first)) && Files.exists(archive.resolve(second)));
+        Files.createFile(archive.resolve("open"));
+        TestMember.await("both in the archive", () -> Files.exists(archive.resolve(first)) && Files.exists(archive.resolve(second)));
         assertFalse(marks(".done").isEmpty());
     }
 }

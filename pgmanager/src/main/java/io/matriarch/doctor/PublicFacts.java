@@ -31,7 +31,7 @@ public final class PublicFacts {
     private static ServerFacts server(ServerFacts server) {
         return new ServerFacts(server.running(), replaced(server.silence(), "the agent cannot connect"), server.version(), server.programs(),
                 server.replica(), server.settings(), server.slots(), server.archiver(), server.databases(), server.collations(), server.standbys(),
-                server.unreplayed(), server.clients(), server.remoteClients());
+                server.unreplayed(), server.clients(), server.remoteClients(), server.backlog());
     }
 
     private static AgentFacts agent(AgentFacts agent) {

@@ -18,10 +18,25 @@ import java.util.Optional;
  * @param unreplayed    bytes of WAL that a replica has received and not replayed
  * @param clients       sessions of clients
  * @param remoteClients those from other machines
+ * @param backlog       WAL of an earlier primary that this member could not archive; absent if there is none
  */
 public record ServerFacts(boolean running, String silence, long version, String programs, boolean replica, Map<String, String> settings,
                           List<Slot> slots, Optional<Archiver> archiver, List<Database> databases, Map<String, String> collations,
-                          List<Standby> standbys, long unreplayed, long clients, long remoteClients) {
+                          List<Standby> standbys, long unreplayed, long clients, long remoteClients, Optional<ArchiveFacts> backlog) {
+
+    /** Creates the facts of a server without a backlog. */
+    public ServerFacts(boolean running, String silence, long version, String programs, boolean replica, Map<String, String> settings,
+            List<Slot> slots, Optional<Archiver> archiver, List<Database> databases, Map<String, String> collations,
+            List<Standby> standbys, long unreplayed, long clients, long remoteClients) {
+        this(running, silence, version, programs, replica, settings, slots, archiver, databases, collations, standbys, unreplayed, clients,
+                remoteClients, Optional.empty());
+    }
+
+    /** Returns these facts with the given backlog. */
+    public ServerFacts withBacklog(Optional<ArchiveFacts> found) {
+        return new ServerFacts(running, silence, version, programs, replica, settings, slots, archiver, databases, collations, standbys, unreplayed,
+                clients, remoteClients, found);
+    }
 
     /**
      * A replication slot.

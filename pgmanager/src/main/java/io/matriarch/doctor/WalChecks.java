@@ -33,6 +33,7 @@ final class WalChecks {
             server.slots().forEach(slot -> slot(cluster, name, slot, disk, found));
             unbounded(cluster, name, server, found);
             server.archiver().filter(Archiver::fails).ifPresent(archiver -> archiving(name, archiver, found));
+            server.backlog().ifPresent(backlog -> gap(name, backlog, found));
         });
         cluster.leader().ifPresent(leader -> gone(cluster, leader, found));
     }
@@ -93,6 +94,25 @@ final class WalChecks {
                 + archiver.idle().map(seconds -> ", has archived nothing for " + Words.time(Duration.ofSeconds(seconds)))
                 .orElse(" and has never archived anything")
                 + ", and WAL is kept until it succeeds.", "See why in PostgreSQL's log, and try by hand what this says: SHOW archive_command");
+    }
+
+    private static void gap(MemberName member, ArchiveFacts backlog, Findings found) {
+        if (backlog.lost() > 0) {
+            found.add(Check.ARCHIVE_GAP, Severity.CRITICAL, member, "An earlier primary was last seen with unarchived WAL of which this member has no copy ("
+                    + files(backlog.lost(), backlog.firstLost()) + "). Unless that primary archives it, no older backup can be restored past the gap.",
+                    "Take a new base backup. Then clear this finding: rm " + Words.shell(backlog.directory()) + "/*.missing");
+        }
+        if (backlog.waiting() > 0) {
+            found.add(Check.ARCHIVE_GAP, backlog.absent() ? Severity.CRITICAL : Severity.WARNING, member, "Archiving the WAL of an earlier primary fails ("
+                    + files(backlog.waiting(), backlog.firstFailing()) + "). " + (backlog.absent()
+                    ? "No older backup can be restored past the gap until a retry succeeds." : "It is unknown whether the archive already has it."),
+                    "The agent's log has the error of archive_command, and the files are kept in " + backlog.directory()
+                    + (backlog.absent() ? "" : ". If the command refuses duplicates, set restore_command so that the agent can check the archive"));
+        }
+    }
+
+    private static String files(long count, String first) {
+        return count == 1 ? first : count + " files, including " + first;
     }
 
     private static void gone(ClusterFacts cluster, MemberName leader, Findings found) {

@@ -61,6 +61,7 @@ public final class LocalPostgres implements Postgres {
     private final Hooks hooks;
     private final Drain drain;
     private final HbaReader hba;
+    private final BacklogArchiver archiver;
     private final PostgresFactFinder facts;
     private volatile Timeline timeline = Timeline.UNKNOWN;
     private boolean applied;
@@ -108,7 +109,10 @@ public final class LocalPostgres implements Postgres {
             }
             return operations.run(work);
         }, exits::tell);
-        facts = new PostgresFactFinder(settings::get, address::ordinary, programs, pgpass, this::isRunning);
+        archiver = new BacklogArchiver(new BacklogArchiver.Parts(dataDirectory, control, server, sql, new ReadyWal(dataDirectory.path(), files, programs),
+                new PredecessorWal(dataDirectory, sql, upstream -> new UpstreamServer(upstream, settings.get(), pgpass)),
+                () -> runner.running().map(Work::operation)), settings::get);
+        facts = new PostgresFactFinder(settings::get, address::ordinary, programs, pgpass, this::isRunning, archiver::facts);
         cut = new Cut(new Cut.Parts(dataDirectory, files, control, server, sql, programs), settings::get);
     }
 
@@ -176,6 +180,7 @@ public final class LocalPostgres implements Postgres {
     public PostgresStatus observe(Duration timeout) {
         if (looks++ % 64 == 0) {
             log.bound();
+            archiver.start();
         }
         PostgresStatus status = monitor.look(timeout, runner.running());
         timeline = status.timeline();
@@ -199,7 +204,9 @@ public final class LocalPostgres implements Postgres {
 
     @Override
     public boolean begin(Operation operation, Tick now, BooleanSupplier permit) {
-        return runner.begin(operation, now, permit);
+        boolean begun = runner.begin(operation, now, permit);
+        archiver.onOperation(operation);
+        return begun;
     }
 
     @Override
@@ -437,6 +444,7 @@ public final class LocalPostgres implements Postgres {
     @Override
     public void close() {
         runner.cancel(Duration.ofSeconds(5));
+        archiver.close();
         hooks.close();
         slots.close();
         heartbeat.close();

@@ -2,13 +2,14 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HostPort;
+import io.matriarch.doctor.ArchiveFacts;
 import io.matriarch.doctor.BackupFacts;
 import io.matriarch.doctor.ServerFacts;
 import io.matriarch.ha.Upstream;
-import java.nio.file.Path;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -30,10 +31,12 @@ public final class PostgresFactFinder {
     private final Programs programs;
     private final PgPass pgpass;
     private final BooleanSupplier running;
+    private final Supplier<Optional<ArchiveFacts>> backlog;
     private final BackupTool.Polls backups;
 
     PostgresFactFinder(Supplier<ServerSettings> settings, Supplier<Connections.Target> target, Programs programs, PgPass pgpass,
-            BooleanSupplier running) {
+            BooleanSupplier running, Supplier<Optional<ArchiveFacts>> backlog) {
+        this.backlog = backlog;
         this.settings = settings;
         this.target = target;
         this.programs = programs;
@@ -65,6 +68,10 @@ public final class PostgresFactFinder {
      * @throws IllegalStateException if the server accepts the session and the query then fails or times out, so that nothing is known
      */
     public ServerFacts server() {
+        return queryServer().withBacklog(backlog.get());
+    }
+
+    private ServerFacts queryServer() {
         if (!running.getAsBoolean()) {
             return ServerLook.without(false, "");
         }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes WAL of a stopped server to its archive and back. What waits for the archive may be what a restore from a backup needs, and a
- * rewind or a replica removes it, so the user's {@code archive_command} gets it first.
+ * rewind or a replica removes it, so it is first copied to the {@link ArchiveBacklog} or given to the user's {@code archive_command}.
  */
 final class ReadyWal {
 
@@ -40,14 +40,49 @@ final class ReadyWal {
     }
 
     /**
-     * Archives what is ready, oldest first. What cannot be archived in time is left as it is, with a warning.
+     * Copies the files that are ready for archiving to the backlog. Files that do not fit stay ready. A failure is only logged.
      *
-     * @param last a segment that is not full, to be archived after the others
+     * @param last      a segment that is not full, to be archived too
+     * @param discarded whether {@code pg_wal} is about to be replaced; if not, a replica with {@code archive_mode: always} archives the files
      */
-    void archive(Work work, Duration patience, Optional<String> last) throws OperationFailedException {
+    void keep(Work work, ArchiveBacklog backlog, Optional<String> last, boolean discarded) throws OperationFailedException {
+        List<Path> ready = ready(last);
+        if (ready.isEmpty() || (discarded ? List.of("off") : List.of("off", "always")).contains(setting("archive_mode"))) {
+            return;
+        }
+        try {
+            int kept = 0;
+            for (Path mark : ready) {
+                work.goOn();
+                kept += backlog.add(mark.getFileName().toString().replace(READY, "")) ? 1 : 0;
+            }
+            LOG.info("copied {} of {} unarchived WAL files to {}; they are archived in the background", kept, ready.size(), backlog.directory());
+        } catch (IOException e) {
+            LOG.error("cannot copy unarchived WAL files to {}: {}", backlog.directory(), e.toString());
+        }
+    }
+
+    /** Marks all files as archived. pg_rewind copies the marks of its source, which archives those files itself. */
+    void dropCopiedMarks() throws OperationFailedException, IOException {
+        for (Path mark : marks(READY)) {
+            Files.move(mark, mark.resolveSibling(mark.getFileName().toString().replace(READY, DONE)), StandardCopyOption.ATOMIC_MOVE);
+        }
+    }
+
+    private List<Path> ready(Optional<String> last) throws OperationFailedException {
         List<Path> ready = marks(READY);
         last.map(segment -> marks().resolve(segment + READY)).filter(mark -> !ready.contains(mark)
                 && !Files.exists(marks().resolve(last.get() + DONE))).ifPresent(ready::add);
+        return ready;
+    }
+
+    /**
+     * Archives what is ready, oldest first, and gives up after a few failures.
+     *
+     * @param last a segment that is not full, to be archived after the others
+     */
+    void archive(Work work, ArchiveBacklog backlog, Optional<String> last) throws OperationFailedException {
+        List<Path> ready = ready(last);
         if (ready.isEmpty() || List.of("off", "").contains(setting("archive_mode"))) {
             return;
         }
@@ -61,16 +96,14 @@ final class ReadyWal {
             LOG.warn("{} files of WAL stay unarchived: without archive_command only a running primary can archive them", ready.size());
             return;
         }
-        long deadline = System.nanoTime() + patience.toNanos();
         int archived = 0;
         int failures = 0;
         for (Path mark : ready) {
             work.goOn();
-            Duration left = Duration.ofNanos(deadline - System.nanoTime());
-            if (failures == MOST_FAILURES || left.isNegative()) {
+            if (failures == MOST_FAILURES) {
                 break;
             }
-            boolean done = archive(work, command, mark, left.compareTo(TO_ARCHIVE) < 0 ? left : TO_ARCHIVE);
+            boolean done = archive(work, backlog, command, mark);
             archived += done ? 1 : 0;
             failures += done ? 0 : 1;
         }
@@ -110,10 +143,10 @@ final class ReadyWal {
         }
     }
 
-    private boolean archive(Work work, String command, Path mark, Duration patience) throws OperationFailedException {
+    private boolean archive(Work work, ArchiveBacklog backlog, String command, Path mark) throws OperationFailedException {
         String segment = mark.getFileName().toString().replace(READY, "");
         try {
-            Programs.Result result = run(of(command, place(segment), segment), patience);
+            Programs.Result result = run(command, place(segment), segment);
             if (!result.ok()) {
                 LOG.warn("Failed to archive WAL segment {}: {}", segment, result.complaint());
                 return false;
@@ -123,6 +156,7 @@ final class ReadyWal {
             } else {
                 DurableFiles.write(mark.resolveSibling(segment + DONE), "", false);
             }
+            backlog.remove(segment);
             LOG.info("archived WAL segment {}", segment);
             return true;
         } catch (IOException e) {
@@ -137,11 +171,21 @@ final class ReadyWal {
 
     /** Fetches a segment that is missing. No restart point is told, so that the command removes nothing from the archive. */
     boolean restore(String command, String segment) throws OperationFailedException {
-        Programs.Result result = run(of(command, Map.of('p', place(segment), 'f', segment, 'r', NO_RESTART_POINT, '%', "%")), TO_ARCHIVE);
+        Programs.Result result = restore(command, place(segment), segment);
         if (!result.ok()) {
             LOG.warn("Failed to restore WAL segment {}: {}", segment, result.complaint());
         }
         return result.ok();
+    }
+
+    /** Runs a restore command that is to deliver a file to {@code path}. */
+    Programs.Result restore(String command, String path, String name) throws OperationFailedException {
+        return run(of(command, Map.of('p', path, 'f', name, 'r', NO_RESTART_POINT, '%', "%")));
+    }
+
+    /** Runs an archive command on the file at {@code path}. */
+    Programs.Result run(String command, String path, String name) throws OperationFailedException {
+        return run(of(command, path, name));
     }
 
     private static String place(String segment) {
@@ -149,8 +193,8 @@ final class ReadyWal {
     }
 
     /** The command begins on a line of its own, as it may have several. */
-    private Programs.Result run(String command, Duration patience) throws OperationFailedException {
-        return programs.run(List.of("/bin/sh", "-c", "cd \"$1\" || exit 126\n" + command, "sh", dataDirectory.toString()), Map.of(), patience);
+    private Programs.Result run(String command) throws OperationFailedException {
+        return programs.run(List.of("/bin/sh", "-c", "cd \"$1\" || exit 126\n" + command, "sh", dataDirectory.toString()), Map.of(), TO_ARCHIVE);
     }
 
     /** The command that archives, with the placeholders that PostgreSQL knows filled in. */

@@ -149,6 +149,7 @@ final class Rejoin {
         source.identify();
         checkPlace(!mayRemove);
         parts.creation().requirePort(copying);
+        parts.rewind().saveUnarchivedWal(work);
         try {
             Path aside = parts.dataDirectory().moveAside();
             LOG.warn("moved the data directory to {}", aside);

@@ -6,7 +6,6 @@ import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.TaskProgress;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,9 +22,6 @@ import org.slf4j.LoggerFactory;
 final class Rewind {
 
     private static final Logger LOG = LoggerFactory.getLogger(Rewind.class);
-    private static final Duration LONGEST = Duration.ofHours(12);
-    /** A cluster wants its replica back; what is not archived by then is named in the log. */
-    private static final Duration TO_ARCHIVE_REST = Duration.ofMinutes(1);
     private static final int TAKES_CONFIG_FILE = 15;
     /** In bytes, of which a character has at most four. */
     private static final int LONGEST_COMMAND = 1024 / 4;
@@ -101,7 +97,7 @@ final class Rewind {
     }
 
     /**
-     * Archives what a former primary has left. As a replica it would not, and would remove it.
+     * Makes sure that the WAL that a former primary has left will be archived. As a replica it would not, and would remove it.
      *
      * @param toOtherCluster whether another cluster goes on from here, which may have the archive alone: it needs all, also the shutdown
      *                       checkpoint, for which PostgreSQL begins a segment that it does not archive
@@ -111,7 +107,22 @@ final class Rewind {
         if (left.isPresent()) {
             Optional<String> last = left.filter(c -> toOtherCluster && c.data().clusterState().equals("shut down"))
                     .map(c -> new WalSegments(dataDirectory.path(), c.walSegmentBytes()).nameAt(c.data().checkpointTimeline(), c.data().checkpoint()));
-            new ReadyWal(dataDirectory.path(), files, programs).archive(work, toOtherCluster ? LONGEST : TO_ARCHIVE_REST, last);
+            ReadyWal wal = new ReadyWal(dataDirectory.path(), files, programs);
+            ArchiveBacklog backlog = new ArchiveBacklog(dataDirectory, left.get());
+            if (toOtherCluster) {
+                wal.archive(work, backlog, last);
+            }
+            wal.keep(work, backlog, last, false);
+        }
+    }
+
+    /** Saves unarchived WAL before {@code pg_wal} is replaced. Waits for the archive only for files that do not fit into the backlog. */
+    void saveUnarchivedWal(Work work) throws OperationFailedException {
+        Optional<ArchiveBacklog> backlog = control.read().map(contents -> new ArchiveBacklog(dataDirectory, contents));
+        if (backlog.isPresent()) {
+            ReadyWal wal = new ReadyWal(dataDirectory.path(), files, programs);
+            wal.keep(work, backlog.get(), Optional.empty(), true);
+            wal.archive(work, backlog.get(), Optional.empty());
         }
     }
 
@@ -141,7 +152,7 @@ final class Rewind {
     private void rewind(Work work, UpstreamServer upstream, ServerSettings settings) throws OperationFailedException {
         LOG.info("running pg_rewind from {}", upstream.name());
         work.goOn();
-        new ReadyWal(dataDirectory.path(), files, programs).archive(work, LONGEST, Optional.empty());
+        saveUnarchivedWal(work);
         try {
             dataDirectory.markRewind();
             dataDirectory.unmarkStandby(); // single-user mode, which pg_rewind uses to recover, refuses to run with it
@@ -173,6 +184,7 @@ final class Rewind {
             if (!result.ok()) {
                 throw new OperationFailedException("pg_rewind from " + upstream + " failed: " + result.complaint());
             }
+            new ReadyWal(dataDirectory.path(), files, programs).dropCopiedMarks();
             control.read().ifPresent(c -> LOG.info("pg_rewind done, the data directory is now '{}'", c.data().clusterState()));
         } catch (IOException e) {
             throw new OperationFailedException("cannot prepare pg_rewind: " + e, e);

@@ -17,6 +17,8 @@
  * <li>Following (and being cut off from a former leader): {@link FollowedSource}, {@link UpstreamServer}, {@link ReceiverEnd},
  * {@link Cut}, {@link CutFile}
  * <li>The log of the server (in {@code pg_wal}): {@link WalOnDisk}, {@link WalScan}, {@link WalSegments}, {@link WalEnd}, {@link NextLog}
+ * <li>WAL that PostgreSQL will not archive (after a change of primary): {@link ArchiveBacklog}, {@link BacklogArchiver},
+ * {@link ArchiveCommands}, {@link PredecessorWal}
  * <li>Replication slots: {@link Slots}, {@link SlotProofs}, {@link SlotWal}, {@link LogicalSlotCopies}
  * <li>The guard (ends a primary whose agent cannot): {@link Guard}, {@link GuardSetup}, {@link GuardLaunch},
  * {@link GuardPlace}, {@link GuardProgram}, {@link GuardChannel}, {@link GuardAnswer}, {@link Watchdog}, {@link Uptime}

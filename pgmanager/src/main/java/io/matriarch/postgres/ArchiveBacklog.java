@@ -1,0 +1,229 @@
+package io.matriarch.postgres;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Stores WAL files that the archive may lack and that PostgreSQL will not archive. The directory is next to the data directory, so a
+ * rewind or a new base backup does not affect it. It holds copies, not hard links, because PostgreSQL overwrites the segments that it
+ * recycles. Any thread.
+ */
+final class ArchiveBacklog {
+
+    static final long MAX_BYTES = 4L << 30;
+    /** The backlog may take up to one part in this many of the space that would be free without it. */
+    private static final int SHARE_OF_FREE_SPACE = 4;
+    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
+    private static final int PAGE_ADDRESS = 8;
+    private static final String COPYING = ".copying";
+
+    /** The state of a WAL file, stored as the suffix of its name. */
+    enum State {
+        /** This member has to archive the file. */
+        WAITING(".waiting"),
+        /** The primary has not archived the file yet; this replica will if it is promoted. */
+        HELD(".held"),
+        /** This member has to archive the file and has no copy. The entry is an empty file. */
+        MISSING(".missing");
+
+        private final String suffix;
+
+        State(String suffix) {
+            this.suffix = suffix;
+        }
+    }
+
+    private final Path data;
+    private final Path directory;
+    private final int segmentBytes;
+    private final long maxBytes;
+
+    ArchiveBacklog(DataDirectory dataDirectory, ControlFile.Contents control) {
+        this(dataDirectory, control.data().systemIdentifier(), control.walSegmentBytes(), MAX_BYTES);
+    }
+
+    /** @param systemIdentifier names a subdirectory, so that WAL of an earlier cluster never reaches the archive of a later one */
+    ArchiveBacklog(DataDirectory dataDirectory, String systemIdentifier, int segmentBytes, long maxBytes) {
+        this.data = dataDirectory.realPath();
+        // the name becomes part of %p, which most commands do not quote
+        this.directory = data.resolveSibling(data.getFileName().toString().replaceAll("[^\\w.-]", "_") + ".unarchived").resolve(systemIdentifier);
+        this.segmentBytes = segmentBytes;
+        this.maxBytes = maxBytes;
+    }
+
+    static boolean isSegment(String name) {
+        return SEGMENT.matcher(name).matches();
+    }
+
+    /** Returns the number of the segment that a file name begins with, counted from WAL position zero. */
+    long number(String name) {
+        return Long.parseLong(name.substring(8, 16), 16) * ((1L << 32) / segmentBytes) + Long.parseLong(name.substring(16, 24), 16);
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    Path file(String name, State state) {
+        return directory.resolve(name + state.suffix);
+    }
+
+    /** Lists the WAL files in a state, oldest first. */
+    List<String> names(State state) throws IOException {
+        return entries().stream().map(file -> file.getFileName().toString()).filter(name -> name.endsWith(state.suffix))
+                .map(name -> name.substring(0, name.length() - state.suffix.length())).sorted().toList();
+    }
+
+    boolean isInPgWal(String name) {
+        return Files.exists(data.resolve("pg_wal").resolve(name));
+    }
+
+    /** Checks whether the file is marked for PostgreSQL's own archiver. */
+    boolean isMarkedReady(String name) {
+        return Files.exists(mark(name, ".ready"));
+    }
+
+    /**
+     * Makes this member responsible for archiving a file of {@code pg_wal}, and takes the file away from PostgreSQL's archiver.
+     *
+     * @return false if the file is gone or does not fit; it is then recorded as missing
+     */
+    boolean add(String name) throws IOException {
+        create(directory);
+        Path waiting = file(name, State.WAITING);
+        if (Files.exists(file(name, State.HELD))) {
+            Files.move(file(name, State.HELD), waiting, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.syncDirectory(directory);
+        } else if (!copy(name, waiting)) {
+            DurableFiles.write(file(name, State.MISSING), "", false);
+            return false;
+        }
+        Files.deleteIfExists(file(name, State.MISSING));
+        if (isMarkedReady(name)) {
+            Files.move(mark(name, ".ready"), mark(name, ".done"), StandardCopyOption.ATOMIC_MOVE);
+        }
+        return true;
+    }
+
+    /** Copies a segment that the primary has not archived, if it is in {@code pg_wal} and fits. */
+    void hold(String name) throws IOException {
+        if (!Files.exists(file(name, State.WAITING))) {
+            copy(name, file(name, State.HELD));
+        }
+    }
+
+    /** Removes a file in every state. */
+    void remove(String name) throws IOException {
+        for (State state : State.values()) {
+            Files.deleteIfExists(file(name, state));
+        }
+    }
+
+    /** Returns the path, not yet in use, under which a command gets or delivers a file. Archive tools need its original name. */
+    Path scratch(String name) throws IOException {
+        Path scratch = directory.resolve("scratch");
+        DataDirectory.removeTree(scratch);
+        return create(scratch).resolve(name);
+    }
+
+    /** Returns a path as {@code %p}: relative to the data directory, where the commands run. */
+    String placeholder(Path file) {
+        return data.relativize(file).toString();
+    }
+
+    void create() throws IOException {
+        create(directory);
+    }
+
+    static Path create(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            create(directory.getParent());
+            Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(
+                    PosixFilePermissions.fromString("rwx------")));
+            DurableFiles.giveToOwnerOfDirectory(directory);
+            DurableFiles.syncDirectory(directory.getParent());
+        }
+        return directory;
+    }
+
+    private boolean copy(String name, Path target) throws IOException {
+        if (Files.exists(target)) {
+            return true;
+        }
+        if (!isInPgWal(name)) {
+            return false;
+        }
+        create(directory);
+        Path source = data.resolve("pg_wal").resolve(name);
+        Path temporary = directory.resolve(name + COPYING);
+        synchronized (ArchiveBacklog.class) {
+            try {
+                if (!fits(Files.size(source))) {
+                    return false;
+                }
+                Files.copy(source, temporary, StandardCopyOption.REPLACE_EXISTING);
+                // A recycled segment is renamed before it is overwritten, so the copy is intact if the name still exists.
+                if (!isInPgWal(name) || (isSegment(name) && !isSegmentAt(temporary, number(name)))) {
+                    return false;
+                }
+                DurableFiles.giveToOwnerOfDirectory(temporary);
+                try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+                    channel.force(true);
+                }
+                Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.syncDirectory(directory);
+                return true;
+            } catch (NoSuchFileException e) {
+                return false; // recycled meanwhile
+            } finally {
+                Files.deleteIfExists(temporary);
+            }
+        }
+    }
+
+    /** A file that is waiting to be reused has the name of a future segment and the content of an old one. */
+    private boolean isSegmentAt(Path file, long number) throws IOException {
+        try (var in = Files.newInputStream(file)) {
+            return Files.size(file) == segmentBytes
+                    && ByteBuffer.wrap(in.readNBytes(PAGE_ADDRESS + Long.BYTES)).order(ByteOrder.nativeOrder()).getLong(PAGE_ADDRESS) == number * segmentBytes;
+        }
+    }
+
+    private boolean fits(long bytes) throws IOException {
+        long used = 0;
+        for (Path entry : entries()) {
+            if (entry.toString().endsWith(COPYING)) {
+                Files.delete(entry); // left by an agent that was killed
+            } else if (entry.toString().endsWith(State.WAITING.suffix) || entry.toString().endsWith(State.HELD.suffix)) {
+                used += entry.toFile().length();
+            }
+        }
+        return used + bytes <= Math.min(maxBytes, (used + Files.getFileStore(directory).getUsableSpace()) / SHARE_OF_FREE_SPACE);
+    }
+
+    private List<Path> entries() throws IOException {
+        List<Path> entries = new ArrayList<>();
+        if (Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
+                all.forEach(entries::add);
+            }
+        }
+        return entries;
+    }
+
+    private Path mark(String name, String suffix) {
+        return data.resolve("pg_wal/archive_status").resolve(name + suffix);
+    }
+}

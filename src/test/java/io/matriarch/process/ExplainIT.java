@@ -176,8 +176,8 @@ class ExplainIT {
         PatientSql.run(primary.sql(), "select count(pg_logical_emit_message(false, 'test', repeat('x', " + MORE_THAN_ALLOWED + ")))");
         PatientSql.run(primary.sql(), "select pg_switch_wal()");
         running.awaitWrites();
-        running.await("the store knows how far the primary is", () -> primary.rest().get("/cluster").filter(reply -> reply.text().contains("\"lag\": 3")).isPresent()
-                || primary.rest().get("/cluster").filter(reply -> reply.text().matches("(?s).*\"lag\": \\d{7,}.*")).isPresent());
+        running.await("the store knows how far the primary is", () -> primary.rest().get("/cluster")
+                .filter(reply -> reply.text().matches("(?s)(.*\"lag\": \\d{7,}){2}.*")).isPresent());
         primary.killNode();
         String told = awaitWords(replicas.get(0), 2, "has NO PRIMARY", "maximum_lag_on_failover is 1048576", "start " + primary.name() + " if it is down");
         assertEquals(-1, told.indexOf("wait a few seconds"), told);

@@ -9,7 +9,6 @@ import io.matriarch.config.KeyFiles;
 import io.matriarch.config.RestApiConfig;
 import io.matriarch.config.ServerTls;
 import io.matriarch.harness.Needs;
-import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.tls.LogLines;
 import io.matriarch.tls.TestCertificates;
@@ -22,13 +21,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The REST API over TLS, asked with curl. */
 @Needs({Program.CURL, Program.OPENSSL})
-@Tag(Part.DEFAULT)
 class RestTlsIT {
 
     @TempDir

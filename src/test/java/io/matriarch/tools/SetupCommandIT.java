@@ -8,7 +8,6 @@ import io.matriarch.config.AgentConfig;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
-import io.matriarch.harness.Part;
 import io.matriarch.tls.TestCertificates;
 import io.matriarch.tools.drill.HaproxyProcess;
 import io.matriarch.tools.drill.ServerAccount;
@@ -22,12 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a whole cluster by one command. */
-@Tag(Part.DEFAULT)
 class SetupCommandIT {
 
     @TempDir

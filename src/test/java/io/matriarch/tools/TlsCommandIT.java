@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.harness.Needs;
-import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.tls.TestCertificates;
 import java.nio.file.Files;
@@ -14,13 +13,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All certificates of a cluster by one command, as OpenSSL sees them. */
 @Needs(Program.OPENSSL)
-@Tag(Part.DEFAULT)
 class TlsCommandIT {
 
     @TempDir

@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -78,11 +77,7 @@ class TranscriptIT {
     }
 
     private static String run(Path clients) throws Exception {
-        List<String> command = new ArrayList<>(List.of("bash", SCRIPT.toString(), clients.toString()));
-        if (Boolean.getBoolean("matriarch.test.long")) {
-            command.add("--perf");
-        }
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        ProcessBuilder builder = new ProcessBuilder("bash", SCRIPT.toString(), clients.toString()).redirectErrorStream(true);
         builder.environment().keySet().removeIf(k -> k.startsWith("PATRONI_") || k.startsWith("PG") || k.startsWith("ETCDCTL_"));
         Process process = builder.start();
         process.getOutputStream().close();

@@ -62,6 +62,8 @@ class CallbacksTest {
                 following().ended(FOLLOW, true).postgres(restarted(Situation.replica()))));
         cases.put("fenced", of("on_start primary, on_stop primary, on_role_change replica", leading(),
                 leading().lockedBy(B), following().postgres(CRASHED), following().postgres(restarted(Situation.replica()))));
+        cases.put("fenced by the guard before the agent noticed", of("on_start primary, on_stop primary, on_role_change replica", leading(),
+                leading().noHold().nobodyLeads().postgres(CRASHED), following().postgres(restarted(Situation.replica()))));
         Situation tried = following().postgres(CRASHED).failures(1, Situation.NOW);
         cases.put("crashed, and cannot start again", of("on_start primary, on_role_change demoted, on_role_change replica", leading(),
                 leading().postgres(CRASHED), leading().postgres(CRASHED).failures(1, Situation.NOW), tried, tried,

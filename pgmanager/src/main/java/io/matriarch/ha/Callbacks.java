@@ -64,7 +64,9 @@ final class Callbacks {
         }
         boolean clean = f.postgres().control().map(ControlData::clusterState).filter(state -> state.startsWith("shut down"))
                 .isPresent();
-        if (known.ending() || clean) {
+        // The agent and the guard both fence a primary that has lost its lock. The callback must not depend on which of them was first.
+        boolean fenced = known.role().equals(Optional.of(PostgresRole.PRIMARY)) && !f.holds() && !f.paused();
+        if (known.ending() || clean || fenced) {
             calls.add(new Call(CallbackAction.ON_STOP, known.role().orElse(PostgresRole.REPLICA)));
         }
         return known.withServer(Optional.empty()).withEnding(false).withRestarting(false);

@@ -90,7 +90,7 @@ class ReleasedFilesIT {
                 assertEquals("site_b", ask(site, "SELECT slot_name FROM pg_replication_slots"));
                 assertEquals(json.readTree(CONFIG), json.readTree(body(site, "/config")));
                 JsonNode history = json.readTree(body(site, "/history"));
-                assertEquals(start, history.size(), agent::errors);
+                assertEquals(1, history.size(), agent::errors); // neither start begins a timeline
                 assertEquals(json.readTree(FIRST_PROMOTION.formatted(PROMOTED_AT.get(release))), history.get(0));
                 List<JsonNode> events = json.readTree(body(site, "/events")).findParents("event");
                 for (String line : recordedEvents) {

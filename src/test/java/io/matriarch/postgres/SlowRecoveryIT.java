@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
 
 /** A recovery may take longer than every limit: what was replayed is not thrown away. */
 @Tag(Part.TIMING)
@@ -51,7 +52,8 @@ class SlowRecoveryIT {
 
     /**
      * The whole takes twice as long as {@code pg_ctl_timeout}, and a standstill half as long. Readers hold the replay up with their
-     * locks: a startup process that a signal stops may hold a lock of the server, and then nobody can log in.
+     * locks: a startup process that a signal stops may hold a lock of the server, and then nobody can log in. The readers' idle backends
+     * are stopped, so that the promotion cannot terminate them before the test resumes them.
      */
     @Test
     void aPromotionTakesTheTimeThatTheReplayNeeds() throws Exception {
@@ -69,6 +71,7 @@ class SlowRecoveryIT {
             List<Connection> readers = new ArrayList<>();
             for (int i = 0; i < STANDSTILLS; i++) {
                 readers.add(reading(b, "t" + i));
+                TestMember.signal("STOP", backendOf(readers.get(i)));
                 a.sql("TRUNCATE t" + i + "; INSERT INTO t" + i + " VALUES (" + i + ")");
             }
             String end = a.ask("SELECT pg_current_wal_flush_lsn()");
@@ -80,11 +83,16 @@ class SlowRecoveryIT {
                 long since = System.nanoTime();
                 TestMember.await("a standstill", () -> System.nanoTime() - since > STANDSTILL.toNanos());
                 assertFalse(promotion.isDone(), () -> "after a standstill: " + promotion.join());
+                TestMember.signal("CONT", backendOf(reader));
                 reader.close();
             }
             assertTrue(promotion.get(START.toSeconds(), TimeUnit.SECONDS).success(), () -> promotion.join().message());
             assertEquals("1", b.ask("SELECT count(*) FROM t" + (STANDSTILLS - 1)));
         }
+    }
+
+    private static long backendOf(Connection session) throws SQLException {
+        return session.unwrap(PGConnection.class).getBackendPID();
     }
 
     /** A session whose open transaction has read a table. */

@@ -8,7 +8,7 @@ public final class Part {
 
     /** Runs in {@code mvn verify}. The test is short, runs as any user, uses no network, and does not depend on elapsed time. */
     public static final String DEFAULT = "default";
-    /** A unit test that simulates many seeds. These tests share one JVM with the C2 JIT compiler, in {@code mvn verify}. */
+    /** A unit test that runs the simulation. These tests share one JVM with the C2 JIT compiler, in {@code mvn verify}. */
     public static final String SIMULATION = "simulation";
     /** Starts whole agents with the {@link LongLease}. Two such tests run in parallel. */
     public static final String CLUSTERS = "clusters";

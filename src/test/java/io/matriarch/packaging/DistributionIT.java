@@ -56,6 +56,7 @@ class DistributionIT {
     void whatAgentsCouldNotUseInTheFirstDynamicConfigurationIsAnError() throws Exception {
         Path file = temp.resolve("sample.yml");
         assertEquals(0, Shell.run(temp, Map.of(), List.of(BUILT + "/bin/patroni", "--generate-sample-config", file.toString())).code());
+        Files.writeString(file, Files.readString(file).replace(": /var/lib/", ": " + temp + "/")); // an ordinary user may not write there
         List<String> check = List.of(BUILT + "/bin/patroni", "--validate-config", "-i", file.toString());
         Shell.Outcome sample = Shell.run(temp, Map.of(), check);
         assertEquals(0, sample.code(), sample.output());

@@ -9,6 +9,7 @@ import io.matriarch.explain.Assessment.Outlook;
 import io.matriarch.explain.Assessment.Statement;
 import io.matriarch.explain.LeaderChange;
 import io.matriarch.explain.Truth;
+import io.matriarch.harness.Part;
 import io.matriarch.simulation.AssessmentTrial.Claim;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +19,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An assessment is true or unknown. {@code -Dmatriarch.truth.seeds=2000} runs more seeds. */
+@Tag(Part.SIMULATION)
 class AssessmentTruthTest {
 
     private static final int SEEDS = Integer.getInteger("matriarch.truth.seeds", 10);

@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.matriarch.ha.Closed;
 import io.matriarch.ha.SyncSettings;
+import io.matriarch.harness.Part;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A cluster gets a primary and all its replicas back although standbys accept no connections. */
+@Tag(Part.SIMULATION)
 class ClosedStandbyStoriesTest {
 
     private static final long HOUR = 3_600 * Options.SECOND;

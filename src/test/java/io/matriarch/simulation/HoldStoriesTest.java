@@ -3,15 +3,18 @@ package io.matriarch.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.Part;
 import io.matriarch.router.Routes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Somebody dies at each moment of a hold, and a router that has no clock to end it leads to a primary again. */
+@Tag(Part.SIMULATION)
 class HoldStoriesTest {
 
     private static final Duration FOR_EVER = Duration.ofDays(1);

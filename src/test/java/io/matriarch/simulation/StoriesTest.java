@@ -8,16 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.ha.Rule;
 import io.matriarch.ha.SyncSettings;
+import io.matriarch.harness.Part;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Things that happen to clusters, told one at a time. Invariants are checked after every event here too. */
+@Tag(Part.SIMULATION)
 class StoriesTest {
 
     @BeforeAll

@@ -239,8 +239,10 @@ class CutIT {
     private void backlog(long bytes) throws Exception {
         b.sql("SELECT pg_wal_replay_pause()");
         b.awaitStatus("paused", PostgresStatus::replayPaused);
-        a.sql("SET synchronous_commit = local; CREATE TABLE big AS SELECT repeat('x', 1000) FROM generate_series(1, "
-                + bytes / 1000 + ")");
+        a.sql("SET synchronous_commit = local; CREATE TABLE big (filler text)");
+        for (long written = 0; written < bytes; written += 32 * MIB) { // each statement has a timeout, the whole has none
+            a.sql("SET synchronous_commit = local; INSERT INTO big SELECT repeat('x', 1000) FROM generate_series(1, " + 32 * MIB / 1000 + ")");
+        }
         a.awaitStatus("b has it on disk", s -> s.replicas().stream().anyMatch(r -> r.flushed().equals(s.flushed())));
         PostgresStatus behind = b.look();
         assertTrue(behind.received().value() - behind.replayed().value() > bytes * 9 / 10);

@@ -72,6 +72,28 @@ class ClosedStandbyStoriesTest {
         }
     }
 
+    /** The transaction that keeps the standbys closed can commit only if one of them is synchronous. */
+    @ParameterizedTest
+    @EnumSource(names = {"PRIORITY", "QUORUM"})
+    void strictModeAcceptsAClosedStandbyIfNoOtherStreams(SyncSettings.Mode mode) {
+        try (Story story = new Story(4, Options.quiet().with(new SyncSettings(mode, true, 1, -1)))) {
+            story.pass(15);
+            List<Host> replicas = story.replicas();
+            beginBatch(story);
+            for (Host replica : replicas) { // one at a time, so that the Raft group keeps its majority
+                story.world().crash(replica);
+                story.pass(5);
+                story.world().boot(replica);
+                story.until("a closed standby", 90, () -> server(replica).closed() == Closed.CONSISTENT);
+            }
+            // An unmanaged standby with a member's name makes the primary choose its synchronous standbys again.
+            replicas.forEach(replica -> story.nemesis().disturbances().standIn(replica, story.world().now() + 20 * Options.SECOND));
+            story.pass(40);
+            long acknowledged = story.world().writers().acknowledged();
+            story.until("a commit", 30, () -> story.world().writers().acknowledged() > acknowledged);
+        }
+    }
+
     private static void beginBatch(Story story) {
         story.nemesis().disturbances().subtransactions(server(story.primary()), HOUR);
         story.pass(1);

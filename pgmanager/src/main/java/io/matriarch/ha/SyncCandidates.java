@@ -21,10 +21,19 @@ final class SyncCandidates {
     private SyncCandidates() {
     }
 
+    /**
+     * In strict mode a standby that streams but accepts no connections is the last resort. It opens only after a transaction has
+     * committed that would otherwise wait forever for a synchronous standby.
+     */
     static List<MemberName> of(Facts f) {
+        List<MemberName> running = inState(f, PostgresState.RUNNING);
+        return running.isEmpty() && f.settings().sync().strict() ? inState(f, PostgresState.STARTING) : running;
+    }
+
+    private static List<MemberName> inState(Facts f, PostgresState state) {
         Map<MemberName, Replica> connected = connected(f);
         Map<MemberName, Member> fit = new LinkedHashMap<>();
-        connected.keySet().forEach(name -> f.member(name).filter(SyncCandidates::isFit)
+        connected.keySet().forEach(name -> f.member(name).filter(member -> isFit(member, state))
                 .ifPresent(member -> fit.put(name, member)));
         fit.values().removeIf(member -> Optional.ofNullable(member.record().tags().get("replicatefrom"))
                 .map(String::valueOf).filter(from -> fit.keySet().stream().anyMatch(n -> n.value().equals(from))).isPresent());
@@ -54,8 +63,8 @@ final class SyncCandidates {
         return connected;
     }
 
-    private static boolean isFit(Member member) {
-        return member.record().state().equals(PostgresState.RUNNING.wire()) && !Tags.nosync(member.record().tags());
+    private static boolean isFit(Member member, PostgresState state) {
+        return member.record().state().equals(state.wire()) && !Tags.nosync(member.record().tags());
     }
 
     private static int rank(Replica row) {

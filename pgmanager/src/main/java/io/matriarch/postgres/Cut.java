@@ -24,8 +24,7 @@ final class Cut {
     private final CutFile file;
 
     /** What a cut works on. */
-    record Parts(DataDirectory dataDirectory, ConfigurationFiles files, ControlFile control, ServerProcess server, LocalSql sql,
-                 Programs programs) {
+    record Parts(DataDirectory dataDirectory, ConfigurationFiles files, ControlFile control, ServerProcess server, LocalSql sql) {
     }
 
     Cut(Parts parts, Supplier<ServerSettings> settings) {

@@ -113,7 +113,7 @@ public final class LocalPostgres implements Postgres {
                 new PredecessorWal(dataDirectory, sql, upstream -> new UpstreamServer(upstream, settings.get(), pgpass)),
                 () -> runner.running().map(Work::operation)), settings::get);
         facts = new PostgresFactFinder(settings::get, address::ordinary, programs, pgpass, this::isRunning, archiver::facts);
-        cut = new Cut(new Cut.Parts(dataDirectory, files, control, server, sql, programs), settings::get);
+        cut = new Cut(new Cut.Parts(dataDirectory, files, control, server, sql), settings::get);
     }
 
     /**

@@ -283,7 +283,7 @@ final class Formation implements AutoCloseable {
         Map<HostPort, String> objections = tell(Rpc.ACCEPT, charter, ACCEPT);
         own.ifPresent(o -> objections.put(server.address(), o));
         if (!objections.isEmpty()) {
-            LOG.info("Raft group '{}' is not founded yet: {}.", group,
+            LOG.info("Raft group '{}' has not formed yet: {}.", group,
                     objections.entrySet().stream().map(objection -> objection.getKey() + " (" + objection.getValue() + ")").collect(Collectors.joining(", ")));
             return;
         }

@@ -35,12 +35,14 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -58,6 +60,7 @@ import org.postgresql.PGConnection;
 class RouterIT {
 
     private LocalCluster cluster;
+    private NamespaceNetwork network;
     private Path psql;
     private Process alone;
     private String aloneAddress;
@@ -69,7 +72,8 @@ class RouterIT {
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
         psql = usual.binDir().resolve("psql");
         AgentLaunch launch = AgentLaunch.find(usual.account(), dir, text -> { });
-        cluster = RoutedCluster.create(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), launch, NamespaceNetwork.create(3), Replication.QUORUM, ""), true);
+        network = NamespaceNetwork.create(3);
+        cluster = RoutedCluster.create(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), launch, network, Replication.QUORUM, ""), true);
         cluster.agents().forEach(agent -> RoutedCluster.edit(agent, text -> text.replace("router: {", "router: {hold: 30s, ") + "tags: {site: " + agent.name() + "}\n"));
         cluster.startAll();
         List<Integer> ports = FreePorts.find(2);
@@ -214,6 +218,53 @@ class RouterIT {
             assertEquals("08006", hanging.join());
         } finally {
             cluster.heal(former);
+        }
+    }
+
+    @Test
+    void aRouterThatIsCutOffFromAllMembersClosesItsSessions() throws SQLException {
+        LocalAgent primary = primary();
+        LocalAgent isolated = cluster.agents().stream().filter(agent -> !agent.equals(primary)).findFirst().orElseThrow();
+        String router = isolated.site().host() + ":" + RoutedCluster.PRIMARY_PORT;
+        try (Connection sending = connect(router, ""); Connection waiting = connect(router, "")) {
+            sending.setNetworkTimeout(Runnable::run, 0);
+            waiting.setNetworkTimeout(Runnable::run, 0);
+            CompletableFuture<String> acknowledged = beside(() -> answer(waiting, "select pg_sleep(600)"));
+            await("the query runs", () -> answer(aloneAddress, "select count(*) from pg_stat_activity where wait_event = 'PgSleep'").equals("1"));
+            for (int other = 0; other < 3; other++) {
+                network.block(other, cluster.agents().indexOf(isolated));
+                network.block(cluster.agents().indexOf(isolated), other);
+            }
+            CompletableFuture<String> unacknowledged = beside(() -> answer(sending, "select 1"));
+            await("both sessions are closed", () -> acknowledged.isDone() && unacknowledged.isDone());
+            assertEquals(List.of("08006", "08006"), List.of(acknowledged.join(), unacknowledged.join()));
+        } finally {
+            network.unblock();
+            assertEquals("t", answer(aloneAddress, "select bool_and(pg_terminate_backend(pid)) is not false from pg_stat_activity where wait_event = 'PgSleep'"));
+        }
+    }
+
+    @Test
+    void clientsThatArriveDuringADrainLongerThanTheHoldAreAllServed() throws Exception {
+        LocalAgent former = primary();
+        String router = former.site().host() + ":" + RoutedCluster.PRIMARY_PORT;
+        RoutedCluster.edit(former, text -> text.replace("hold: 30s", "hold: 4s"));
+        former.rest().post("/reload", Map.of());
+        try (Connection direct = connect(former.site().host() + ":" + former.site().postgresPort(), "")) {
+            assertEquals("done", answer(direct, "begin"));
+            CompletableFuture<String> switchover = beside(() -> type("switchover", "--drain", "100", "--force"));
+            await("the hold", () -> shows(former, "servers", 0));
+            List<CompletableFuture<String>> clients = new ArrayList<>();
+            for (int i = 0; i < 200; i++) {
+                clients.add(beside(() -> answer(router, "select host(inet_server_addr()) from pg_sleep(1)")));
+                Thread.sleep(35);
+            }
+            assertEquals("done", answer(direct, "commit"));
+            assertTrue(switchover.join().contains("Successfully switched over"));
+            assertEquals(Map.of(primary().site().host(), 200L), clients.stream().collect(Collectors.groupingBy(CompletableFuture::join, Collectors.counting())));
+        } finally {
+            RoutedCluster.edit(former, text -> text.replace("hold: 4s", "hold: 30s"));
+            former.rest().post("/reload", Map.of());
         }
     }
 

@@ -19,6 +19,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -175,6 +176,104 @@ class RouterTest {
         assertEquals(1, router.counts().refusals(Refusal.MAX_CONNECTIONS));
         leads("b", 7, server.getLocalPort());
         assertEquals("", rest(client) + rest(accepted));
+    }
+
+    @Test
+    void aHalfClosedClientGetsItsAnswer() throws IOException {
+        leads("a", 1, server.getLocalPort());
+        Socket client = client();
+        client.getOutputStream().write('q');
+        client.shutdownOutput();
+        try (Socket accepted = patient(server.accept())) {
+            assertEquals("q", rest(accepted));
+            accepted.getOutputStream().write('a');
+        }
+        assertEquals("a", rest(client));
+        assertTrue(Wait.until(() -> router.counts().open(Port.PRIMARY) == 0, LONG));
+    }
+
+    @Test
+    void theSessionOfAClosedClientEndsWhenTheServerKeepsSending() throws IOException {
+        leads("a", 1, server.getLocalPort());
+        client().close();
+        Socket accepted = patient(server.accept());
+        assertEquals("", rest(accepted));
+        assertThrows(IOException.class, () -> {
+            while (true) {
+                accepted.getOutputStream().write(new byte[1024]);
+            }
+        });
+    }
+
+    private void replica(String leader, String member, ServerSocket socket) {
+        router.route(new Routes(Choice.none(""), new Choice(List.of(new Routes.Target(member, (InetSocketAddress) socket.getLocalSocketAddress(), HERE)), ""),
+                Optional.of(leader), 1, Set.of("a", "b", "c")));
+    }
+
+    private void openReplicaPort() throws IOException {
+        RouterConfig config = router.config();
+        router.reconfigure(new RouterConfig(config.listen(), Optional.of(new HostPort(HERE.getHostAddress(), ports.get(1))), LONG, config.allow(),
+                config.filter(), config.limits(), List.of(), Optional.empty()));
+    }
+
+    private Socket reader() throws IOException {
+        return patient(new Socket(HERE, ports.get(1)));
+    }
+
+    @Test
+    void aSessionOfTheReplicaPortEndsWhenItsMemberLeads() throws IOException {
+        openReplicaPort();
+        replica("a", "b", server);
+        Socket reader = reader();
+        Socket accepted = patient(server.accept());
+        replica("c", "a", listen(0));
+        assertJoined(reader, accepted);
+        replica("b", "a", listen(0));
+        assertEquals("", rest(reader));
+    }
+
+    @Test
+    void aCancelRequestReachesEveryReplicaOnWhichItsClientHasASession() throws IOException {
+        openReplicaPort();
+        ServerSocket second = listen(0);
+        replica("a", "b", server);
+        assertJoined(reader(), patient(server.accept()));
+        replica("a", "c", second);
+        Socket later = reader();
+        later.getOutputStream().write('s');
+        assertEquals('s', patient(second.accept()).getInputStream().read());
+        assertCancelReaches(ports.get(1), server, second);
+    }
+
+    @Test
+    void aHoldDoesNotDelayACancelRequest() throws IOException {
+        leads("a", 1, server.getLocalPort());
+        assertJoined(client(), patient(server.accept()));
+        router.route(Routes.NONE);
+        assertCancelReaches(ports.get(0), server);
+    }
+
+    private void assertCancelReaches(int port, ServerSocket... servers) throws IOException {
+        byte[] request = ByteBuffer.allocate(16).putInt(16).putInt(80877102).putInt(4711).putInt(42).array();
+        Socket cancel = patient(new Socket(HERE, port));
+        cancel.getOutputStream().write(request);
+        for (ServerSocket one : servers) {
+            try (Socket accepted = patient(one.accept())) {
+                assertArrayEquals(request, accepted.getInputStream().readNBytes(request.length));
+            }
+        }
+        assertEquals("", rest(cancel));
+    }
+
+    @Test
+    void aLongDrainExtendsTheWait() throws IOException {
+        router.reconfigure(config(ports.get(0), Duration.ofNanos(1), "127.0.0.1"));
+        router.route(new Routes(Choice.none(""), Choice.none(""), Optional.of("a"), 1, Set.of("a", "b"), LONG));
+        Socket client = client();
+        awaitWaiting(1);
+        router.route(Routes.NONE);
+        leads("b", 2, server.getLocalPort());
+        assertJoined(client, patient(server.accept()));
     }
 
     @Test

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.harness.Part;
 import io.matriarch.router.Routes;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -33,6 +35,25 @@ class HoldStoriesTest {
         for (int tenths = 0; tenths < 10; tenths++) {
             play(blow, true, tenths);
             play(blow, false, tenths);
+        }
+    }
+
+    @Test
+    void aRouterWhoseOwnHoldHasExpiredDoesNotLeadIntoTheStoppingPrimary() {
+        try (Story story = new Story(1, PlantedBug.guarded(Options.quiet()))) {
+            SimulatedRouter router = new SimulatedRouter();
+            Host primary = story.primary();
+            story.nemesis().operator().switchover(Optional.of(story.replicas().get(0).name()));
+            story.until("the hold", 5, () -> {
+                router.ask(story.world());
+                return router.primary(story.world(), FOR_EVER).targets().isEmpty();
+            });
+            story.until("the new primary", 20, () -> {
+                router.ask(story.world());
+                List<Routes.Target> targets = router.primary(story.world(), Duration.ZERO).targets();
+                assertTrue(targets.stream().noneMatch(target -> target.member().equals(primary.name().value())), story::journal);
+                return !targets.isEmpty();
+            });
         }
     }
 

@@ -6,11 +6,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpHeaderValue;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -25,13 +25,13 @@ final class RoutePolls extends Handler.Wrapper {
     static final String NAME = "route";
 
     private static final Duration LONGEST = Duration.ofSeconds(2);
-    /** Half of the server's connections; the others stay for health checks. */
+    /** Half of the server's connections; the others stay for health checks. Beyond this number, a waiting request is answered early. */
     private static final int MOST = 512;
 
     private final RestPorts ports;
     private final AtOnceReplies replies;
     private final HbaCache hba;
-    private final Set<Poll> waiting = ConcurrentHashMap.newKeySet();
+    private final FairSlots<Poll> waiting = new FairSlots<>(MOST);
     /** Begun with the first router; one of the two may be reading {@code pg_hba.conf}. */
     private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(2, task -> {
         Thread thread = new Thread(task, "rest-route");
@@ -60,13 +60,12 @@ final class RoutePolls extends Handler.Wrapper {
         if (!("/" + NAME).equals(request.getHttpURI().getPath()) || !request.getMethod().equals("GET")) {
             return super.handle(request, response, callback);
         }
-        if (waiting.size() >= MOST) {
-            replies.send(Reply.errorPage(503, "Service Unavailable", "More than " + MOST + " routers ask this member"), response, callback);
-            return true;
-        }
         Poll poll = new Poll(Query.parse(request.getHttpURI().getQuery()),
                 ((InetSocketAddress) request.getConnectionMetaData().getRemoteSocketAddress()).getAddress(), response, callback, ports.ticker().now());
-        waiting.add(poll);
+        waiting.add(poll.client, poll).ifPresent(displaced -> {
+            displaced.response.getHeaders().put(HttpHeader.CONNECTION, HttpHeaderValue.CLOSE);
+            send(displaced, report(displaced));
+        });
         var unused = threads.schedule(() -> answer(poll, true), LONGEST.toMillis(), TimeUnit.MILLISECONDS);
         answer(poll, false);
         return true;
@@ -74,22 +73,29 @@ final class RoutePolls extends Handler.Wrapper {
 
     private void changed() {
         if (!waiting.isEmpty()) {
-            threads.execute(() -> waiting.forEach(poll -> answer(poll, false)));
+            threads.execute(() -> waiting.all().forEach(poll -> answer(poll, false)));
         }
     }
 
     private void answer(Poll poll, boolean overdue) {
-        if (!waiting.contains(poll)) {
+        if (!waiting.contains(poll.client, poll)) {
             return;
         }
-        Tick now = ports.ticker().now();
-        Optional<RouteReport> report = ports.board().read()
-                .map(status -> RouteRules.report(ports.scope(), status, now, poll.query.parameters(), poll.client, hba.get(now)));
+        Optional<RouteReport> report = report(poll);
         boolean news = report.filter(present -> !poll.query.get("known").equals(Optional.of(present.tag()))).isPresent();
-        if ((news || overdue) && waiting.remove(poll)) {
-            replies.send(report.map(present -> Reply.jsonText(200, present.json())).orElseGet(() -> Reply.text(503, "the agent is still starting")),
-                    poll.response, poll.callback);
+        if ((news || overdue) && waiting.remove(poll.client, poll)) {
+            send(poll, report);
         }
+    }
+
+    private Optional<RouteReport> report(Poll poll) {
+        Tick now = ports.ticker().now();
+        return ports.board().read().map(status -> RouteRules.report(ports.scope(), status, now, poll.query.parameters(), poll.client, hba.get(now)));
+    }
+
+    private void send(Poll poll, Optional<RouteReport> report) {
+        replies.send(report.map(present -> Reply.jsonText(200, present.json())).orElseGet(() -> Reply.text(503, "the agent is still starting")),
+                poll.response, poll.callback);
     }
 
     @Override

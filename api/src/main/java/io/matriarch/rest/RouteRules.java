@@ -1,15 +1,19 @@
 package io.matriarch.rest;
 
+import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.RouteReport;
 import io.matriarch.config.HbaRules;
 import io.matriarch.config.Network;
+import io.matriarch.ha.LongTaskStatus;
+import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.NodeStatus;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,14 +43,28 @@ public final class RouteRules {
         Query query = new Query(asked);
         Optional<InetAddress> from = query.get("from").flatMap(Network::parse).map(Network::address);
         Optional<String> open = hba.flatMap(rules -> Stream.concat(from.stream(), Stream.of(client).filter(address -> !address.isLoopbackAddress()))
-                .flatMap(address -> rules.passwordless(address).map(rule -> "line " + rule.line() + " of its pg_hba.conf lets " + address.getHostAddress()
-                        + " in by " + rule.method()).stream()).findFirst());
+                .flatMap(address -> rules.passwordless(address).map(rule -> admits(rule, address)).stream()).findFirst());
+        Optional<Duration> drain = drain(status, now);
         PostgresStatus postgres = status.postgres();
         boolean primary = passes("/primary", query, status, now) && postgres.alive() && postgres.role() == PostgresRole.PRIMARY
-                && SERVING.contains(postgres.state());
+                && SERVING.contains(postgres.state()) && drain.isEmpty();
         return RouteReport.of(scope, me.value(), lead(status, now, primary), members, new RouteReport.Server(
                 status.cluster().flatMap(view -> view.member(me)).flatMap(member -> member.record().connUrl()), primary,
-                passes("/replica", query, status, now), query.get("from").filter(text -> from.isPresent() && hba.isPresent()), open));
+                passes("/replica", query, status, now), query.get("from").filter(text -> from.isPresent() && hba.isPresent()), open, drain));
+    }
+
+    private static String admits(HbaRules.Rule rule, InetAddress address) {
+        boolean certain = rule.exact() || rule.networks().contains(Network.of(address));
+        return "line " + rule.line() + " of its pg_hba.conf " + (certain ? "lets " : "names hosts that cannot be resolved, and may let ") + address.getHostAddress()
+                + " in by " + rule.method();
+    }
+
+    /** A router stops honoring a hold after {@code router.hold}, so the member that is stopping must itself report that it takes no clients. */
+    private static Optional<Duration> drain(NodeStatus status, Tick now) {
+        boolean held = status.freshCluster(now).filter(ClusterView::isHeld).flatMap(ClusterView::leader)
+                .filter(lock -> lock.holder().equals(status.settings().me())).isPresent();
+        return status.task().filter(task -> held && task.isRunning()).map(LongTaskStatus::operation).flatMap(operation ->
+                operation instanceof Operation.Stop stop ? stop.drain() : operation instanceof Operation.Restart restart ? restart.drain() : Optional.empty());
     }
 
     private static boolean passes(String check, Query query, NodeStatus status, Tick now) {

@@ -30,6 +30,8 @@ public final class MemberPolls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberPolls.class);
     private static final Duration PATIENCE = Duration.ofSeconds(4);
     private static final Duration RETRY = Duration.ofMillis(250);
+    /** A member with too many waiting requests answers early, without news. */
+    private static final Duration SHORTEST_POLL = Duration.ofMillis(25);
     private static final Duration RESOLVED = Duration.ofSeconds(10);
     private static final Duration UNNAMED = Duration.ofMinutes(1);
     private static final int MOST_MEMBERS = 64;
@@ -140,11 +142,15 @@ public final class MemberPolls implements AutoCloseable {
         private void run() {
             try {
                 while (isWanted(this)) {
+                    Tick earliestRepeat = ticker.now().plus(SHORTEST_POLL);
+                    Optional<String> known = last.map(RouteReport::tag);
                     Optional<String> failure = ask();
                     if (failure.isPresent()) {
                         complain(failure.map(why -> "no route from " + api + ": " + why));
                         last = Optional.empty();
                         Thread.sleep(RETRY.toMillis());
+                    } else if (known.equals(last.map(RouteReport::tag)) && ticker.now().isBefore(earliestRepeat)) {
+                        Thread.sleep(SHORTEST_POLL.toMillis());
                     }
                     calls.renew();
                 }

@@ -17,6 +17,9 @@ final class Relay implements Worker.Ready {
     private Relay other;
     /** Still to be written to this socket; null when nothing is. */
     private ByteBuffer unsent;
+    private boolean client;
+    /** The client has shut down its sending side, and may still wait for an answer. */
+    private boolean halfClosed;
 
     private Relay(Worker worker, SocketChannel socket, Runnable end) {
         this.worker = worker;
@@ -24,9 +27,10 @@ final class Relay implements Worker.Ready {
         this.end = end;
     }
 
-    /** Begins to move bytes both ways; {@code end} is called when either side has closed. */
+    /** Begins to move bytes both ways; {@code end} is called when the server has closed its side, or when either socket fails. */
     static Relay between(Worker worker, SocketChannel client, SocketChannel server, Runnable end) {
         Relay one = new Relay(worker, client, end);
+        one.client = true;
         one.other = new Relay(worker, server, end);
         one.other.other = one;
         one.await();
@@ -42,12 +46,18 @@ final class Relay implements Worker.Ready {
             key.interestOps(events());
             other.await();
         }
-        if (other.unsent != null || (ready & SelectionKey.OP_READ) == 0) {
+        if (halfClosed || other.unsent != null || (ready & SelectionKey.OP_READ) == 0) {
             return;
         }
         ByteBuffer bytes = worker.buffer();
         if (socket.read(bytes) < 0) {
-            end.run();
+            if (client) {
+                halfClosed = true;
+                key.interestOps(events());
+                other.socket.shutdownOutput();
+            } else {
+                end.run();
+            }
         } else if (!other.write(bytes.flip())) {
             other.unsent = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
             worker.backlog(other.unsent.capacity());
@@ -57,17 +67,20 @@ final class Relay implements Worker.Ready {
     }
 
     /** Whether nothing is left to write. */
-    private boolean write(ByteBuffer bytes) {
+    private boolean write(ByteBuffer bytes) throws IOException {
         try {
             socket.write(bytes);
             return !bytes.hasRemaining();
         } catch (IOException closed) {
+            if (halfClosed) {
+                throw closed; // this socket is not read again
+            }
             return true; // the next read of this socket ends the session, after the last words of a server that has said why
         }
     }
 
     private int events() {
-        return (other.unsent == null ? SelectionKey.OP_READ : 0) | (unsent == null ? 0 : SelectionKey.OP_WRITE);
+        return (other.unsent == null && !halfClosed ? SelectionKey.OP_READ : 0) | (unsent == null ? 0 : SelectionKey.OP_WRITE);
     }
 
     private void await() {

@@ -1,5 +1,6 @@
 package io.matriarch.router;
 
+import io.matriarch.cluster.DrainTime;
 import io.matriarch.cluster.RouteReport;
 import io.matriarch.ha.Tick;
 import io.matriarch.router.Routes.Choice;
@@ -61,7 +62,14 @@ public final class RouteTable {
         RouteReport.Lead lead = newest.get().lead();
         Set<String> members = newest.get().members().keySet();
         return new Routes(primary(lead, now, longestHold), replicas(fresh.stream().filter(one -> one.report.server().replica()
-                && members.contains(one.report.name()) && !lead.leader().equals(Optional.of(one.report.name()))).toList()), lead.leader(), lead.epoch(), members);
+                && members.contains(one.report.name()) && !lead.leader().equals(Optional.of(one.report.name()))).toList()), lead.leader(), lead.epoch(), members,
+                longestHold.isZero() ? Duration.ZERO : extraWait(lead));
+    }
+
+    /** {@code router.hold} allows for the default drain, so a longer drain extends the wait by the difference. */
+    private Duration extraWait(RouteReport.Lead lead) {
+        return lead.leader().filter(name -> lead.hold().isPresent()).map(heard::get).flatMap(leader -> leader.report.server().drain())
+                .map(drain -> drain.minus(DrainTime.USUAL)).filter(extra -> !extra.isNegative()).orElse(Duration.ZERO);
     }
 
     private Choice primary(RouteReport.Lead lead, Tick now, Duration longestHold) {
@@ -80,7 +88,8 @@ public final class RouteTable {
         if (leader == null) {
             return Choice.none(name + " leads, and its REST API does not answer this router");
         }
-        return leader.report.server().primary() ? leader.way : Choice.none(name + " leads, and takes no writes");
+        RouteReport.Server server = leader.report.server();
+        return server.primary() ? leader.way : Choice.none(name + (server.drain().isPresent() ? " is about to stop or to restart" : " leads, and takes no writes"));
     }
 
     private static Choice replicas(List<Heard> fit) {

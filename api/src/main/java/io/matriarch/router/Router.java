@@ -3,11 +3,13 @@ package io.matriarch.router;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.RouterConfig;
+import io.matriarch.dcs.Background;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.Ticker;
 import io.matriarch.router.RouterCounts.Refusal;
 import io.matriarch.router.Routes.Port;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.nio.channels.SocketChannel;
@@ -16,8 +18,10 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoop;
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
@@ -35,12 +39,17 @@ public final class Router implements AutoCloseable {
     /** Clients never get these descriptors: the agent needs them to keep its lock. */
     private static final int RESERVED_FILES = 2048;
     private static final Duration LINGER = Duration.ofSeconds(2);
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
+    /** The {@link ReleaseQueue}s of all workers together release this many clients more than their recent peak at once. */
+    private static final int SPARE_SESSIONS = 8;
 
     private final Ticker ticker;
     private final NioEventLoopGroup loops;
     private final List<Worker> workers = new ArrayList<>();
     private final Map<Port, Listener> listeners = new EnumMap<>(Port.class);
     private final RouterCounts counts = new RouterCounts();
+    private final CancelRequests cancelRequests = new CancelRequests();
+    private final Background.Repetition sweeps;
     private final long mostByFiles = mostByFiles();
     /** Routers on the hosts of applications all see the same client address, and are to choose different replicas. */
     private final long salt;
@@ -53,7 +62,21 @@ public final class Router implements AutoCloseable {
         this.salt = salt;
         loops = new NioEventLoopGroup(Math.max(1, Math.min(MOST_THREADS, Runtime.getRuntime().availableProcessors() / 2)), new DefaultThreadFactory(THREADS, true));
         loops.setIoRatio(100);
-        loops.forEach(loop -> workers.add(new Worker((NioEventLoop) loop)));
+        loops.forEach(loop -> workers.add(new Worker((NioEventLoop) loop, ticker, SPARE_SESSIONS / loops.executorCount())));
+        sweeps = Background.repeat(LOG, "check the router's sessions", SWEEP_INTERVAL, this::sweep);
+    }
+
+    /** Samples the number of sessions, and closes those whose server no longer acknowledges data. */
+    private void sweep() {
+        workers.forEach(worker -> worker.execute(() -> Stream.of(Port.values()).map(worker::releaser).forEach(Releaser::sample)));
+        try {
+            Set<DeadConnections.Ends> dead = counts.open(Port.PRIMARY) + counts.open(Port.REPLICAS) == 0 ? Set.of() : DeadConnections.find();
+            if (!dead.isEmpty()) {
+                workers.forEach(worker -> worker.execute(() -> worker.each(session -> session.closeIfAmong(dead))));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**
@@ -143,7 +166,7 @@ public final class Router implements AutoCloseable {
             counts.opened(port, 1);
             nextWorker = (nextWorker + 1) % workers.size();
             Worker worker = workers.get(nextWorker);
-            worker.execute(new Session(this, worker, port, client, salt + from.hashCode())::begin);
+            worker.execute(new Session(this, worker, new CancelRequests.Client(port, from), client, salt + from.hashCode())::begin);
         }
     }
 
@@ -163,6 +186,10 @@ public final class Router implements AutoCloseable {
 
     public RouterConfig config() {
         return config;
+    }
+
+    CancelRequests cancelRequests() {
+        return cancelRequests;
     }
 
     Tick now() {
@@ -190,6 +217,7 @@ public final class Router implements AutoCloseable {
     /** Ends all sessions. */
     @Override
     public synchronized void close() {
+        sweeps.close();
         closeListeners();
         workers.forEach(worker -> worker.execute(() -> worker.each(Session::close)));
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);

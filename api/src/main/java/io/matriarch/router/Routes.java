@@ -2,6 +2,7 @@ package io.matriarch.router;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -14,8 +15,13 @@ import java.util.stream.Collectors;
  *
  * @param leader  who holds the leader lock, whether or not it serves
  * @param members all that the store knows of
+ * @param extraWait how much longer than {@code router.hold} clients of the primary wait, because of a long drain
  */
-public record Routes(Choice primary, Choice replicas, Optional<String> leader, long epoch, Set<String> members) {
+public record Routes(Choice primary, Choice replicas, Optional<String> leader, long epoch, Set<String> members, Duration extraWait) {
+
+    public Routes(Choice primary, Choice replicas, Optional<String> leader, long epoch, Set<String> members) {
+        this(primary, replicas, leader, epoch, members, Duration.ZERO);
+    }
 
     /** Before any member has answered. */
     public static final Routes NONE = new Routes(Choice.none("no member answers"), Choice.none("no member answers"), Optional.empty(), 0, Set.of());
@@ -62,6 +68,7 @@ public record Routes(Choice primary, Choice replicas, Optional<String> leader, l
 
     /** Whether a session that began under an epoch is to be closed. A holder that only changes its lease gets a new epoch, too, and keeps them. */
     boolean ends(Port port, String member, long since) {
-        return leader.isPresent() && (port == Port.PRIMARY ? epoch > since && !leader.get().equals(member) : !members.contains(member));
+        return leader.isPresent() && (port == Port.PRIMARY ? epoch > since && !leader.get().equals(member)
+                : leader.get().equals(member) || !members.contains(member));
     }
 }

@@ -12,26 +12,41 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import jdk.net.ExtendedSocketOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * One client. Nothing is read from it before a server has accepted, so it can wait, and be led to another server, without noticing. The thread
+ * One client. It is sent nothing before a server has accepted, so it can wait, and be led to another server, without noticing. The thread
  * of its worker alone.
  */
 final class Session {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Session.class);
     private static final Duration TO_CONNECT = Duration.ofSeconds(3);
     private static final Duration RETRY = Duration.ofMillis(50);
     private static final Duration TO_READ_ERROR = Duration.ofSeconds(1);
-    /** A peer that is gone without a word is noticed after a minute. */
-    private static final int KEEPALIVE_SECONDS = 15;
+    private static final Duration TO_READ_FIRST_PACKET = Duration.ofMillis(100);
+    /** A silent client is disconnected after a minute. */
+    private static final int CLIENT_KEEPALIVE_SECONDS = 15;
+    /** The client of a silent server is disconnected after 24 s. */
+    private static final int SERVER_KEEPALIVE_SECONDS = 6;
     private static final int KEEPALIVE_PROBES = 3;
 
-    private enum State { NEW, WAITING, CONNECTING, RELAYING, REFUSED, CLOSED }
+    private enum State {
+        NEW, WAITING, CONNECTING, RELAYING, REFUSED, CLOSED;
+
+        boolean usesServer() {
+            return this == CONNECTING || this == RELAYING;
+        }
+    }
 
     private final Router router;
     private final Worker worker;
     private final Port port;
+    private final CancelRequests.Client origin;
     private final SocketChannel client;
     private final long affinity;
     private final Tick arrived;
@@ -40,14 +55,19 @@ final class Session {
     private SocketChannel server;
     private Target target;
     private Relay relay;
+    private DeadConnections.Ends ends;
+    /** What has been read from the client before a server accepted; null if nothing. */
+    private ByteBuffer firstPacket;
+    private Duration extraWait = Duration.ZERO;
     private long epoch;
     private int failures;
 
     /** The affinity is the same for all connections of one client. */
-    Session(Router router, Worker worker, Port port, SocketChannel client, long affinity) {
+    Session(Router router, Worker worker, CancelRequests.Client origin, SocketChannel client, long affinity) {
         this.router = router;
         this.worker = worker;
-        this.port = port;
+        this.port = origin.port();
+        this.origin = origin;
         this.client = client;
         this.affinity = affinity;
         this.arrived = router.now();
@@ -56,36 +76,83 @@ final class Session {
     void begin() {
         worker.sessions().add(this);
         try {
-            prepare(client);
+            prepare(client, CLIENT_KEEPALIVE_SECONDS);
         } catch (IOException gone) {
             close();
             return;
         }
-        route();
+        Set<Target> inUse = router.cancelRequests().serversOf(origin);
+        List<Target> targets = router.routes().of(port).targets();
+        if (inUse.isEmpty() || (targets.size() == 1 && targets.containsAll(inUse))) {
+            route();
+        } else { // a cancel request might not be routed to its session
+            cancelTimer = worker.after(TO_READ_FIRST_PACKET, this::route);
+            worker.await(client, SelectionKey.OP_READ, this::readFirstPacket, this::close);
+        }
     }
 
-    private static void prepare(SocketChannel socket) throws IOException {
+    private void readFirstPacket(SelectionKey key) throws IOException {
+        key.interestOps(0);
+        ByteBuffer packet = ByteBuffer.allocate(CancelRequests.MAX_LENGTH);
+        if (client.read(packet) < 0) {
+            close();
+        } else if (CancelRequests.isCancelRequest(packet.flip())) {
+            enter(State.NEW);
+            leaveServer();
+            CancelRequests.send(worker, packet, router.cancelRequests().serversOf(origin), this::close);
+        } else {
+            firstPacket = packet;
+            if (state == State.NEW) {
+                route();
+            }
+        }
+    }
+
+    private static void prepare(SocketChannel socket, int keepaliveSeconds) throws IOException {
         socket.configureBlocking(false);
         socket.setOption(StandardSocketOptions.TCP_NODELAY, true).setOption(StandardSocketOptions.SO_KEEPALIVE, true)
-                .setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS).setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_SECONDS)
+                .setOption(ExtendedSocketOptions.TCP_KEEPIDLE, keepaliveSeconds).setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, keepaliveSeconds)
                 .setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, KEEPALIVE_PROBES);
     }
 
     /** The routes are others now. */
     void rerouted() {
         Routes routes = router.routes();
-        if (state == State.WAITING || (state == State.CONNECTING && !routes.of(port).targets().contains(target))) {
+        if (state == State.WAITING) {
+            retry();
+        } else if (state == State.CONNECTING && !routes.of(port).targets().contains(target)) {
             route();
         } else if (state == State.RELAYING && routes.ends(port, target.member(), epoch)) {
             close();
         }
     }
 
-    private void route() {
+    void closeIfAmong(Set<DeadConnections.Ends> dead) {
+        if (state == State.RELAYING && dead.contains(ends)) {
+            LOG.warn("router: closing a session of {}: {} does not acknowledge its data; check the network between them", origin.address().getHostAddress(),
+                    target.member());
+            close();
+        }
+    }
+
+    /** A session that has waited connects when it is its turn; {@code router.hold} no longer limits that wait. */
+    private void retry() {
+        if (router.routes().of(port).targets().isEmpty()) {
+            route();
+        } else {
+            stopTimer();
+            worker.releaser(port).add(this, arrived);
+        }
+    }
+
+    void route() {
         leaveServer();
         Routes routes = router.routes();
         Routes.Choice choice = routes.of(port);
         if (choice.targets().isEmpty()) {
+            if (port == Port.PRIMARY && routes.extraWait().compareTo(extraWait) > 0) {
+                extraWait = routes.extraWait();
+            }
             hold(choice.whyNone(), patience());
             return;
         }
@@ -94,7 +161,7 @@ final class Session {
         epoch = routes.epoch();
         try {
             server = SocketChannel.open();
-            prepare(server);
+            prepare(server, SERVER_KEEPALIVE_SECONDS);
             server.connect(target.address());
             cancelTimer = worker.after(TO_CONNECT, () -> failed("no answer"));
             connected();
@@ -112,7 +179,12 @@ final class Session {
             } else if (!((InetSocketAddress) server.getLocalAddress()).getAddress().equals(target.source())) {
                 failed("this machine goes there from another address than the one that was compared with pg_hba.conf");
             } else {
+                ends = new DeadConnections.Ends((InetSocketAddress) server.getLocalAddress(), target.address());
                 enter(State.RELAYING);
+                if (firstPacket != null && server.write(firstPacket.duplicate()) < firstPacket.limit()) {
+                    throw new IOException("the send buffer of a new socket is full");
+                }
+                firstPacket = null;
                 relay = Relay.between(worker, client, server, this::close);
             }
         } catch (IOException e) {
@@ -127,7 +199,7 @@ final class Session {
     }
 
     private Duration patience() {
-        return arrived.plus(router.config().hold()).since(router.now());
+        return arrived.plus(router.config().hold()).plus(extraWait).since(router.now());
     }
 
     private void hold(String why, Duration nextTry) {
@@ -137,7 +209,7 @@ final class Session {
             refuse(Refusal.MAX_WAITING, "router.max_waiting connections wait already: " + why);
         } else {
             enter(State.WAITING);
-            cancelTimer = worker.after(nextTry, this::route);
+            cancelTimer = worker.after(nextTry, this::retry);
         }
     }
 
@@ -185,12 +257,25 @@ final class Session {
         }
     }
 
-    private void enter(State next) {
+    private void stopTimer() {
         if (cancelTimer != null) {
             cancelTimer.run();
             cancelTimer = null;
         }
-        router.counts().waits(port, (next == State.WAITING ? 1 : 0) - (state == State.WAITING ? 1 : 0));
+    }
+
+    private void enter(State next) {
+        stopTimer();
+        worker.releaser(port).remove(this);
+        worker.releaser(port).countActive(change(state.usesServer(), next.usesServer()));
+        router.counts().waits(port, change(state == State.WAITING, next == State.WAITING));
+        if (state == State.RELAYING || next == State.RELAYING) {
+            router.cancelRequests().countSession(origin, target, change(state == State.RELAYING, next == State.RELAYING));
+        }
         state = next;
+    }
+
+    private static int change(boolean before, boolean after) {
+        return (after ? 1 : 0) - (before ? 1 : 0);
     }
 }

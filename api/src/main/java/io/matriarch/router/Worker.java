@@ -1,13 +1,17 @@
 package io.matriarch.router;
 
+import io.matriarch.loop.Ticker;
+import io.matriarch.router.Routes.Port;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -32,6 +36,7 @@ final class Worker {
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER);
     /** In the order of their arrival, in which they are let go after a hold. */
     private final Set<Session> sessions = new LinkedHashSet<>();
+    private final Map<Port, Releaser> releasers = new EnumMap<>(Port.class);
     private long backlog;
 
     /** What is done when a socket is ready. */
@@ -39,8 +44,16 @@ final class Worker {
         void on(SelectionKey key) throws IOException;
     }
 
-    Worker(NioEventLoop loop) {
+    /** @param spare see {@link ReleaseQueue} */
+    Worker(NioEventLoop loop, Ticker ticker, int spare) {
         this.loop = loop;
+        for (Port port : Port.values()) {
+            releasers.put(port, new Releaser(this, ticker, spare));
+        }
+    }
+
+    Releaser releaser(Port port) {
+        return releasers.get(port);
     }
 
     void execute(Runnable task) {

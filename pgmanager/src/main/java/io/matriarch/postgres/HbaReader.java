@@ -15,7 +15,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -29,13 +31,21 @@ final class HbaReader {
     private static final Duration QUESTION = Duration.ofSeconds(2);
     /** The options are not read: those of LDAP and RADIUS have passwords in them. */
     private static final String RULES = """
-            SELECT extract(epoch FROM pg_conf_load_time()), error IS NOT NULL OR type IS NULL, line_number, type, database, user_name, address, netmask,
+            SELECT extract(epoch FROM pg_conf_load_time()), error IS NOT NULL, line_number, type, database, user_name, address, netmask,
                    auth_method, EXISTS (SELECT FROM unnest(options) AS o WHERE o ~ '^clientcert=(verify|true|1)')
             FROM pg_hba_file_rules""";
     private static final List<Network> EVERYWHERE = Stream.of("0.0.0.0/0", "::/0").map(text -> Network.parse(text).orElseThrow()).toList();
 
     private final Heartbeat heartbeat;
+    private final Resolver resolver;
+    /** The last known addresses of host names. They apply while DNS fails, because the server may resolve a name again at any moment. */
+    private final Map<String, List<Network>> resolved = new HashMap<>();
     private Optional<File> loaded = Optional.empty();
+
+    /** Looks up the addresses of a host name. */
+    interface Resolver {
+        InetAddress[] resolve(String name) throws UnknownHostException;
+    }
 
     /** The file as it is; with an error in it the server keeps the rules that it has. */
     private record File(double reloaded, boolean broken, List<Line> lines) {
@@ -46,7 +56,12 @@ final class HbaReader {
     }
 
     HbaReader(Heartbeat heartbeat) {
+        this(heartbeat, InetAddress::getAllByName);
+    }
+
+    HbaReader(Heartbeat heartbeat, Resolver resolver) {
         this.heartbeat = heartbeat;
+        this.resolver = resolver;
     }
 
     /** Empty while the server does not tell. May ask a name server. */
@@ -76,8 +91,9 @@ final class HbaReader {
         try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(RULES)) {
             while (row.next()) {
                 reloaded = row.getDouble(1);
-                broken |= row.getBoolean(2);
-                if (!row.getBoolean(2) && !row.getString(4).equals("local")) {
+                boolean parsed = row.getString(4) != null;
+                broken |= !parsed; // a parsed line with an error, such as hostssl without SSL, is loaded but matches no connection
+                if (parsed && !row.getBoolean(2) && !row.getString(4).equals("local")) {
                     lines.add(new Line(row.getInt(3), row.getString(4), names(row.getArray(5)), names(row.getArray(6)), row.getString(7),
                             Optional.ofNullable(row.getString(8)), row.getString(9), row.getBoolean(10)));
                 }
@@ -90,7 +106,7 @@ final class HbaReader {
         return array == null ? Set.of() : Set.copyOf(Arrays.asList((String[]) array.getArray()));
     }
 
-    private static List<HbaRules.Rule> rules(List<Line> lines) throws SocketException {
+    private List<HbaRules.Rule> rules(List<Line> lines) throws SocketException {
         List<HbaRules.Rule> rules = new ArrayList<>();
         for (Line line : lines) {
             Optional<List<Network>> exact = networks(line);
@@ -120,15 +136,16 @@ final class HbaReader {
         };
     }
 
-    /** A domain cannot be listed, so it counts for every address. */
-    private static List<Network> atMost(Line line) {
+    /** A domain cannot be listed, so it counts for every address. So does a host name that has never been resolved. */
+    private List<Network> atMost(Line line) {
         if (line.mask.isPresent() || line.address.startsWith(".")) {
             return EVERYWHERE;
         }
         try {
-            return Stream.of(InetAddress.getAllByName(line.address)).map(Network::of).toList();
+            resolved.put(line.address, Stream.of(resolver.resolve(line.address)).map(Network::of).toList());
         } catch (UnknownHostException e) {
-            return List.of(); // the server asks the same resolver, and lets nobody in by this line
+            LOG.debug("cannot resolve the host name in line {} of pg_hba.conf: {}", line.number, e.getMessage());
         }
+        return resolved.getOrDefault(line.address, EVERYWHERE);
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -32,8 +33,13 @@ public record RouteReport(String scope, String name, Lead lead, Map<String, Stri
      * @param replica it may be read from, by the lag and the tags that were asked for
      * @param from    the router's address for which {@code pg_hba.conf} was looked at; empty when it was not
      * @param open    how that address gets in without a password
+     * @param drain   the time limit of the drain, from the start of this member's hold until its stop or restart has finished
      */
-    public record Server(Optional<String> connUrl, boolean primary, boolean replica, Optional<String> from, Optional<String> open) {
+    public record Server(Optional<String> connUrl, boolean primary, boolean replica, Optional<String> from, Optional<String> open, Optional<Duration> drain) {
+
+        public Server(Optional<String> connUrl, boolean primary, boolean replica, Optional<String> from, Optional<String> open) {
+            this(connUrl, primary, replica, from, open, Optional.empty());
+        }
     }
 
     /** A report with its tag. */
@@ -56,6 +62,7 @@ public record RouteReport(String scope, String name, Lead lead, Map<String, Stri
         json.put("replica", server.replica);
         server.from.ifPresent(from -> json.put("from", from));
         server.open.ifPresent(open -> json.put("without_password", open));
+        server.drain.ifPresent(drain -> json.put(DrainTime.FIELD, DrainTime.seconds(drain)));
         json.put("tag", tag);
         return Json.write(json);
     }
@@ -72,7 +79,7 @@ public record RouteReport(String scope, String name, Lead lead, Map<String, Stri
         Lead lead = new Lead(Json.number(json.get("revision")).orElse(0L), Json.text(json.get("leader")), Json.number(json.get("epoch")).orElse(0L),
                 Json.number(json.get("hold")));
         Server server = new Server(Json.text(json.get("conn_url")), Objects.equals(json.get("primary"), true), Objects.equals(json.get("replica"), true),
-                Json.text(json.get("from")), Json.text(json.get("without_password")));
+                Json.text(json.get("from")), Json.text(json.get("without_password")), DrainTime.parse(json.get(DrainTime.FIELD)));
         return Optional.of(new RouteReport(scope, name, lead, members, server, tag));
     }
 }

@@ -1,0 +1,90 @@
+package io.matriarch.router;
+
+import io.matriarch.ha.Tick;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Paces the clients that have waited for a server, so that they do not exceed {@code max_connections} merely because they waited together.
+ *
+ * <p>As many clients as were recently connected are released at once, which covers connection pools. Beyond that number, a client is released
+ * when a session ends, or when no session has ended for the average interval at which the queued clients arrived.
+ *
+ * <p>Pure; one thread.
+ */
+final class ReleaseQueue<T> {
+
+    private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(20);
+    private static final Duration LONGEST_INTERVAL = Duration.ofMillis(100);
+    private static final int SAMPLES = 12;
+
+    private final int spare;
+    /** The arrival time of each client, in the order of release. */
+    private final Map<T, Tick> queued = new LinkedHashMap<>();
+    private final Deque<Integer> samples = new ArrayDeque<>();
+    private int active;
+    private int raisedLimit;
+    private Tick lastRelease = new Tick(0);
+
+    /** @param spare how many clients more than the recent peak are released at once */
+    ReleaseQueue(int spare) {
+        this.spare = spare;
+    }
+
+    /** Counts sessions that begin or cease to use a server, whether or not they were queued. */
+    void countActive(int change) {
+        active += change;
+    }
+
+    /** Records the current number of active sessions. The highest of the last twelve samples is the recent peak. */
+    void sample() {
+        samples.addLast(active);
+        if (samples.size() > SAMPLES) {
+            samples.removeFirst();
+        }
+    }
+
+    void add(T client, Tick arrived, Tick now) {
+        if (queued.isEmpty()) {
+            raisedLimit = 0;
+            lastRelease = now;
+        }
+        queued.putIfAbsent(client, arrived);
+    }
+
+    void remove(T client) {
+        queued.remove(client);
+    }
+
+    boolean isEmpty() {
+        return queued.isEmpty();
+    }
+
+    /** Removes and returns a client that may connect now. The caller counts it as active before it asks again. */
+    Optional<T> next(Tick now) {
+        if (queued.isEmpty()) {
+            return Optional.empty();
+        }
+        if (active >= Math.max(raisedLimit, spare + samples.stream().max(Integer::compare).orElse(0))) {
+            if (now.isBefore(due())) {
+                return Optional.empty();
+            }
+            raisedLimit = active + 1;
+        }
+        lastRelease = now;
+        T first = queued.keySet().iterator().next();
+        queued.remove(first);
+        return Optional.of(first);
+    }
+
+    /** Returns when the next client is released if no session ends. The queue must not be empty. */
+    Tick due() {
+        Duration average = Collections.max(queued.values()).since(Collections.min(queued.values())).dividedBy(Math.max(1, queued.size() - 1));
+        return lastRelease.plus(Duration.ofNanos(Math.max(SHORTEST_INTERVAL.toNanos(), Math.min(LONGEST_INTERVAL.toNanos(), average.toNanos()))));
+    }
+}

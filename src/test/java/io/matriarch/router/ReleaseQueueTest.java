@@ -1,0 +1,83 @@
+package io.matriarch.router;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.ha.Tick;
+import java.time.Duration;
+import java.util.PriorityQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Releases queued clients on a simulated clock, in steps of one millisecond. */
+class ReleaseQueueTest {
+
+    private static final int HOLD_MILLIS = 7000;
+    private static final int FOREVER = 1_000_000;
+
+    private final ReleaseQueue<Integer> queue = new ReleaseQueue<>(8);
+
+    private record Outcome(int peak, int millis) {
+    }
+
+    private static Tick at(long millis) {
+        return new Tick(Duration.ofMillis(millis).toNanos());
+    }
+
+    private Outcome release(int clients, int arrivalMillis, int sessionMillis) {
+        for (int client = 0; client < clients; client++) {
+            queue.add(client, at((long) client * arrivalMillis / clients), at(HOLD_MILLIS));
+        }
+        PriorityQueue<Integer> ends = new PriorityQueue<>();
+        int peak = 0;
+        for (int millis = 0; ; millis++) {
+            while (!ends.isEmpty() && ends.peek() <= millis) {
+                ends.remove();
+                queue.countActive(-1);
+            }
+            while (queue.next(at(HOLD_MILLIS + millis)).isPresent()) {
+                ends.add(millis + sessionMillis);
+                queue.countActive(1);
+            }
+            peak = Math.max(peak, ends.size());
+            if (queue.isEmpty()) {
+                return new Outcome(peak, millis);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 200, 1000, 2500})
+    void clientsNeedHardlyMoreConnectionsOrTimeThanWithoutAHold(int sessionMillis) {
+        Outcome outcome = release(200, HOLD_MILLIS, sessionMillis);
+        assertTrue(outcome.peak <= 10 + 200 * sessionMillis / HOLD_MILLIS, outcome::toString);
+        assertTrue(outcome.millis <= HOLD_MILLIS, outcome::toString);
+    }
+
+    @Test
+    void aBurstOfShortSessionsIsSpreadOut() {
+        Outcome outcome = release(1000, 0, 200);
+        assertTrue(outcome.peak <= 20, outcome::toString);
+    }
+
+    @Test
+    void aPoolGetsItsFormerConnectionsBackAtOnce() {
+        queue.countActive(300);
+        queue.sample();
+        queue.countActive(-300);
+        queue.sample();
+        assertEquals(new Outcome(300, 0), release(300, 100, FOREVER));
+    }
+
+    @Test
+    void anOldPeakIsForgottenAndSessionsThatNeverEndDoNotBlockTheQueue() {
+        queue.countActive(300);
+        queue.sample();
+        queue.countActive(-300);
+        for (int i = 0; i < 12; i++) {
+            queue.sample();
+        }
+        assertEquals(new Outcome(18, 200), release(18, 0, FOREVER));
+    }
+}

@@ -81,6 +81,9 @@ class CallbacksTest {
         cases.put("shut down in a pause, and restarted over REST", of("on_start primary, on_stop primary, on_start primary", leading(),
                 leading().pausedCluster().postgres(STOPPED_PRIMARY), leading().pausedCluster().running(RESTART).postgres(STOPPED_PRIMARY),
                 leading().pausedCluster().ended(RESTART, true).postgres(restarted(Situation.primary()))));
+        Situation restartedByHand = leading().pausedCluster().postgres(restarted(Situation.primary()));
+        cases.put("restarted by hand in a pause, between two rounds", of("on_start primary, on_stop primary, on_start primary", leading(),
+                restartedByHand, restartedByHand, restartedByHand));
         cases.put("founded", of("on_start primary", Situation.leading().noHold().running(new Operation.Bootstrap()),
                 Situation.nothingYet().postgres(Situation.primary()).ended(new Operation.Bootstrap(), true), leading()));
         return cases.entrySet().stream().map(e -> DynamicTest.dynamicTest(e.getKey(), () ->

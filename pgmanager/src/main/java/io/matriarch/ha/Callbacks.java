@@ -13,6 +13,7 @@ import java.util.Optional;
 final class Callbacks {
 
     private static final Duration COMES_BACK = Duration.ofSeconds(3);
+    private static final Duration AFTER_ON_STOP = Duration.ofSeconds(1);
 
     private Callbacks() {
     }
@@ -34,8 +35,9 @@ final class Callbacks {
             calls.forEach(call -> effects.add(new Effect.RunCallback(call.action, call.role)));
         }
         effects.addAll(decision.effects());
-        return new Decision(decision.rule(), decision.reason(), effects, decision.memory().with(m -> m.hooks = next), decision.next(),
-                decision.notes());
+        boolean startIsDue = !calls.isEmpty() && f.postgres().alive() && next.server().isEmpty();
+        return new Decision(decision.rule(), decision.reason(), effects, decision.memory().with(m -> m.hooks = next),
+                startIsDue && AFTER_ON_STOP.compareTo(decision.next()) < 0 ? AFTER_ON_STOP : decision.next(), decision.notes());
     }
 
     private static HookMemory intended(Facts f, Decision decision, HookMemory known) {
@@ -99,6 +101,11 @@ final class Callbacks {
         }
         if (isSameServer && isSameRole) {
             return known.restarting() && f.ended().isPresent() ? known.withRestarting(false) : known;
+        }
+        if (!isSameServer && isSameRole && known.server().isPresent() && f.paused() && !known.restarting()) {
+            // Somebody restarted the server between two rounds. The start is reported in the next round, or it would cancel this callback.
+            calls.add(new Call(CallbackAction.ON_STOP, role.get()));
+            return known.withServer(Optional.empty());
         }
         CallbackAction action;
         if (isSameServer) {

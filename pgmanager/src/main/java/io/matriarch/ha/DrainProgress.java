@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.DrainTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -7,80 +8,131 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which sessions a drain waits for, and which it ends. One for each drain, given one look at the sessions after the other; all times count
- * from the announcement of the hold.
+ * Decides which sessions a drain waits for and which it terminates. An instance serves one drain and receives one poll of the sessions after
+ * another. All times count from the moment the drain flag was raised.
  *
- * <p>First everybody goes on working, until the transactions of that moment are over and clients that have just connected have had time
- * for what they came for. Then each session is ended between two transactions. Sessions that begin later have not come through a router:
- * to wait for them, or to end them, would never stop.
+ * <p>Pools that test for the flag close their own sessions. Other sessions keep working until the transactions that were open at the start have
+ * finished, but for at most half of the limit. After that, a session is terminated between two transactions:
+ * <ul>
+ * <li>if it has been idle for {@link #QUIET}. A session that was active more recently may have just passed its pool's test;
+ * <li>or as soon as it is idle, if it ignores the flag: it starts new work more than {@link #QUIET} after the flag or its login.
+ * </ul>
+ *
+ * <p>Sessions that begin after the routers hold have bypassed them. They are not awaited, because more would keep coming.
  */
 public final class DrainProgress {
 
-    /** Until routers have heard of the hold. */
-    static final Duration TO_HOLD = Duration.ofMillis(100);
+    /** The time that a client gets from its login, or from a passed test, to its first statement. */
+    public static final Duration QUIET = Duration.ofMillis(600);
     /** A router on a busy machine may let connections through for so long. */
     static final Duration LATE_ROUTER = Duration.ofMillis(400);
-    /** A session that is younger may be idle only because its first statement is on its way. */
-    static final Duration YOUNG = Duration.ofSeconds(2);
-    /** For how long such a session is left alone after its login. */
-    static final Duration FIRST_STATEMENT = Duration.ofMillis(600);
+    /** A login that takes longer is not awaited: the client may never send anything. */
+    static final Duration LOGIN = Duration.ofMillis(1500);
 
+    private final Duration limit;
     private final Map<Long, Watched> watched = new HashMap<>();
-    private boolean looked;
-    private boolean ending;
+    private boolean polled;
+    private boolean terminating;
 
     /**
      * One process that serves a client.
      *
      * @param age         since it began; empty while it logs in
      * @param transaction tells its open transaction from the next one; empty while there is none
+     * @param idle        for how long it has been idle outside a transaction; empty if it is not, or if that is unknown
      */
-    public record Session(long pid, Optional<Duration> age, Optional<String> transaction) {
+    public record Session(long pid, Optional<Duration> age, Optional<String> transaction, Optional<Duration> idle) {
+
+        /** A session that, if it has no transaction, has been idle since it began. */
+        public Session(long pid, Optional<Duration> age, Optional<String> transaction) {
+            this(pid, age, transaction, age.filter(known -> transaction.isEmpty()));
+        }
     }
 
     /**
-     * What follows from one look.
+     * What follows from one poll.
      *
-     * @param end  processes to end now
-     * @param over nobody is waited for any more
+     * @param end  sessions to terminate if they have still been idle for {@link #QUIET}
+     * @param over no session is awaited any more
+     * @param busy sessions to terminate at the first moment at which they are idle
      */
-    public record Step(List<Long> end, boolean over) {
+    public record Step(List<Long> end, boolean over, List<Long> busy) {
+
+        /** A step without busy sessions. */
+        public Step(List<Long> end, boolean over) {
+            this(end, over, List.of());
+        }
     }
 
-    private record Watched(Duration sparedUntil, Optional<String> transaction) {
+    private static final class Watched {
 
-        boolean isStillIn(Session session) {
-            return transaction.isPresent() && transaction.equals(session.transaction);
+        private final Optional<String> firstTransaction;
+        private final Duration firstSeen;
+        private Duration sparedUntil;
+        private Optional<Session> previous = Optional.empty();
+        private boolean ignoresFlag;
+
+        Watched(Session session, Duration now) {
+            firstTransaction = session.transaction;
+            firstSeen = now;
+            sparedUntil = now.plus(QUIET);
         }
+
+        void observe(Session session, Duration now) {
+            if (session.age.isEmpty()) {
+                sparedUntil = now.plus(QUIET);
+            } else if (now.compareTo(sparedUntil) >= 0) {
+                ignoresFlag |= previous.filter(before -> startedWork(before, session)).isPresent();
+                previous = Optional.of(session);
+            }
+        }
+
+        /** A short transaction between two polls shows only in a shorter idle time. */
+        private static boolean startedWork(Session before, Session after) {
+            return after.transaction.isPresent() ? !after.transaction.equals(before.transaction)
+                    : before.idle.isPresent() && after.idle.isPresent() && after.idle.get().compareTo(before.idle.get()) < 0;
+        }
+
+        boolean isInFirstTransaction(Session session) {
+            return firstTransaction.isPresent() && firstTransaction.equals(session.transaction);
+        }
+
+        boolean isStalledLogin(Session session, Duration now) {
+            return session.age.isEmpty() && now.minus(firstSeen).compareTo(LOGIN) >= 0;
+        }
+    }
+
+    /** For a drain with the default limit. */
+    public DrainProgress() {
+        this(DrainTime.USUAL);
+    }
+
+    /** For a drain that lasts at most {@code limit}. */
+    public DrainProgress(Duration limit) {
+        this.limit = limit;
     }
 
     public Step next(List<Session> sessions, Duration now) {
-        boolean admits = !ending && (!looked || now.compareTo(LATE_ROUTER) < 0);
-        looked = true;
-        List<Session> counted = sessions.stream().filter(session -> admits || watched.containsKey(session.pid)).toList();
-        if (!ending) {
-            counted.forEach(session -> watch(session, now));
-            if (now.compareTo(TO_HOLD) < 0 || counted.stream().anyMatch(session -> isAwaited(session, now))) {
-                return new Step(List.of(), false);
+        for (Session session : sessions) {
+            if (!polled || now.minus(session.age.orElse(Duration.ZERO)).compareTo(LATE_ROUTER) < 0) {
+                watched.computeIfAbsent(session.pid, pid -> new Watched(session, now));
             }
-            ending = true;
-            counted.forEach(session -> watched.put(session.pid, new Watched(Duration.ZERO, session.transaction)));
         }
-        // one that goes from transaction to transaction is never seen idle: it is ended as the next one begins
-        List<Long> end = counted.stream().filter(session -> !isAwaited(session, now)).map(Session::pid).toList();
-        end.forEach(watched::remove);
-        return new Step(end, end.size() == counted.size());
+        polled = true;
+        List<Session> awaited = sessions.stream()
+                .filter(session -> watched.containsKey(session.pid) && !watched.get(session.pid).isStalledLogin(session, now)).toList();
+        awaited.forEach(session -> watched.get(session.pid).observe(session, now));
+        terminating |= now.compareTo(limit.dividedBy(2)) >= 0
+                || awaited.stream().noneMatch(session -> watched.get(session.pid).isInFirstTransaction(session));
+        if (!terminating) {
+            return new Step(List.of(), false);
+        }
+        List<Long> quiet = awaited.stream().filter(DrainProgress::isQuiet).map(Session::pid).toList();
+        List<Long> busy = awaited.stream().filter(session -> !isQuiet(session) && watched.get(session.pid).ignoresFlag).map(Session::pid).toList();
+        return new Step(quiet, awaited.isEmpty(), busy);
     }
 
-    private void watch(Session session, Duration now) {
-        if (session.age.isEmpty() || !watched.containsKey(session.pid)) {
-            boolean young = session.age.orElse(Duration.ZERO).compareTo(YOUNG) < 0;
-            watched.put(session.pid, new Watched(young ? now.plus(FIRST_STATEMENT) : Duration.ZERO, session.transaction));
-        }
-    }
-
-    private boolean isAwaited(Session session, Duration now) {
-        Watched known = watched.get(session.pid);
-        return now.compareTo(known.sparedUntil) < 0 || known.isStillIn(session);
+    private static boolean isQuiet(Session session) {
+        return session.idle.filter(idle -> idle.compareTo(QUIET) >= 0).isPresent();
     }
 }

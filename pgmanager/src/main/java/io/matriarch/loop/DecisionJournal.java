@@ -43,7 +43,7 @@ public final class DecisionJournal {
     }
 
     void add(Observation seen, Drained drained) {
-        events.add(new JournalEvent(seen.wall().minus(seen.now().since(drained.at())), seen.settings().me(), Drained.EVENT, drained.text(), Map.of()));
+        events.add(new JournalEvent(seen.wall().minus(seen.now().since(drained.at())), seen.settings().me(), Drained.EVENT, drained.text(), drained.facts()));
     }
 
     /** What is worth being kept for longer. */

@@ -1,71 +1,58 @@
 package io.matriarch.postgres;
 
-import io.matriarch.cluster.Lsn;
-import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.OpenTransaction;
 import io.matriarch.ha.DrainProgress;
 import io.matriarch.ha.DrainProgress.Session;
 import io.matriarch.ha.Drained;
-import io.matriarch.ha.PrivateName;
-import io.matriarch.ha.SlotName;
 import io.matriarch.ha.Tick;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The drain before a planned stop: asks for the hold, then looks at the sessions and ends them as {@link DrainProgress} says. */
+/** The drain before a planned stop: asks for the hold, raises the drain flag, and terminates sessions as {@link DrainProgress} decides. */
 final class Drain {
 
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
     private static final Duration TO_ANNOUNCE = Duration.ofSeconds(2);
-    private static final Duration QUESTION = Duration.ofSeconds(2);
+    /** From the announcement until routers hold. A pool that saw the flag earlier would reconnect to this server. */
+    private static final Duration TO_HOLD = Duration.ofMillis(100);
     private static final Duration POLL = Duration.ofMillis(10);
-    private static final String SESSIONS = """
-            SELECT pid, backend_type = 'client backend' AND pid <> pg_backend_pid() AND application_name NOT IN ('Matriarch', 'Matriarch doctor'),
-                   state IS NULL OR state = 'starting', (extract(epoch FROM clock_timestamp() - backend_start) * 1000)::bigint, xact_start::text
-            FROM pg_stat_activity""";
-    /** Processes that some versions never list. */
-    private static final Pattern UNLISTED = Pattern.compile("postgres: (.*: )?(logger|stats collector|archiver)( (last|failed|archiving) .*)? *");
+    /** How long one statement watches busy sessions. The HA loop shares the connection, and waits meanwhile. */
+    private static final Duration WATCH = Duration.ofMillis(40);
 
-    private final Heartbeat heartbeat;
-    private final ServerProcess server;
+    private final ClientSessions clients;
     private final Runnable wake;
     private final AtomicReference<Drained> ended = new AtomicReference<>();
 
-    Drain(Heartbeat heartbeat, ServerProcess server, Runnable wake) {
-        this.heartbeat = heartbeat;
-        this.server = server;
+    Drain(ClientSessions clients, Runnable wake) {
+        this.clients = clients;
         this.wake = wake;
     }
 
-    /** Returns when the server may be told to stop. A server that does not answer is not waited for. */
-    void drain(Work work, Duration limit) throws OperationFailedException {
-        work.askForHold();
-        wake.run();
-        long asked = System.nanoTime();
-        while (!work.isHoldAnnounced() && since(asked).compareTo(TO_ANNOUNCE) < 0) {
-            work.pause(POLL);
-        }
+    /**
+     * Returns when the server may be told to stop. A server that does not answer is not waited for.
+     *
+     * @param flag is left raised, for the caller to close after the stop
+     */
+    void drain(Work work, Duration limit, DrainFlagSession flag) throws OperationFailedException {
+        flag.connect();
+        hold(work);
+        flag.raise();
         try {
-            String outcome = endSessions(work, limit);
-            ended.set(new Drained(new Tick(System.nanoTime()), outcome));
+            long began = System.nanoTime();
+            boolean complete = awaitSessions(work, limit, flag);
+            List<OpenTransaction> open = clients.transactions();
+            String outcome = (complete ? "sessions drained in " + since(began).toMillis() + " ms" : "the drain of " + limit.toMillis() + " ms is over")
+                    + (open.isEmpty() ? "" : "; open transactions that fail: " + open.size() + ": " + OpenTransaction.describe(open));
+            ended.set(new Drained(new Tick(System.nanoTime()), outcome, open.size()));
             LOG.info(outcome);
         } catch (SQLException e) {
             work.goOn();
-            LOG.warn("running transactions are not waited for, PostgreSQL does not tell of them: {}", e.getMessage());
+            LOG.warn("cannot drain the sessions, so open transactions are not awaited: {}", e.getMessage());
         }
     }
 
@@ -74,170 +61,37 @@ final class Drain {
         return Optional.ofNullable(ended.getAndSet(null));
     }
 
-    private String endSessions(Work work, Duration limit) throws SQLException, OperationFailedException {
-        DrainProgress progress = new DrainProgress();
-        long began = System.nanoTime();
-        while (true) {
-            Duration now = since(began);
-            Set<Long> processes = processes(); // first: a login that ends in between is then listed
-            List<Session> sessions = heartbeat.ask(connection -> sessions(connection, processes), QUESTION);
-            DrainProgress.Step step = progress.next(sessions, now);
-            if (step.over()) { // the stop ends the last ones
-                return "sessions drained in " + since(began).toMillis() + " ms";
-            }
-            if (since(began).compareTo(limit) >= 0) {
-                return "the drain of " + limit.toMillis() + " ms is over; open transactions that fail: "
-                        + sessions.stream().filter(session -> session.transaction().isPresent()).count();
-            }
-            if (!step.end().isEmpty()) {
-                heartbeat.ask(connection -> LocalSql.ask(connection, "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity"
-                        + " WHERE pid = ANY (ARRAY" + step.end() + ")"), QUESTION);
-            }
+    private void hold(Work work) throws OperationFailedException {
+        work.askForHold();
+        wake.run();
+        long asked = System.nanoTime();
+        while (!work.isHoldAnnounced() && since(asked).compareTo(TO_ANNOUNCE) < 0) {
             work.pause(POLL);
         }
+        work.pause(TO_HOLD);
     }
 
-    /** The children of the postmaster, since {@code pg_stat_activity} does not show who is still logging in. */
-    private Set<Long> processes() {
-        return server.postmaster().map(ProcessTable::children).orElse(Set.of());
-    }
-
-    private static List<Session> sessions(Connection connection, Set<Long> processes) throws SQLException {
-        List<Session> sessions = new ArrayList<>();
-        Set<Long> unlisted = new HashSet<>(processes);
-        try (PreparedStatement statement = connection.prepareStatement(SESSIONS); ResultSet row = statement.executeQuery()) {
-            while (row.next()) {
-                unlisted.remove(row.getLong(1));
-                if (row.getBoolean(2)) {
-                    sessions.add(new Session(row.getLong(1), row.getBoolean(3) ? Optional.empty() : Optional.of(Duration.ofMillis(row.getLong(4))),
-                            Optional.ofNullable(row.getString(5))));
-                }
+    /** Returns false if the limit was reached. */
+    private boolean awaitSessions(Work work, Duration limit, DrainFlagSession flag) throws SQLException, OperationFailedException {
+        DrainProgress progress = new DrainProgress(limit);
+        long began = System.nanoTime();
+        while (true) {
+            flag.renew();
+            List<Session> sessions = clients.list();
+            Duration now = since(began);
+            DrainProgress.Step step = progress.next(sessions, now);
+            if (step.over() || now.compareTo(limit) >= 0) {
+                // the shutdown would interrupt the remaining sessions anywhere, even in a commit
+                clients.terminateWhenIdle(sessions.stream().filter(session -> session.age().isPresent()).map(Session::pid).toList(), POLL);
+                return step.over();
             }
+            clients.terminateQuiet(step.end());
+            clients.terminateWhenIdle(step.busy(), WATCH);
+            work.pause(step.busy().isEmpty() ? POLL : Duration.ZERO);
         }
-        for (long pid : unlisted) {
-            String title = ProcessTable.commandLine(pid);
-            if (!title.isEmpty() && !UNLISTED.matcher(title).matches()) {
-                sessions.add(new Session(pid, Optional.empty(), Optional.empty()));
-            }
-        }
-        return sessions;
     }
 
     private static Duration since(long nanos) {
         return Duration.ofNanos(System.nanoTime() - nanos);
-    }
-
-    /**
-     * Terminates the walsenders that delay a fast shutdown, except the successor's.
-     *
-     * <p>PostgreSQL waits for walsenders twice. Before the shutdown checkpoint it waits until every logical consumer has confirmed all changes,
-     * and for every physical walsender whose socket is full. After the checkpoint it waits until every standby has flushed it. Terminating a
-     * walsender neither releases a commit that waits for a standby nor advances a replication slot.
-     *
-     * <p>An instance serves one shutdown, on one thread.
-     */
-    static final class LateWalSenders {
-
-        private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
-        private static final Duration GRACE = Duration.ofMillis(300);
-        private static final Duration POLL = Duration.ofMillis(50);
-        private static final Pattern TITLE = Pattern.compile("postgres: (.*: )?walsender\\b.*");
-        private static final String WALSENDERS = """
-                SELECT r.pid, a.datid IS NOT NULL, r.application_name, coalesce(s.slot_name, ''), coalesce(r.flush_lsn, '0/0')
-                FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid) LEFT JOIN pg_replication_slots s ON s.active_pid = r.pid
-                WHERE r.state IN ('catchup', 'streaming') OR a.datid IS NOT NULL""";
-
-        private final ServerProcess server;
-        private final ControlFile control;
-        private final Set<Long> logical;
-        /** If empty, the successor is unknown and no physical walsender is terminated. */
-        private final Set<Long> awaited;
-        private final Set<Long> terminated = new HashSet<>();
-        private final long began = System.nanoTime();
-        private long nextPoll = began;
-        private Optional<Long> checkpointSeen = Optional.empty();
-
-        /** A row of {@code pg_stat_replication}. */
-        record WalSender(long pid, boolean logical, String applicationName, String slot, Lsn flushed) {
-        }
-
-        private LateWalSenders(ServerProcess server, ControlFile control, List<WalSender> all, UnaryOperator<List<WalSender>> successors) {
-            this.server = server;
-            this.control = control;
-            logical = all.stream().filter(WalSender::logical).map(WalSender::pid).collect(Collectors.toSet());
-            List<WalSender> candidates = successors.apply(all.stream().filter(sender -> !sender.logical()).toList());
-            Lsn highest = candidates.stream().map(WalSender::flushed).reduce(Lsn.ZERO, Lsn::max);
-            awaited = candidates.stream().filter(sender -> sender.flushed().equals(highest)).map(WalSender::pid).collect(Collectors.toSet());
-        }
-
-        /**
-         * Lists the walsenders immediately before the shutdown. If the server does not answer, none will be terminated.
-         *
-         * @param successors selects among the physical walsenders; the most advanced of the selected ones are never terminated
-         */
-        static LateWalSenders list(ServerProcess server, ControlFile control, LocalSql sql, UnaryOperator<List<WalSender>> successors) {
-            List<WalSender> all = List.of();
-            try {
-                all = sql.query(LateWalSenders::read, QUERY_TIMEOUT);
-            } catch (SQLException e) {
-                LOG.info("cannot list the walsenders, so the shutdown waits for all of them: {}", e.getMessage());
-            }
-            return new LateWalSenders(server, control, all, successors);
-        }
-
-        /** Selects the walsenders of members by slot, or by {@code application_name} if none uses a member's slot. */
-        static UnaryOperator<List<WalSender>> of(Set<MemberName> members) {
-            return physical -> {
-                List<WalSender> bySlot = physical.stream().filter(sender -> members.stream().map(SlotName::of).anyMatch(sender.slot()::equals)).toList();
-                return !bySlot.isEmpty() ? bySlot : physical.stream().filter(sender -> members.stream().anyMatch(member ->
-                        member.value().equalsIgnoreCase(sender.applicationName()) || PrivateName.isOf(member, sender.applicationName()))).toList();
-            };
-        }
-
-        private static List<WalSender> read(Connection connection) throws SQLException {
-            List<WalSender> all = new ArrayList<>();
-            try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(WALSENDERS)) {
-                while (row.next()) {
-                    all.add(new WalSender(row.getLong(1), row.getBoolean(2), row.getString(3), row.getString(4), Lsn.parse(row.getString(5))));
-                }
-            }
-            return all;
-        }
-
-        /** Terminates the walsenders whose grace period is over. To be called repeatedly during the shutdown. */
-        void terminate() {
-            long now = System.nanoTime();
-            if (now - nextPoll < 0 || (logical.isEmpty() && awaited.isEmpty())) {
-                return;
-            }
-            nextPoll = now + POLL.toNanos();
-            List<ProcessTable.Identity> running = server.postmaster().map(ProcessTable::children).orElse(Set.of()).stream()
-                    .map(ProcessTable::look).flatMap(Optional::stream)
-                    .filter(process -> TITLE.matcher(ProcessTable.commandLine(process.pid())).matches()).toList();
-            boolean physicalLate = !awaited.isEmpty() && arePhysicalLate(now, running);
-            for (ProcessTable.Identity process : running) {
-                if (logical.contains(process.pid()) ? now - began > GRACE.toNanos() : physicalLate && !awaited.contains(process.pid())) {
-                    sendTerm(process);
-                }
-            }
-        }
-
-        /** Other standbys keep streaming for as long as the shutdown waits for something else: one of them may have to replace the successor. */
-        private boolean arePhysicalLate(long now, List<ProcessTable.Identity> running) {
-            String state = control.read().map(contents -> contents.data().clusterState()).orElse("");
-            if (!state.equals("shut down")) {
-                return state.equals("in production") && now - began > 2 * GRACE.toNanos();
-            }
-            checkpointSeen = checkpointSeen.or(() -> Optional.of(now));
-            return now - checkpointSeen.get() > GRACE.toNanos() && running.stream().noneMatch(process -> awaited.contains(process.pid()));
-        }
-
-        /** The signal is repeated with every poll: after the first one, a walsender with a full socket blocks on sending its error message. */
-        private void sendTerm(ProcessTable.Identity process) {
-            if (terminated.add(process.pid())) {
-                LOG.warn("terminating a walsender that delays the shutdown: {}", ProcessTable.commandLine(process.pid()));
-            }
-            ProcessHandle.of(process.pid()).filter(handle -> process.isAlive()).ifPresent(ProcessHandle::destroy);
-        }
     }
 }

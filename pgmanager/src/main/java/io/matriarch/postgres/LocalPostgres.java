@@ -99,7 +99,7 @@ public final class LocalPostgres implements Postgres {
         Founding founding = new Founding(dataDirectory, programs, files, starter, bootstrap,
                 new Founding.Tools(settings::get, address, sql, pgpass));
         hooks = new Hooks(settings::get, programs);
-        drain = new Drain(heartbeat, server, exits::tell);
+        drain = new Drain(new ClientSessions(sql, server), exits::tell);
         Operations operations = new Operations(new Operations.Parts(dataDirectory, files, control, server, sql, starter,
                 new ReplicaCreation(dataDirectory, programs, new BaseBackup(dataDirectory, programs), ports), new Rewind(dataDirectory, control, files, programs), founding, hooks),
                 settings::get, pgpass, drain);

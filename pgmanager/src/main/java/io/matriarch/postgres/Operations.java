@@ -7,7 +7,6 @@ import io.matriarch.ha.Operation.StopMode;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.StandbyCluster;
 import io.matriarch.ha.Upstream;
-import io.matriarch.postgres.Drain.LateWalSenders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -115,16 +114,18 @@ final class Operations {
     private void halt(Work work, StopMode mode, Duration timeout, Optional<Duration> drain, UnaryOperator<List<LateWalSenders.WalSender>> successors)
             throws OperationFailedException {
         Runnable meanwhile = () -> { };
-        if (parts.server.postmaster().isPresent()) {
-            parts.hooks.beforeStop(work);
-            if (drain.isPresent()) {
-                sessions.drain(work, drain.get());
+        try (DrainFlagSession flag = new DrainFlagSession(parts.sql)) {
+            if (parts.server.postmaster().isPresent()) {
+                parts.hooks.beforeStop(work);
+                if (drain.isPresent()) {
+                    sessions.drain(work, drain.get(), flag);
+                }
+                if (mode == StopMode.FAST) {
+                    meanwhile = LateWalSenders.list(parts.server, parts.control, parts.sql, successors)::terminate;
+                }
             }
-            if (mode == StopMode.FAST) {
-                meanwhile = LateWalSenders.list(parts.server, parts.control, parts.sql, successors)::terminate;
-            }
+            parts.server.stop(mode, timeout, meanwhile);
         }
-        parts.server.stop(mode, timeout, meanwhile);
     }
 
     private String cloneFrom(Work work, Upstream source, boolean leader) throws OperationFailedException {

@@ -1,0 +1,136 @@
+package io.matriarch.postgres;
+
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.ha.PrivateName;
+import io.matriarch.ha.SlotName;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Terminates the walsenders that delay a fast shutdown, except the successor's.
+ *
+ * <p>PostgreSQL waits for walsenders twice. Before the shutdown checkpoint it waits until every logical consumer has confirmed all changes,
+ * and for every physical walsender whose socket is full. After the checkpoint it waits until every standby has flushed it. Terminating a
+ * walsender neither releases a commit that waits for a standby nor advances a replication slot.
+ *
+ * <p>An instance serves one shutdown, on one thread.
+ */
+final class LateWalSenders {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LateWalSenders.class);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration GRACE = Duration.ofMillis(300);
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final Pattern TITLE = Pattern.compile("postgres: (.*: )?walsender\\b.*");
+    private static final String WALSENDERS = """
+            SELECT r.pid, a.datid IS NOT NULL, r.application_name, coalesce(s.slot_name, ''), coalesce(r.flush_lsn, '0/0')
+            FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid) LEFT JOIN pg_replication_slots s ON s.active_pid = r.pid
+            WHERE r.state IN ('catchup', 'streaming') OR a.datid IS NOT NULL""";
+
+    private final ServerProcess server;
+    private final ControlFile control;
+    private final Set<Long> logical;
+    /** If empty, the successor is unknown and no physical walsender is terminated. */
+    private final Set<Long> awaited;
+    private final Set<Long> terminated = new HashSet<>();
+    private final long began = System.nanoTime();
+    private long nextPoll = began;
+    private Optional<Long> checkpointSeen = Optional.empty();
+
+    /** A row of {@code pg_stat_replication}. */
+    record WalSender(long pid, boolean logical, String applicationName, String slot, Lsn flushed) {
+    }
+
+    private LateWalSenders(ServerProcess server, ControlFile control, List<WalSender> all, UnaryOperator<List<WalSender>> successors) {
+        this.server = server;
+        this.control = control;
+        logical = all.stream().filter(WalSender::logical).map(WalSender::pid).collect(Collectors.toSet());
+        List<WalSender> candidates = successors.apply(all.stream().filter(sender -> !sender.logical()).toList());
+        Lsn highest = candidates.stream().map(WalSender::flushed).reduce(Lsn.ZERO, Lsn::max);
+        awaited = candidates.stream().filter(sender -> sender.flushed().equals(highest)).map(WalSender::pid).collect(Collectors.toSet());
+    }
+
+    /**
+     * Lists the walsenders immediately before the shutdown. If the server does not answer, none will be terminated.
+     *
+     * @param successors selects among the physical walsenders; the most advanced of the selected ones are never terminated
+     */
+    static LateWalSenders list(ServerProcess server, ControlFile control, LocalSql sql, UnaryOperator<List<WalSender>> successors) {
+        List<WalSender> all = List.of();
+        try {
+            all = sql.query(LateWalSenders::read, QUERY_TIMEOUT);
+        } catch (SQLException e) {
+            LOG.info("cannot list the walsenders, so the shutdown waits for all of them: {}", e.getMessage());
+        }
+        return new LateWalSenders(server, control, all, successors);
+    }
+
+    /** Selects the walsenders of members by slot, or by {@code application_name} if none uses a member's slot. */
+    static UnaryOperator<List<WalSender>> of(Set<MemberName> members) {
+        return physical -> {
+            List<WalSender> bySlot = physical.stream().filter(sender -> members.stream().map(SlotName::of).anyMatch(sender.slot()::equals)).toList();
+            return !bySlot.isEmpty() ? bySlot : physical.stream().filter(sender -> members.stream().anyMatch(member ->
+                    member.value().equalsIgnoreCase(sender.applicationName()) || PrivateName.isOf(member, sender.applicationName()))).toList();
+        };
+    }
+
+    private static List<WalSender> read(Connection connection) throws SQLException {
+        List<WalSender> all = new ArrayList<>();
+        try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(WALSENDERS)) {
+            while (row.next()) {
+                all.add(new WalSender(row.getLong(1), row.getBoolean(2), row.getString(3), row.getString(4), Lsn.parse(row.getString(5))));
+            }
+        }
+        return all;
+    }
+
+    /** Terminates the walsenders whose grace period is over. To be called repeatedly during the shutdown. */
+    void terminate() {
+        long now = System.nanoTime();
+        if (now - nextPoll < 0 || (logical.isEmpty() && awaited.isEmpty())) {
+            return;
+        }
+        nextPoll = now + POLL.toNanos();
+        List<ProcessTable.Identity> running = server.postmaster().map(ProcessTable::children).orElse(Set.of()).stream()
+                .map(ProcessTable::look).flatMap(Optional::stream)
+                .filter(process -> TITLE.matcher(ProcessTable.commandLine(process.pid())).matches()).toList();
+        boolean physicalLate = !awaited.isEmpty() && arePhysicalLate(now, running);
+        for (ProcessTable.Identity process : running) {
+            if (logical.contains(process.pid()) ? now - began > GRACE.toNanos() : physicalLate && !awaited.contains(process.pid())) {
+                sendTerm(process);
+            }
+        }
+    }
+
+    /** Other standbys keep streaming for as long as the shutdown waits for something else: one of them may have to replace the successor. */
+    private boolean arePhysicalLate(long now, List<ProcessTable.Identity> running) {
+        String state = control.read().map(contents -> contents.data().clusterState()).orElse("");
+        if (!state.equals("shut down")) {
+            return state.equals("in production") && now - began > 2 * GRACE.toNanos();
+        }
+        checkpointSeen = checkpointSeen.or(() -> Optional.of(now));
+        return now - checkpointSeen.get() > GRACE.toNanos() && running.stream().noneMatch(process -> awaited.contains(process.pid()));
+    }
+
+    /** The signal is repeated with every poll: after the first one, a walsender with a full socket blocks on sending its error message. */
+    private void sendTerm(ProcessTable.Identity process) {
+        if (terminated.add(process.pid())) {
+            LOG.warn("terminating a walsender that delays the shutdown: {}", ProcessTable.commandLine(process.pid()));
+        }
+        ProcessHandle.of(process.pid()).filter(handle -> process.isAlive()).ifPresent(ProcessHandle::destroy);
+    }
+}

@@ -1,5 +1,5 @@
-# Barman: a backup server that the nodes reach over SSH. New members come from it, and a lost cluster is founded anew from
-# it. To be put beside the configuration file: an agent that is given a directory reads all its *.yml in the order of their
+# Barman: a backup server that the nodes reach over SSH. New members are cloned from it, and a lost cluster is bootstrapped from
+# it. Put this file next to the configuration file: an agent that is given a directory reads all its *.yml in the order of their
 # names. Needed on every node: barman-cli, and an SSH key with which its user reaches barman@backup.example.com.
 
 postgresql:
@@ -17,7 +17,7 @@ postgresql:
     archive_mode: "on"
     archive_command: /usr/bin/barman-wal-archive -U barman backup.example.com main "%p"
 
-# Only for founding a cluster from the backup server; without "method" it is founded empty, with initdb.
+# Only for bootstrapping a cluster from the backup server; without "method" it is bootstrapped empty, with initdb.
 bootstrap:
   # method: barman
   barman:

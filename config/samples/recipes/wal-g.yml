@@ -1,6 +1,6 @@
-# WAL-G: WAL goes to object storage, new members come from there, and a lost cluster is founded anew from it.
-# To be put beside the configuration file: an agent that is given a directory reads all its *.yml in the order of their
-# names. Needed on every node: WAL-G, and its settings in /etc/wal-g/main.json, readable by the owner of the agent alone.
+# WAL-G: WAL goes to object storage, new members are cloned from there, and a lost cluster is bootstrapped from it.
+# Put this file next to the configuration file: an agent that is given a directory reads all its *.yml in the order of their
+# names. Needed on every node: WAL-G, and its settings in /etc/wal-g/main.json, readable only by the agent's user.
 
 postgresql:
   create_replica_methods:
@@ -17,7 +17,7 @@ postgresql:
     archive_command: /usr/local/bin/wal-g --config /etc/wal-g/main.json wal-push "%p"
     archive_timeout: 5min
 
-# Only for founding a cluster from the storage; without "method" it is founded empty, with initdb.
+# Only for bootstrapping a cluster from the storage; without "method" it is bootstrapped empty, with initdb.
 bootstrap:
   # method: walg
   walg:

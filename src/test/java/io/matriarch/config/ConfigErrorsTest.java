@@ -42,10 +42,10 @@ class ConfigErrorsTest {
         negative number       | data_dir: /data/pg     | 'data_dir: /d\n  pg_ctl_timeout: -1' | m.yml:8: postgresql.pg_ctl_timeout: '-1' is not valid; allowed: a whole number from 0 to 2147483647
         word for a flag       | data_dir: /data/pg     | 'data_dir: /d\n  use_pg_rewind: sometimes' | m.yml:8: postgresql.use_pg_rewind: 'sometimes' is not valid; allowed: true or false (also on, off, yes, no)
         list for a mapping    | data_dir: /data/pg     | 'data_dir: /d\n  parameters: [a, b]' | m.yml:8: postgresql.parameters: '[a, b]' is not valid; allowed: a mapping (keys with single values)
-        text for lines        | data_dir: /data/pg     | 'data_dir: /d\n  pg_hba: local all all trust' | m.yml:8: postgresql.pg_hba: 'local all all trust' is not valid; allowed: a list of texts, one per line
-        text for lines of a role | data_dir: /data/pg  | 'data_dir: /d\n  pg_hba_replica: local all all trust' | m.yml:8: postgresql.pg_hba_replica: 'local all all trust' is not valid; allowed: a list of texts, one per line
+        text for lines        | data_dir: /data/pg     | 'data_dir: /d\n  pg_hba: local all all trust' | m.yml:8: postgresql.pg_hba: 'local all all trust' is not valid; allowed: a list of strings, one per line
+        text for lines of a role | data_dir: /data/pg  | 'data_dir: /d\n  pg_hba_replica: local all all trust' | m.yml:8: postgresql.pg_hba_replica: 'local all all trust' is not valid; allowed: a list of strings, one per line
         path for a base name  | data_dir: /data/pg     | 'data_dir: /d\n  config_base_name: /etc/pg' | m.yml:8: postgresql.config_base_name: '/etc/pg' is not valid; allowed: the name of the server's configuration file without .conf and without a directory, of letters, digits, dots, - and _, for example postgresql
-        mapping for a text    | name: node1            | 'name: {a: b}'  | m.yml:2: name: '{a=b}' is not valid; allowed: a text
+        mapping for a text    | name: node1            | 'name: {a: b}'  | m.yml:2: name: '{a=b}' is not valid; allowed: a string
         bad listen            | listen: 127.0.0.1:5432 | 'listen: a,b:x' | m.yml:6: postgresql.listen: 'a,b:x' is not valid; allowed: ADDRESS[,ADDRESS]:PORT with a port from 1 to 65535, for example 0.0.0.0:5432
         connect address needed | listen: 127.0.0.1:5432 | 'listen: "*:5432"' | m.yml: postgresql.connect_address: missing; required: HOST:PORT at which the other members and the clients reach this server
         half a login          | restapi:               | 'restapi:\n  authentication: {username: u}' | m.yml: restapi.authentication.password: missing; required: username and password together, or neither
@@ -53,9 +53,9 @@ class ConfigErrorsTest {
         no store              | raft:                  | rafft:          | m.yml: raft: missing; required: a section raft with self_addr and partner_addrs (Can not find suitable configuration of distributed configuration store)
         watchdog mode         | name: node1            | 'name: node1\nwatchdog: {mode: perhaps}' | m.yml:3: watchdog.mode: 'perhaps' is not valid; allowed: one of off, automatic, required, disable, disabled, false, auto, require
         log level             | name: node1            | 'name: node1\nlog: {level: loud}' | m.yml:3: log.level: 'loud' is not valid; allowed: one of debug, info, warning, error, critical, warn, fatal
-        one port twice        | listen: 127.0.0.1:8008 | listen: 127.0.0.1:2380 | m.yml: restapi.listen and raft.self_addr both use port 2380; each needs one of its own
-        one port on every address | listen: 127.0.0.1:8008 | 'listen: "*:5432"\n  connect_address: h:1' | m.yml: restapi.listen and postgresql.listen both use port 5432; each needs one of its own
-        log inside the database | data_dir: /data/raft | data_dir: /data/pg/raft | m.yml: raft.data_dir /data/pg/raft and postgresql.data_dir /data/pg lie inside one another; each needs a directory of its own
+        one port twice        | listen: 127.0.0.1:8008 | listen: 127.0.0.1:2380 | m.yml: restapi.listen and raft.self_addr both use port 2380; give each its own port
+        one port on every address | listen: 127.0.0.1:8008 | 'listen: "*:5432"\n  connect_address: h:1' | m.yml: restapi.listen and postgresql.listen both use port 5432; give each its own port
+        log inside the database | data_dir: /data/raft | data_dir: /data/pg/raft | m.yml: raft.data_dir /data/pg/raft and postgresql.data_dir /data/pg are nested; use separate directories
         """)
     void problemNamesPlaceKeyValueAndWhatIsAllowed(String name, String from, String to, String problem) throws Exception {
         String yaml = Configs.SMALLEST.replaceFirst("(?m)" + Pattern.quote(from) + "$", to.replace("\\n", "\n"));
@@ -66,7 +66,7 @@ class ConfigErrorsTest {
     @CsvSource(delimiter = '|', textBlock = """
         other case           | scope: main  | Scope: main       | m.yml:1: unknown key Scope, did you mean scope?
         capitals             | 'raft:'      | 'RAFT:'           | m.yml:13: unknown key RAFT, did you mean raft?
-        section given twice  | 'name: node1' | 'name: node1\nraft: {self_addr: "h:1"}' | m.yml:14: the key raft is given twice; the last one counts, so put the lines of both into one
+        section given twice  | 'name: node1' | 'name: node1\nraft: {self_addr: "h:1"}' | m.yml:14: the key raft is given twice; the last one takes effect, so merge the two sections
         """)
     void aProblemComesWithWhatMayBeItsCause(String name, String from, String to, String hint) throws Exception {
         String yaml = Configs.SMALLEST.replaceFirst("(?m)^" + from + "$", to.replace("\\n", "\n"))
@@ -162,15 +162,15 @@ class ConfigErrorsTest {
         in the wrong section   | 'name: node1' | 'name: node1\nleader_lease: 2' | m.yml:3: unknown key leader_lease, did you mean raft.leader_lease?
         nothing like it        | 'name: node1' | 'name: node1\nzebra: 1' | m.yml:3: unknown key zebra
         misspelled dynamic key | 'name: node1' | 'name: node1\nbootstrap: {initdb: {auth: md5}, dcs: {maximum_lag_on_failovr: 1}}' | m.yml:3: unknown key bootstrap.dcs.maximum_lag_on_failovr, did you mean bootstrap.dcs.maximum_lag_on_failover?
-        given twice            | 'name: node1' | 'name: node0\nname: node1' | m.yml:3: the key name is given twice; the last one counts
-        raft password          | 'raft:'       | 'raft:\n  password: x' | m.yml:14: raft.password has no effect: peers know each other by certificates: raft.certfile, keyfile and cafile
-        raft timing            | 'raft:'       | 'raft:\n  min_timeout: 0.4' | m.yml:14: raft.min_timeout has no effect: elections are timed by the program
-        no cipher by its name  | 'restapi:'    | 'restapi:\n  ciphers: HIGH:!aNULL' | m.yml:4: restapi.ciphers: Java has no cipher suite HIGH, !aNULL; those that it holds for safe are used
+        given twice            | 'name: node1' | 'name: node0\nname: node1' | m.yml:3: the key name is given twice; the last one takes effect
+        raft password          | 'raft:'       | 'raft:\n  password: x' | m.yml:14: raft.password has no effect: peers authenticate with certificates: raft.certfile, keyfile and cafile
+        raft timing            | 'raft:'       | 'raft:\n  min_timeout: 0.4' | m.yml:14: raft.min_timeout has no effect: election timeouts are set automatically
+        no cipher by its name  | 'restapi:'    | 'restapi:\n  ciphers: HIGH:!aNULL' | m.yml:4: restapi.ciphers: Java has no cipher suite HIGH, !aNULL; Java's default cipher suites are used
         one cipher unknown     | 'restapi:'    | 'restapi:\n  ciphers: ECDHE-RSA-AES256-GCM-SHA512:AES256-SHA256' | m.yml:4: restapi.ciphers: Java has no cipher suite ECDHE-RSA-AES256-GCM-SHA512; the others are used
         clients without TLS    | 'restapi:'    | 'restapi:\n  verify_client: required' | m.yml:4: restapi.verify_client has no effect: without restapi.certfile there is no TLS
         key without TLS        | 'restapi:'    | 'restapi:\n  keyfile: /k' | m.yml:4: restapi.keyfile has no effect: without restapi.certfile there is no TLS
-        own address as partner | 'raft:'       | 'raft:\n  partner_addrs: 127.0.0.1:2380' | m.yml:14: raft.partner_addrs: 127.0.0.1:2380 is this peer's own address; it is left out
-        dynamic key at the top | 'name: node1' | 'name: node1\nttl: 20' | m.yml:3: ttl has no effect: it belongs into the dynamic configuration (bootstrap.dcs, then edit-config)
+        own address as partner | 'raft:'       | 'raft:\n  partner_addrs: 127.0.0.1:2380' | m.yml:14: raft.partner_addrs: 127.0.0.1:2380 is this peer's own address; it is ignored
+        dynamic key at the top | 'name: node1' | 'name: node1\nttl: 20' | m.yml:3: ttl has no effect: it belongs in the dynamic configuration (bootstrap.dcs, then edit-config)
         dynamic with a unit    | 'name: node1' | 'name: node1\nbootstrap: {initdb: {auth: md5}, dcs: {maximum_lag_on_failover: 1MB}}' | m.yml:3: bootstrap.dcs.maximum_lag_on_failover: '1MB' is not valid; allowed: a whole number from 0 up
         dynamic out of range   | 'name: node1' | 'name: node1\nbootstrap: {initdb: {auth: md5}, dcs: {synchronous_node_count: 0}}' | m.yml:3: bootstrap.dcs.synchronous_node_count: '0' is not valid; allowed: a whole number from 1 to 2147483647
         part of a slot         | 'name: node1' | 'name: node1\nbootstrap: {initdb: {auth: md5}, dcs: {slots: {a: {typ: physical}}}}' | m.yml:3: unknown key bootstrap.dcs.slots.a.typ, did you mean bootstrap.dcs.slots.a.type?
@@ -180,7 +180,7 @@ class ConfigErrorsTest {
         short ttl              | 'name: node1' | 'name: node1\nbootstrap: {initdb: {auth: md5}, dcs: {ttl: 10, loop_wait: 1, retry_timeout: 3}}' | m.yml:3: bootstrap.dcs.ttl: 10 is below 20; 20 will be used
         contradicting tags     | 'name: node1' | 'name: node1\ntags: {nofailover: true, failover_priority: 2}' | Conflicting configuration between nofailover: True and failover_priority: 2. Defaulting to nofailover: True
         contradicting sync tags | 'name: node1' | 'name: node1\ntags: {nosync: false, sync_priority: 0}' | Conflicting configuration between nosync: False and sync_priority: 0. Defaulting to nosync: False
-        number as a password   | '      username: postgres' | '      username: postgres\n      password: 0123' | m.yml:11: postgresql.authentication.superuser.password is not quoted and reads as a number or a boolean; it is used letter by letter, quote it to be sure
+        number as a password   | '      username: postgres' | '      username: postgres\n      password: 0123' | m.yml:11: postgresql.authentication.superuser.password is not quoted and reads as a number or a boolean; it is used as a string; quote it to avoid ambiguity
         """)
     void oddityIsWarnedOf(String name, String from, String to, String warning) throws Exception {
         String yaml = Configs.SMALLEST.replaceFirst("(?m)^" + from + "$", to.replace("\\n", "\n"));

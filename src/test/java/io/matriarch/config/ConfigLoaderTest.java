@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConfigLoaderTest {
 
     private static final Path SAMPLES = Path.of("src/test/resources/samples");
-    private static final String OLD_ETCD = "etcd: version 2 of etcd's protocol is gone, version 3 is used, as with a section etcd3;"
-        + " keys of version 2 are not seen";
+    private static final String OLD_ETCD = "etcd: the etcd v2 API is not supported, so v3 is used, as with an etcd3 section;"
+        + " v2 keys are not visible";
 
     @TempDir
     private Path directory;
@@ -52,8 +52,8 @@ class ConfigLoaderTest {
             config.bootstrap().users());
         assertTrue(config.bootstrap().present());
         assertEquals(Optional.empty(), config.raft());
-        assertEquals(List.of(SAMPLES + "/guide-node1.yml:34: postgresql.basebackup: the option command is left out, the agent sets"
-            + " it itself (it runs pg_basebackup from postgresql.bin_dir)", SAMPLES + "/guide-node1.yml:11: " + OLD_ETCD),
+        assertEquals(List.of(SAMPLES + "/guide-node1.yml:34: postgresql.basebackup: the option command is ignored because the agent sets"
+            + " it (it runs pg_basebackup from postgresql.bin_dir)", SAMPLES + "/guide-node1.yml:11: " + OLD_ETCD),
             loaded.warnings().subList(0, 2));
         assertEquals(3, loaded.warnings().size());
         assertTrue(loaded.warnings().get(2).startsWith(SAMPLES + "/guide-node1.yml:61: bootstrap.initdb: initdb writes \"local all all trust\""));

@@ -46,9 +46,9 @@ class DynamicCheckTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', textBlock = """
-        pg_hba                    | host all all all trust | a list of texts, one per line
-        pg_hba_primary            | host all all all trust | a list of texts, one per line
-        pg_ident_standby_leader   | map a b                | a list of texts, one per line
+        pg_hba                    | host all all all trust | a list of strings, one per line
+        pg_hba_primary            | host all all all trust | a list of strings, one per line
+        pg_ident_standby_leader   | map a b                | a list of strings, one per line
         parameters_replica        | work_mem               | a mapping (keys with values)
         use_unix_socket           | perhaps                | true or false (also on, off, yes, no)
         use_unix_socket_repl      | 7                      | true or false (also on, off, yes, no)

@@ -24,18 +24,18 @@ class LogReaderTest {
     @CsvSource(delimiter = '|', textBlock = """
         type: xml                         | log.type: 'xml' is not valid; allowed: one of plain, json
         traceback_level: info             | log.traceback_level: 'info' is not valid; allowed: one of error, debug
-        format: 'hello'                   | log.format: 'hello' is not valid; allowed: a text with fields such as %(asctime)s
-        format: '%(asctme)s'              | log.format: '%(asctme)s' is not valid; allowed: a text with fields such as %(asctime)s
-        format: '%(message)s 50%'         | log.format: '%(message)s 50%' is not valid; allowed: a text with fields such as %(asctime)s
-        format: '%(message)d'             | log.format: '%(message)d' is not valid; allowed: a text with fields such as %(asctime)s
-        format: '%(levelno).3d'           | log.format: '%(levelno).3d' is not valid; allowed: a text with fields such as %(asctime)s
+        format: 'hello'                   | log.format: 'hello' is not valid; allowed: a string with fields such as %(asctime)s
+        format: '%(asctme)s'              | log.format: '%(asctme)s' is not valid; allowed: a string with fields such as %(asctime)s
+        format: '%(message)s 50%'         | log.format: '%(message)s 50%' is not valid; allowed: a string with fields such as %(asctime)s
+        format: '%(message)d'             | log.format: '%(message)d' is not valid; allowed: a string with fields such as %(asctime)s
+        format: '%(levelno).3d'           | log.format: '%(levelno).3d' is not valid; allowed: a string with fields such as %(asctime)s
         max_queue_size: 0                 | log.max_queue_size: '0' is not valid; allowed: a whole number from 1 to 1000000
         file_size: 25MB                   | log.file_size: '25MB' is not valid; allowed: a whole number from 1
         mode: 640                         | log.mode: '640' is not valid; allowed: permissions of the file from 0 to 0777, with the leading 0
         mode: rw                          | log.mode: 'rw' is not valid; allowed: permissions of the file from 0 to 0777, with the leading 0
         static_fields: [a]                | log.static_fields: '[a]' is not valid; allowed: a mapping (keys with values)
         loggers: {patroni: loud}          | log.loggers.patroni: 'loud' is not valid; allowed: one of debug, info
-        dir: /dev/null                    | log.dir: '/dev/null' is not valid; allowed: a directory for patroni.log; this is none
+        dir: /dev/null                    | log.dir: '/dev/null' is not valid; allowed: a directory for patroni.log; this path is not a directory
         """)
     void wrongValueIsNamedWithItsKey(String written, String problem) throws Exception {
         List<String> problems = Configs.problems(directory, Configs.SMALLEST + "log:\n  " + written + "\n", Map.of());
@@ -46,12 +46,12 @@ class LogReaderTest {
     @Test
     void whatPatroniLeavesOutIsLeftOutWithAWarning() throws Exception {
         assertEquals(List.of(new JsonMember(LogField.MESSAGE, "message")), json("{type: json, format: [message, nonsense, {levelname: [a]}]}").members());
-        assertEquals(List.of("m.yml:16: log.format: 'nonsense' is left out; allowed: a field, or {field: name}; fields: " + LogField.words(),
-            "m.yml:16: log.format: 'levelname' is left out; allowed: a field, or {field: name}; fields: " + LogField.words()),
+        assertEquals(List.of("m.yml:16: log.format: 'nonsense' is ignored; allowed: a field, or {field: name}; fields: " + LogField.words(),
+            "m.yml:16: log.format: 'levelname' is ignored; allowed: a field, or {field: name}; fields: " + LogField.words()),
             Configs.warnings(directory, Configs.SMALLEST + "log: {type: json, format: [message, nonsense, {levelname: [a]}]}\n"));
         assertEquals(List.of("asctime", "levelname", "message"), names(json("{type: json, format: [nonsense]}")));
         assertEquals(LogReader.LINE, ((LogForm.Plain) log("{format: [message]}", Map.of()).form()).line());
-        assertEquals(List.of("m.yml:16: log.dateformat: %Q means nothing and is written as it is; known: " + StrftimeText.known()),
+        assertEquals(List.of("m.yml:16: log.dateformat: %Q is not a known directive and is written literally; known: " + StrftimeText.known()),
             Configs.warnings(directory, Configs.SMALLEST + "log: {dateformat: '%F %Q'}\n"));
     }
 

@@ -33,18 +33,18 @@ class RoleOptionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        createddb              | CREATEDDB is no option of CREATE ROLE
-        create-db              | CREATE-DB is no option of CREATE ROLE
-        createdb; DROP TABLE t | CREATEDB; is no option of CREATE ROLE
+        createddb              | CREATEDDB is not an option of CREATE ROLE
+        create-db              | CREATE-DB is not an option of CREATE ROLE
+        createdb; DROP TABLE t | CREATEDB; is not an option of CREATE ROLE
         VALID UNTIL 2030-01-01 | VALID UNTIL and a time in single quotes
         VALID UNTIL            | VALID UNTIL and a time in single quotes
         VALID UNTIL 'a         | VALID UNTIL and a time in single quotes
         CONNECTION LIMIT many  | CONNECTION LIMIT and a number
-        IN readers             | IN needs ROLE and names behind it
-        IN ROLE                | IN ROLE needs names of roles behind it
-        IN ROLE a, b;          | IN ROLE needs names of roles behind it
-        PASSWORD 'hush'        | the password belongs into the key password
-        'hush'                 | a text in quotes is no option
+        IN readers             | IN must be followed by ROLE and role names
+        IN ROLE                | IN ROLE must be followed by role names
+        IN ROLE a, b;          | IN ROLE must be followed by role names
+        PASSWORD 'hush'        | the password belongs in the password key
+        'hush'                 | a quoted string is not an option
         """)
     void areNamed(String written, String sentence) {
         String message = assertThrows(IllegalArgumentException.class, () -> RoleOptions.of(List.of(written))).getMessage();
@@ -67,6 +67,6 @@ class RoleOptionsTest {
         assertEquals(List.of("[createdb, VALID UNTIL '2030-01-01']", "[IN ROLE x, y]", "[]", "[createddb]"),
             loaded.config().bootstrap().users().stream().map(user -> user.options().toString()).toList());
         assertEquals(1, loaded.warnings().size(), loaded.warnings().toString());
-        assertTrue(loaded.warnings().get(0).contains("m.yml:22: bootstrap.users.d.options: CREATEDDB is no option of CREATE ROLE"), loaded.warnings().toString());
+        assertTrue(loaded.warnings().get(0).contains("m.yml:22: bootstrap.users.d.options: CREATEDDB is not an option of CREATE ROLE"), loaded.warnings().toString());
     }
 }

@@ -73,11 +73,11 @@ class TrustedLoginsTest {
     @Test
     void theWarningSaysWhereWhatAndTheWayOut() throws Exception {
         String written = Configs.SMALLEST.replace("  data_dir: /data/pg", "  pg_hba: [host all all 0.0.0.0/0 trust]\n  data_dir: /data/pg");
-        assertEquals(List.of("m.yml:7: postgresql.pg_hba: \"host all all 0.0.0.0/0 trust\" lets anybody who can connect that way be the superuser"
-            + " or a member, without a password; write scram-sha-256 in place of trust, or peer after local"), Configs.warnings(directory, written));
+        assertEquals(List.of("m.yml:7: postgresql.pg_hba: \"host all all 0.0.0.0/0 trust\" lets any matching client connect as the superuser"
+            + " or a member without a password; write scram-sha-256 in place of trust, or peer after local"), Configs.warnings(directory, written));
         assertEquals(List.of("m.yml:16: bootstrap.initdb: initdb writes \"local all all trust\" and the like before the lines of bootstrap.pg_hba,"
-            + " which lets anybody who can connect that way be the superuser or a member, without a password; add auth-local: peer and"
-            + " auth-host: scram-sha-256, or in a cluster that exists give all lines in postgresql.pg_hba"),
+            + " which lets any matching client connect as the superuser or a member without a password; add auth-local: peer and"
+            + " auth-host: scram-sha-256, or in an existing cluster list all lines in postgresql.pg_hba"),
             Configs.warnings(directory, Configs.SMALLEST + "bootstrap: {dcs: {ttl: 30}, initdb: [data-checksums]}"));
     }
 }

@@ -66,13 +66,13 @@ class TypedTextsTest {
     /** Passed on by the password file of libpq, which has a line for each. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        PATRONI_REPLICATION_PASSWORD    | replication.password: '***' is not valid; allowed: a text of one line, as
-        PATRONI_SUPERUSER_USERNAME      | superuser.username: 'x ' is not valid; allowed: a text of one line, as
-        PATRONI_REPLICATION_SSLPASSWORD | replication.sslpassword: '***' is not valid; allowed: a text of one line without a blank at its end, as
+        PATRONI_REPLICATION_PASSWORD    | replication.password: '***' is not valid; allowed: a single-line string, because
+        PATRONI_SUPERUSER_USERNAME      | superuser.username: 'x ' is not valid; allowed: a single-line string, because
+        PATRONI_REPLICATION_SSLPASSWORD | replication.sslpassword: '***' is not valid; allowed: a single-line string without trailing whitespace, because
         """)
     void aLoginWithALineEndIsRefused(String variable, String problem) throws Exception {
         assertEquals(List.of("environment " + variable + ": postgresql.authentication." + problem
-            + " the files of libpq hold no other (a line end may come from a block of YAML, or from the file of a secret)"),
+            + " libpq's files cannot hold other values (a newline can come from a YAML block or a secret file)"),
             Configs.problems(directory, Configs.SMALLEST, Map.of(variable, "x\n")));
     }
 }

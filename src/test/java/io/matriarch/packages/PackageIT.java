@@ -125,7 +125,7 @@ class PackageIT {
                     + " echo '{scope: main, etcd3: {srv: example.test}}' >/tmp/srv.yml");
             String listed = system.run("MATRIARCH_JAVA_OPTS=-Dcom.sun.jndi.dns.timeout.retries=1"
                     + " /run/packages/deb/usr/lib/matriarch/package/bin/matriarch -c /tmp/srv.yml list").output();
-            assertTrue(listed.contains("the name service did not answer for example.test: DNS error"), listed);
+            assertTrue(listed.contains("DNS did not answer for example.test: DNS error"), listed);
 
             Set<String> missing = modulesNamedInTheSources();
             assertTrue(missing.containsAll(List.of("java.sql", "jdk.naming.dns")), missing::toString);

@@ -48,7 +48,7 @@ class FoundingUsersIT {
     void stopTheFoundingBeforeItBeginsWhenAnOptionIsNone() throws Exception {
         try (TestMember a = with(user("app", "createddb"))) {
             String message = a.run(new Operation.Bootstrap(), () -> true).message();
-            assertTrue(message.startsWith("bootstrap.users.app.options: CREATEDDB is no option of CREATE ROLE,"), message);
+            assertTrue(message.startsWith("bootstrap.users.app.options: CREATEDDB is not an option of CREATE ROLE,"), message);
             assertFalse(Files.exists(a.config.dataDir()));
         }
     }

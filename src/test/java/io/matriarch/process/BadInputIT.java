@@ -83,7 +83,7 @@ class BadInputIT {
     @Test
     void anExternalEtcdThatIsNotThereIsNamedAndWaitedFor(TestInfo test) throws IOException {
         TriedAgent agent = agent(test).edit(text -> text.replaceFirst("(?m)^raft:\n( .*\n)+", "etcd:\n  hosts: [127.0.0.1:1, 127.0.0.1:2]\n"));
-        agent.start().awaitWords("etcd: version 2 of etcd's protocol is gone, version 3 is used");
+        agent.start().awaitWords("etcd: the etcd v2 API is not supported, so v3 is used");
         agent.awaitWords("etcd does not answer: ");
         agent.awaitWords("not reachable; asked: [http://127.0.0.1:");
         agent.terminate();
@@ -169,7 +169,7 @@ class BadInputIT {
 
         sameDirectory.edit(text -> text.replace(sameDirectory.raftDir().toString(), first.raftDir().toString()));
         assertRefused(sameDirectory, "The Raft data directory " + first.raftDir() + " is in use by another process",
-                "give this one its own raft.data_dir");
+                "give this node its own raft.data_dir");
 
         sameName.join(first, "node1");
         assertRefused(sameName, "CRITICAL: Can't start; there is already a node named 'node1' running at " + first.site().restUrl());
@@ -189,7 +189,7 @@ class BadInputIT {
         assumeTrue(ServerAccount.isRoot(), "only root can mount a small disk");
         TriedAgent raft = agent(test);
         withSmallDisk(raft.raftDir(), "4m", () -> assertRefused(raft, "The disk of the Raft data directory " + raft.raftDir()
-                + " is full: ", "Make room there"));
+                + " is full: ", "Free some space"));
         assertFalse(Files.exists(raft.site().dataDir()));
 
         TriedAgent data = agent(test);

@@ -135,7 +135,7 @@ class MigrationIT {
 
     private static boolean isInGroup(LocalAgent agent) {
         try {
-            return Pattern.compile("is founded by|is a member of the group").matcher(Files.readString(waitingLog(agent))).find();
+            return Pattern.compile("is being formed by|is a member of the group").matcher(Files.readString(waitingLog(agent))).find();
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }

@@ -164,7 +164,7 @@ class PartitionIT {
         copiedNodes.put(new Copied(PartitionIT::listeningEverywhere), namesake);
         copiedNodes.put(new Copied(withAddressesOfItsOwn(original)), namesake);
         copiedNodes.put(new Copied(named("other", PartitionIT::listeningEverywhere)), address);
-        copiedNodes.put(new Copied(List.of("raft"), named("other", withAddressesOfItsOwn(original))), "is a copy of the one of the peer at ");
+        copiedNodes.put(new Copied(List.of("raft"), named("other", withAddressesOfItsOwn(original))), "is a copy of the directory of the peer at ");
         for (Map.Entry<Copied, String> copied : copiedNodes.entrySet()) {
             try (TriedAgent copy = copy(original, copied.getKey())) {
                 assertEquals(1, copy.awaitEnd(), copy.errors());

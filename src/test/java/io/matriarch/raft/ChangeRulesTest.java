@@ -75,7 +75,7 @@ class ChangeRulesTest {
     void removingALivingVoterBesideADeadOneWouldLoseTheQuorum() {
         ChangeReport report = ChangeRules.judge(new GroupChange.Remove(at(2)), voters(3, 3));
         assertEquals(Refusal.QUORUM, report.kind());
-        assertTrue(report.refusal().contains("of the 2 voters that would be left 1 answers, and 2 must (silent: 10.0.0.3:2380)"),
+        assertTrue(report.refusal().contains("of the 2 voters that would be left 1 answers, and 2 must (unreachable: 10.0.0.3:2380)"),
                 report.refusal());
         assertEquals(report.before(), report.after());
     }

@@ -44,7 +44,7 @@ class FormationDecisionTest {
     void allEmptyTheOthersWaitForTheLowestAddress() {
         Step.Wait wait = waits(decide(hello("b", Stage.EMPTY), hello("a", Stage.EMPTY), hello("c", Stage.EMPTY)));
         assertEquals(List.of(), wait.missing());
-        assertTrue(wait.why().contains("a:1 founds"), wait.why());
+        assertTrue(wait.why().contains("a:1 forms"), wait.why());
     }
 
     @Test

@@ -81,9 +81,9 @@ class IdentityIT {
             LogFiles.copy(peers.directory(2), copied);
             peers.start(2);
             RaftConfig copy = TestPeers.config(FreeAddresses.address(), peers.addresses(), copied);
-            says(copy, "is a copy of the one of the peer at " + peers.addresses().get(2), copied.toString());
+            says(copy, "is a copy of the directory of the peer at " + peers.addresses().get(2), copied.toString());
             peers.stop(2);
-            says(copy, "is a copy of the one of the peer at " + peers.addresses().get(2), "Move the directory away");
+            says(copy, "is a copy of the directory of the peer at " + peers.addresses().get(2), "Move the directory aside");
             peers.start(2);
             TestPeers.put(peers.get(2).store(), "k", "2");
         }
@@ -152,7 +152,7 @@ class IdentityIT {
             RatisPeer returned = peers.start(2);
             assertFalse(returned.ended().get(30, java.util.concurrent.TimeUnit.SECONDS).curedByRestart());
             assertEquals(Formation.STOPPED, returned.status().formation());
-            assertTrue(returned.status().explanation().contains("move " + peers.directory(2) + " away"),
+            assertTrue(returned.status().explanation().contains("move " + peers.directory(2) + " aside"),
                     returned.status().explanation());
             worksThroughTheOthers(returned);
             peers.stop(2);

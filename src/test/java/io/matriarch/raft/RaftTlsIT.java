@@ -141,7 +141,7 @@ class RaftTlsIT {
         }
         try (LogLines log = new LogLines("io.matriarch.tls")) {
             assertTrue(!puts(RemoteStore.connect(ADDRESSES, "test", Optional.of(new PeerTls(foreign, others.ca(), List.of()))), SHORT));
-            log.await("WARN raft: did not believe the certificate of 127.0.0.1:");
+            log.await("WARN raft: did not trust the certificate of 127.0.0.1:");
         }
         assertEquals(before, revision());
     }
@@ -167,7 +167,7 @@ class RaftTlsIT {
         try (LogLines log = new LogLines("io.matriarch"); RatisPeer peer = start(alone, List.of(), "alone", tls(wrong, List.of()))) {
             log.await("ERROR raft: the certificate of this node names [127.0.0.9] and not 127.0.0.1");
             assertTrue(!puts(RemoteStore.connect(List.of(alone), "test", Optional.of(tls(ours.files("node"), List.of()))), SHORT));
-            log.await("WARN raft: did not believe the certificate of 127.0.0.1: it names [127.0.0.9] and not 127.0.0.1");
+            log.await("WARN raft: did not trust the certificate of 127.0.0.1: it names [127.0.0.9] and not 127.0.0.1");
         }
     }
 
@@ -210,7 +210,7 @@ class RaftTlsIT {
             long before = revision();
             try (LogLines log = new LogLines("io.matriarch.tls")) {
                 assertTrue(!(open.propose(PUT, SHORT).get() instanceof Outcome.Done), "on the old connection");
-                log.await("WARN raft: refused a connection of /127.0.0.1:", "its certificate names [127.0.0.2]", "by now");
+                log.await("WARN raft: refused a connection of /127.0.0.1:", "its certificate names [127.0.0.2]", "are now");
                 assertTrue(!puts(remote(its), SHORT), "on a new connection");
                 log.await("WARN raft: refused a connection of /127.0.0.1:", "its certificate names [127.0.0.2]", "raft.allowed_names");
             }

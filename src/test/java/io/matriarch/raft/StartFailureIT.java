@@ -73,14 +73,14 @@ class StartFailureIT {
             }
         }
         Files.write(log, content);
-        says(fails(address), "corrupt", directory().toString(), "Move the directory away");
+        says(fails(address), "corrupt", directory().toString(), "Move the directory aside");
     }
 
     @Test
     void anEmptiedVoteFileIsNamed() throws Exception {
         HostPort address = run();
         Files.write(find("raft-meta"), new byte[0]);
-        says(fails(address), directory().toString(), "Move the directory away");
+        says(fails(address), directory().toString(), "Move the directory aside");
     }
 
     @Test
@@ -114,7 +114,7 @@ class StartFailureIT {
             Files.write(LogFiles.find(peers.directory(2), "raft-meta"), new byte[0]);
             peers.stop(1);
             RaftStartException alone = assertThrows(RaftStartException.class, () -> peers.start(2));
-            says(alone, "corrupt", "not replaced by itself", "Move the directory away");
+            says(alone, "corrupt", "not replaced automatically", "Move the directory aside");
             assertTrue(Files.exists(LogFiles.find(peers.directory(2), "raft-meta")), "nothing was moved");
             peers.start(1);
             RatisPeer replaced = peers.start(2);

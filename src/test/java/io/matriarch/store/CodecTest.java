@@ -111,7 +111,7 @@ class CodecTest {
         bytes[1] = 2;
         IllegalArgumentException refusal =
                 assertThrows(IllegalArgumentException.class, () -> CommandCodec.decode(sealed(bytes)));
-        assertEquals("format version 2, known is 1", refusal.getMessage());
+        assertEquals("unsupported format version 2, expected 1", refusal.getMessage());
     }
 
     @Test

@@ -137,8 +137,8 @@ class TlsIdentityIT {
         Path empty = Files.createFile(directory.resolve("empty"));
         Path none = directory.resolve("none");
         says(new KeyFiles(none, first.key(), Optional.empty()), none + ": there is no such file");
-        says(new KeyFiles(empty, first.key(), Optional.empty()), empty + ": there is no certificate in it");
-        says(new KeyFiles(first.certificate(), empty, Optional.empty()), empty + ": there is no private key in it");
+        says(new KeyFiles(empty, first.key(), Optional.empty()), empty + ": the file contains no certificate");
+        says(new KeyFiles(first.certificate(), empty, Optional.empty()), empty + ": the file contains no private key");
         says(new KeyFiles(first.certificate(), second.key(), Optional.empty()), second.key() + ": the key does not belong to");
     }
 
@@ -198,11 +198,11 @@ class TlsIdentityIT {
             now.set(now.get().plus(Duration.ofHours(23)));
             identity.look();
             assertEquals(1, log.all().size(), log.all()::toString);
-            assertTrue(log.all().get(0).startsWith("WARN here: the certificate " + first.certificate() + " ends on "), log.all()::toString);
+            assertTrue(log.all().get(0).startsWith("WARN here: certificate " + first.certificate() + " expires on "), log.all()::toString);
             assertTrue(log.all().get(0).contains("in 29 days"), log.all()::toString);
             now.set(end.plusSeconds(1));
             identity.look();
-            assertTrue(log.all().get(1).startsWith("ERROR here: the certificate " + first.certificate() + " has ended"), log.all()::toString);
+            assertTrue(log.all().get(1).startsWith("ERROR here: certificate " + first.certificate() + " expired on "), log.all()::toString);
         }
     }
 

@@ -102,7 +102,7 @@ public final class AutoCompaction implements AutoCloseable {
                 && !(done.applied().result() instanceof Result.ErrorResult refused
                 && refused.error() != StoreError.COMPACTED);
         if (answered) {
-            LOG.info("Compacted the history by itself: it begins with revision {}", first);
+            LOG.info("Auto-compaction: the history now begins at revision {}", first);
         }
         return answered;
     }

@@ -101,8 +101,8 @@ public final class EtcdAdapter implements AutoCloseable {
     }
 
     private void makeFirst(FirstUser first) {
-        Background.run(LOG, "go on with the first user", first.make().exceptionally(failure -> {
-            LOG.error("Failed to make the first user; it is tried again", failure);
+        Background.run(LOG, "continue creating the first user", first.make().exceptionally(failure -> {
+            LOG.error("Failed to create the first user; retrying", failure);
             return false;
         }).thenAccept(done -> {
             if (closed || done) {
@@ -173,8 +173,8 @@ public final class EtcdAdapter implements AutoCloseable {
 
     /** Until the group knows; it may form only later. */
     private void introduce() {
-        Background.run(LOG, "go on with the introduction of this member", published().exceptionally(failure -> {
-            LOG.error("Failed to tell the group of this member; it is tried again", failure);
+        Background.run(LOG, "continue publishing this member's attributes", published().exceptionally(failure -> {
+            LOG.error("Failed to publish this member's attributes to the Raft group; retrying", failure);
             return false;
         }).thenAccept(known -> {
             if (!known && !closed) {

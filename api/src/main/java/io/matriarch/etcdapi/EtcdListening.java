@@ -24,7 +24,7 @@ public record EtcdListening(List<Entrance> entrances, List<String> clientUrls, O
         entrances = List.copyOf(entrances);
         clientUrls = List.copyOf(clientUrls);
         if (tls.isEmpty() && entrances.stream().anyMatch(Entrance::secure)) {
-            throw new IllegalArgumentException("an entrance with TLS needs a certificate");
+            throw new IllegalArgumentException("a TLS listener needs a certificate");
         }
     }
 

@@ -34,16 +34,16 @@ final class Figures {
         group(page);
         ports.local().read(store -> page
                 .gauge("etcd_mvcc_db_total_size_in_bytes", "Bytes of all retained versions.", store.heldBytes())
-                .gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes of all retained versions: none are left unused.", store.heldBytes())
+                .gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes in use. Always equal to the total size.", store.heldBytes())
                 .gauge("etcd_debugging_mvcc_current_revision", "The current revision.", store.revision())
                 .gauge("etcd_debugging_mvcc_compact_revision", "The compacted revision.", store.compactedRevision()));
-        page.family("etcd_server_version", "gauge", "Which version is running.")
+        page.family("etcd_server_version", "gauge", "The running version.")
                 .value("{server_version=\"" + MaintenanceCalls.VERSION + "\"}", 1);
-        page.family("matriarch_certificate_end_seconds", "gauge", "When the certificate ends, in seconds since 1970.");
+        page.family("matriarch_certificate_end_seconds", "gauge", "Expiry time of the certificate, in seconds since the Unix epoch.");
         certificates.get().forEach((name, end) -> page.value("{certificate=\"" + name + "\"}", end.getEpochSecond()));
-        page.family("etcd_disk_wal_fsync_duration_seconds", "histogram", "How long the disk took to make entries of the log durable.")
+        page.family("etcd_disk_wal_fsync_duration_seconds", "histogram", "Latency of flushing Raft log entries to disk.")
                 .durations("", ports.local().logSyncs());
-        page.family("etcd_network_peer_round_trip_time_seconds", "histogram", "How long peers took to answer while this one led.");
+        page.family("etcd_network_peer_round_trip_time_seconds", "histogram", "Round-trip time to the other peers while this peer was the Raft leader.");
         ports.local().roundTrips().forEach((peer, times) -> page.durations("To=\"" + peer + "\"", times));
         tally.show(page);
         process(page);
@@ -62,27 +62,27 @@ final class Figures {
                 .gauge("etcd_server_proposals_applied_total", "The highest index applied.", facts.appliedIndex())
                 .gauge("etcd_server_proposals_pending", "Committed entries that are not applied yet.",
                         Math.max(0, facts.commitIndex() - facts.appliedIndex()))
-                .family("etcd_server_proposals_failed_total", "counter", "Calls that the group did not answer in time.")
+                .family("etcd_server_proposals_failed_total", "counter", "Requests that the Raft group did not answer in time.")
                 .value("", tally.unanswered());
     }
 
     private static void process(Exposition page) {
         ProcessHandle.Info self = ProcessHandle.current().info();
         self.startInstant().ifPresent(start -> page.gauge("process_start_time_seconds",
-                "When the process started, in seconds since 1970.", start.getEpochSecond()));
-        page.family("process_cpu_seconds_total", "counter", "Time that processors worked for the process.")
+                "Start time of the process, in seconds since the Unix epoch.", start.getEpochSecond()));
+        page.family("process_cpu_seconds_total", "counter", "Total CPU time of the process, in seconds.")
                 .value("", self.totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1_000.0);
         try (Stream<String> lines = Files.lines(SELF.resolve("status")); Stream<Path> open = Files.list(SELF.resolve("fd"))) {
             lines.map(line -> line.split("\\s+")).forEach(words -> {
                 if (words[0].equals("VmRSS:")) {
-                    page.gauge("process_resident_memory_bytes", "Memory that the process holds.", Long.parseLong(words[1]) * KILO);
+                    page.gauge("process_resident_memory_bytes", "Resident memory size in bytes.", Long.parseLong(words[1]) * KILO);
                 } else if (words[0].equals("VmSize:")) {
-                    page.gauge("process_virtual_memory_bytes", "Memory that the process may address.", Long.parseLong(words[1]) * KILO);
+                    page.gauge("process_virtual_memory_bytes", "Virtual memory size in bytes.", Long.parseLong(words[1]) * KILO);
                 }
             });
             page.gauge("process_open_fds", "Open files and connections.", open.count());
         } catch (IOException e) {
-            LOG.debug("{} does not tell of this process", SELF, e);
+            LOG.debug("cannot read process statistics from {}", SELF, e);
         }
     }
 }

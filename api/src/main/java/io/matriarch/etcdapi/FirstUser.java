@@ -47,7 +47,7 @@ final class FirstUser {
             }
             return all();
         }).exceptionally(failure -> {
-            LOG.warn("etcd's user root could not be made yet: {}", failure.toString());
+            LOG.warn("etcd's user root could not be created yet: {}", failure.toString());
             return false;
         });
     }

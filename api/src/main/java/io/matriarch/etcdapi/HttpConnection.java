@@ -77,8 +77,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         if (isMisled(ctx, request.headers())) {
-            answer(ctx, request, 421, TEXT, "this store does not go by the name in the header Host: use an address or localhost, advertise"
-                    + " the name to clients, or turn TLS on\n");
+            answer(ctx, request, 421, TEXT, "the Host header does not match a name of this store: use an address or localhost, advertise the name to clients,"
+                    + " or enable TLS\n");
             return;
         }
         Optional<Rpc> rpc = gateway.calls().schema().jsonCall(request.path());
@@ -101,7 +101,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private void notFound(ChannelHandlerContext ctx, Request request) {
         if (request.path().startsWith("/v2/")) {
-            LOG.warn("A client asked for {}: the etcd v2 interface is gone. Patroni: write etcd3 instead of etcd in its file",
+            LOG.warn("A client requested {}, but the etcd v2 API is not supported. For Patroni, replace the etcd section with etcd3",
                     request.path().replaceAll("[^ -~]", "?"));
         }
         answer(ctx, request, 404, TEXT, request.path().startsWith("/v3") ? "Not Found\n" : "404 page not found\n");
@@ -115,9 +115,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         boolean welcome = visitors.mayCome(origin);
         browser.allow(visitors.mayCome("*") ? "*" : welcome ? origin : "");
         if (!visitors.mayCall(host) && !isSecure(ctx.channel())) {
-            answer(ctx, request, 421, TEXT, "this host is not called so: --host-whitelist has the names that may be used without TLS\n");
+            answer(ctx, request, 421, TEXT, "this host name is not allowed without TLS: add it to --host-whitelist\n");
         } else if (!welcome && !origin.isEmpty() && !origin.replaceFirst("^[a-z]+://", "").equals(host)) {
-            answer(ctx, request, 403, TEXT, "a web page of another origin may not use this store\n");
+            answer(ctx, request, 403, TEXT, "cross-origin requests to this store are not allowed\n");
         } else if (welcome && request.method().equals(HttpMethod.OPTIONS)) {
             answer(ctx, request, 200, TEXT, "");
         } else {

@@ -51,7 +51,7 @@ final class SecureDoor {
         tls.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
         tls.handshakeFuture().addListener(done -> {
             if (done.isSuccess() && Certified.note(channel, engine).filter(identity::isRevoked).isPresent()) {
-                refusals.tell(String.valueOf(channel.remoteAddress()), "its certificate is revoked by now");
+                refusals.tell(String.valueOf(channel.remoteAddress()), "its certificate has been revoked");
                 shut(channel);
             } else if (done.cause() instanceof SSLException && !(done.cause().getCause() instanceof ClosedChannelException)) {
                 refusals.tell(String.valueOf(channel.remoteAddress()), done.cause());

@@ -90,7 +90,7 @@ final class WireCodec {
 
     private static Message read(Shape shape, ByteBuffer in, int depthLeft) {
         if (depthLeft == 0) {
-            throw new IllegalArgumentException("nested too deep");
+            throw new IllegalArgumentException("message is nested too deeply");
         }
         Message message = new Message(shape);
         while (in.hasRemaining()) {
@@ -166,7 +166,7 @@ final class WireCodec {
 
     private static void require(boolean condition, Field field) {
         if (!condition) {
-            throw new IllegalArgumentException("field " + field.name() + " has another type on the wire");
+            throw new IllegalArgumentException("field " + field.name() + " has the wrong wire type");
         }
     }
 
@@ -174,7 +174,7 @@ final class WireCodec {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(content).toString();
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("a text is not UTF-8", e);
+            throw new IllegalArgumentException("a string is not UTF-8", e);
         }
     }
 

@@ -73,7 +73,8 @@ final class BootstrapReader {
         try {
             RoleOptions.of(options);
         } catch (IllegalArgumentException e) {
-            user.findings().warn(user.origin("options"), user.full("options") + ": " + e.getMessage() + "; no cluster will be founded with this");
+            user.findings().warn(user.origin("options"), user.full("options") + ": " + e.getMessage()
+                    + "; the cluster cannot be bootstrapped until this is corrected");
         }
         return options;
     }

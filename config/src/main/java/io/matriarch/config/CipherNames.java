@@ -34,7 +34,7 @@ final class CipherNames {
         }
         if (!unknown.isEmpty()) {
             section.findings().warn(section.origin("ciphers"), section.full("ciphers") + ": Java has no cipher suite " + String.join(", ", unknown)
-                + (suites.isEmpty() ? "; those that it holds for safe are used" : "; the others are used"));
+                + (suites.isEmpty() ? "; Java's default cipher suites are used" : "; the others are used"));
         }
         return suites;
     }

@@ -36,7 +36,7 @@ final class Collisions {
                 Listener a = listeners.get(j);
                 Listener b = listeners.get(i);
                 if (a.meets(b)) {
-                    findings.problem(source + ": " + a.key + " and " + b.key + " both use port " + a.port + "; each needs one of its own");
+                    findings.problem(source + ": " + a.key + " and " + b.key + " both use port " + a.port + "; give each its own port");
                 }
             }
         }
@@ -44,7 +44,7 @@ final class Collisions {
         Path data = config.postgresql().dataDir();
         if (raft.isPresent() && !data.toString().isEmpty() && (raft.get().startsWith(data) || data.startsWith(raft.get()))) {
             findings.problem(source + ": raft.data_dir " + raft.get() + " and postgresql.data_dir " + data
-                + " lie inside one another; each needs a directory of its own");
+                + " are nested; use separate directories");
         }
     }
 }

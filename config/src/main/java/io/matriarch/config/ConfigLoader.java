@@ -167,10 +167,10 @@ public final class ConfigLoader {
         WatchdogConfig watchdog = ProcessReader.watchdog(top.child("watchdog", "WATCHDOG_"));
         GuardMode guard = ProcessReader.guard(top);
         LogConfig log = LogReader.read(top.child("log", "LOG_"));
-        top.withoutEffect("threads are sized by the program", "thread_pool_size", "thread_stack_size");
+        top.withoutEffect("thread pools are sized automatically", "thread_pool_size", "thread_stack_size");
         top.withoutEffect("Citus is not supported in this version", "citus");
         // These belong into the dynamic configuration; Patroni ignores them here as well.
-        top.withoutEffect("it belongs into the dynamic configuration (bootstrap.dcs, then edit-config)", "ttl", "loop_wait",
+        top.withoutEffect("it belongs in the dynamic configuration (bootstrap.dcs, then edit-config)", "ttl", "loop_wait",
             "retry_timeout", "maximum_lag_on_failover", "synchronous_mode", "synchronous_mode_strict", "standby_cluster", "slots");
         AgentConfig config = new AgentConfig(scope, name, namespace, restapi, ctl, bootstrap, postgresql, raft,
             raft.isPresent() ? Optional.empty() : etcd, tags, watchdog, guard, log, StoreReader.adapter(top),
@@ -224,15 +224,15 @@ public final class ConfigLoader {
         for (String other : List.of("consul", "zookeeper", "exhibitor", "kubernetes")) {
             top.child(other);
             if (top.has(other)) {
-                top.withoutEffect("this store is not supported, the section raft replaces it", other);
+                top.withoutEffect("this store is not supported; use the raft section instead", other);
             }
         }
         if (raft.isEmpty() && etcd.isEmpty()) {
             reading.findings().missing(reading.source(), "raft", NO_STORE);
         }
         if (raft.isEmpty() && etcd.filter(e -> e.section().equals("etcd")).isPresent()) {
-            reading.findings().warn(top.origin("etcd"), "etcd: version 2 of etcd's protocol is gone, version 3 is used, as with a section"
-                + " etcd3; keys of version 2 are not seen");
+            reading.findings().warn(top.origin("etcd"), "etcd: the etcd v2 API is not supported, so v3 is used, as with an etcd3 section; v2 keys are not"
+                    + " visible");
         }
         if (raft.isPresent() && etcd.isPresent()) {
             reading.findings().warn(top.origin(etcd.get().section()), "both raft and " + etcd.get().section()

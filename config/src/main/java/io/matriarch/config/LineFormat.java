@@ -36,7 +36,7 @@ public record LineFormat(String pattern, List<Place> places) {
     }
 
     static String allowed() {
-        return "a text with fields such as %(asctime)s %(levelname)s: %(message)s, a percent sign written as %%; fields: " + LogField.words();
+        return "a string with fields such as %(asctime)s %(levelname)s: %(message)s, a percent sign written as %%; fields: " + LogField.words();
     }
 
     /** Empty when the text has no field, an unknown one, or a percent sign that means nothing. */

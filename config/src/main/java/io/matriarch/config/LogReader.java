@@ -51,8 +51,7 @@ final class LogReader {
 
     private LineFormat line() {
         if (section.find("format").filter(Setting.Items.class::isInstance).isPresent()) {
-            section.findings().warn(section.origin("format"), "log.format: a list of fields counts with log.type: json; the lines have"
-                + " the usual form");
+            section.findings().warn(section.origin("format"), "log.format: a list of fields requires log.type: json; the default format is used");
             return LINE;
         }
         String written = section.text("format", FORMAT);
@@ -72,7 +71,7 @@ final class LogReader {
             if (!members.isEmpty()) {
                 return members;
             }
-            section.findings().warn(list.get().origin(), "log.format: no field is left, the usual ones are written");
+            section.findings().warn(list.get().origin(), "log.format: no valid field remains; the default fields are used");
         }
         LineFormat line = list.isPresent() ? LINE : line();
         line.places().stream().map(LineFormat.Place::field).distinct().forEach(f -> members.add(new LogForm.JsonMember(f, f.word())));
@@ -100,10 +99,10 @@ final class LogReader {
         }
         names.forEach((word, name) -> LogField.of(word).filter(f -> name instanceof Setting.Scalar).ifPresentOrElse(
             field -> members.add(new LogForm.JsonMember(field, ((Setting.Scalar) name).text())),
-            () -> section.findings().warn(name.origin(), "log.format: '" + word + "' is left out; allowed: a field, or {field: name}; fields: "
+            () -> section.findings().warn(name.origin(), "log.format: '" + word + "' is ignored; allowed: a field, or {field: name}; fields: "
                 + LogField.words())));
         if (names.isEmpty()) {
-            section.findings().warn(item.origin(), "log.format: an item is left out; allowed: a field, or {field: name}");
+            section.findings().warn(item.origin(), "log.format: an item is ignored; allowed: a field, or {field: name}");
         }
     }
 
@@ -124,7 +123,7 @@ final class LogReader {
         StrftimeText time = section.text("dateformat").map(StrftimeText::new).orElse(TIME);
         if (!time.unknown().isEmpty()) {
             section.findings().warn(section.origin("dateformat"), "log.dateformat: " + String.join(", ", time.unknown())
-                + " means nothing and is written as it is; known: " + StrftimeText.known());
+                + " is not a known directive and is written literally; known: " + StrftimeText.known());
         }
         return time;
     }
@@ -132,7 +131,7 @@ final class LogReader {
     private Optional<LogFile> file() {
         Optional<Path> directory = section.file("dir");
         if (directory.filter(d -> Files.exists(d) && !Files.isDirectory(d)).isPresent()) {
-            section.bad("dir", "a directory for patroni.log; this is none");
+            section.bad("dir", "a directory for patroni.log; this path is not a directory");
         }
         int kept = (int) section.number("file_num", 4, 0, 10_000);
         long size = section.number("file_size", 25_000_000, 1, Long.MAX_VALUE);

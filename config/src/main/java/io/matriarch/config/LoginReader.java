@@ -42,8 +42,8 @@ final class LoginReader {
 
     private static void refuse(Section section, String key, Optional<String> value, Pattern forbidden) {
         if (value.filter(text -> forbidden.matcher(text).find()).isPresent()) {
-            section.bad(key, "a text of one line" + (forbidden.equals(NOT_IN_A_SERVICE) ? " without a blank at its end" : "")
-                + ", as the files of libpq hold no other (a line end may come from a block of YAML, or from the file of a secret)");
+            section.bad(key, "a single-line string" + (forbidden.equals(NOT_IN_A_SERVICE) ? " without trailing whitespace" : "")
+                + ", because libpq's files cannot hold other values (a newline can come from a YAML block or a secret file)");
         }
     }
 }

@@ -147,6 +147,6 @@ final class PostgresqlReader {
         section.text("scope");
         section.text("name");
         section.withoutEffect("Citus is not supported in this version", "citus");
-        section.withoutEffect("it belongs into the dynamic configuration (bootstrap.dcs.postgresql)", "use_slots");
+        section.withoutEffect("it belongs in the dynamic configuration (bootstrap.dcs.postgresql)", "use_slots");
     }
 }

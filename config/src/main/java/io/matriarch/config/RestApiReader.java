@@ -48,12 +48,12 @@ final class RestApiReader {
         if (tls.isPresent()) {
             headers.putAll(secureHeaders);
         }
-        section.withoutEffect("threads are sized by the program", "thread_pool_size");
+        section.withoutEffect("thread pools are sized automatically", "thread_pool_size");
         OptionalInt queue = section.has("request_queue_size")
             ? OptionalInt.of((int) section.number("request_queue_size", 5, 0, MOST_WAITING)) : OptionalInt.empty();
         boolean actions = console.flag("actions", false);
         if (actions && login.isEmpty()) {
-            section.findings().warn(console.origin("actions"), "console.actions has no effect: it needs a login, see restapi.authentication");
+            section.findings().warn(console.origin("actions"), "console.actions has no effect: it needs credentials; set restapi.authentication");
         }
         boolean authenticateReads = section.flag("authenticate_reads", false);
         if (authenticateReads && login.isEmpty()) {

@@ -81,13 +81,13 @@ public record RoleOptions(List<String> attributes, List<String> groups, List<Str
                     case "VALID" -> attributes.add("VALID UNTIL " + after("UNTIL", TIME, "VALID UNTIL and a time in single quotes"));
                     case "IN" -> {
                         if (!Set.of("ROLE", "GROUP").contains(take())) {
-                            throw new IllegalArgumentException("IN needs ROLE and names behind it");
+                            throw new IllegalArgumentException("IN must be followed by ROLE and role names");
                         }
                         groups.addAll(names("IN ROLE"));
                     }
                     case "ROLE", "USER" -> members.addAll(names(word));
                     case "ADMIN" -> admins.addAll(names(word));
-                    case "ENCRYPTED", "PASSWORD" -> throw new IllegalArgumentException("the password belongs into the key password, not among the options");
+                    case "ENCRYPTED", "PASSWORD" -> throw new IllegalArgumentException("the password belongs in the password key, not in the options");
                     default -> attributes.add(flag(word));
                 }
             }
@@ -103,8 +103,8 @@ public record RoleOptions(List<String> attributes, List<String> groups, List<Str
 
         private static String flag(String word) {
             if (!isFlag(word)) {
-                throw new IllegalArgumentException((word.startsWith("'") ? "a text in quotes" : word) + " is no option of CREATE ROLE, such as CREATEDB,"
-                    + " NOLOGIN, CONNECTION LIMIT 5, VALID UNTIL '2030-01-01' or IN ROLE readers");
+                throw new IllegalArgumentException((word.startsWith("'") ? "a quoted string" : word)
+                        + " is not an option of CREATE ROLE, such as CREATEDB, NOLOGIN, CONNECTION LIMIT 5, VALID UNTIL '2030-01-01' or IN ROLE readers");
             }
             return word;
         }
@@ -126,7 +126,7 @@ public record RoleOptions(List<String> attributes, List<String> groups, List<Str
             List<String> names = new ArrayList<>();
             do {
                 if (next == words.size() || !NAME.matcher(words.get(next)).matches()) {
-                    throw new IllegalArgumentException(option + " needs names of roles behind it");
+                    throw new IllegalArgumentException(option + " must be followed by role names");
                 }
                 names.add(words.get(next++));
             } while (next + 1 < words.size() && words.get(next).equals(",") && !isOption(words.get(next + 1)) && next++ > 0);

@@ -37,7 +37,7 @@ final class RouterReader {
             return Optional.empty();
         }
         if (!section.has("listen")) {
-            section.missing("listen", "HOST:PORT where clients of the primary come, for example 0.0.0.0:5000");
+            section.missing("listen", "HOST:PORT on which to accept clients of the primary, for example 0.0.0.0:5000");
         }
         Optional<HostPort> listen = section.address("listen", AddressRule.LISTEN);
         Optional<HostPort> replicas = section.address("replicas", AddressRule.LISTEN);
@@ -53,12 +53,12 @@ final class RouterReader {
     private static List<Network> allow(Section section, List<HostPort> ports) {
         List<String> written = section.lists().texts("allow");
         if (written.isEmpty() && !ports.stream().allMatch(RouterConfig::isLoopback)) {
-            section.findings().warn(section.origin("listen"), "router.allow is not set, so the router takes clients over loopback alone;"
-                    + " name the networks of your applications, for example allow: [10.0.0.0/24]");
+            section.findings().warn(section.origin("listen"), "router.allow is not set, so the router accepts only loopback clients; list the networks of your"
+                    + " applications, for example allow: [10.0.0.0/24]");
         }
         List<Optional<Network>> networks = (written.isEmpty() ? THIS_MACHINE : written).stream().map(Network::parse).toList();
         if (networks.contains(Optional.empty())) {
-            section.bad("allow", "addresses and networks in numbers, for example [10.0.0.0/24, 192.168.1.7]");
+            section.bad("allow", "numeric addresses and networks, for example [10.0.0.0/24, 192.168.1.7]");
         }
         return networks.stream().flatMap(Optional::stream).toList();
     }

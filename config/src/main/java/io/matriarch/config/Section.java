@@ -167,7 +167,7 @@ final class Section {
     }
 
     Optional<String> text(String key) {
-        Optional<Setting.Scalar> found = scalar(key, "a text");
+        Optional<Setting.Scalar> found = scalar(key, "a string");
         found.ifPresent(s -> show(key, s.text(), s.origin()));
         return found.map(Setting.Scalar::text);
     }
@@ -187,12 +187,12 @@ final class Section {
     }
 
     Optional<Secret> secret(String key) {
-        Optional<Setting.Scalar> found = scalar(key, "a text");
+        Optional<Setting.Scalar> found = scalar(key, "a string");
         found.ifPresent(s -> {
             show(key, Redaction.MASK, s.origin());
             if (!(s.value() instanceof String) && !String.valueOf(s.value()).equals(s.text())) {
-                reading.findings().warn(s.origin(), full(key) + " is not quoted and reads as a number or a boolean; it is used"
-                    + " letter by letter, quote it to be sure");
+                reading.findings().warn(s.origin(), full(key)
+                        + " is not quoted and reads as a number or a boolean; it is used as a string; quote it to avoid ambiguity");
             }
         });
         return found.map(s -> new Secret(s.text()));

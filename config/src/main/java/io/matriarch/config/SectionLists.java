@@ -27,7 +27,7 @@ final class SectionLists {
         }
         Optional<List<String>> list = PlainValue.list(found.get(), yaml);
         if (list.isEmpty()) {
-            section.bad(key, "a list of texts, or one text with commas");
+            section.bad(key, "a list of strings, or one comma-separated string");
             return List.of();
         }
         section.show(key, list.get(), found.get().origin());
@@ -51,7 +51,7 @@ final class SectionLists {
             return List.of();
         }
         if (!(found.get() instanceof Setting.Items items) || !items.values().stream().allMatch(Setting.Scalar.class::isInstance)) {
-            section.bad(key, "a list of texts, one per line");
+            section.bad(key, "a list of strings, one per line");
             return List.of();
         }
         List<String> lines = PlainValue.texts(items);

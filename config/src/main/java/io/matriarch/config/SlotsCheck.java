@@ -22,7 +22,7 @@ final class SlotsCheck {
         Section slots = section.child(key);
         slots.block().ifPresent(block -> block.entries().forEach((name, written) -> {
             if (!NAME.matcher(name).matches()) {
-                section.findings().bad(written.origin(), slots.full(name), name, "names of slots from small letters, digits and _, at most 63");
+                section.findings().bad(written.origin(), slots.full(name), name, "slot names of lower-case letters, digits and _, at most 63 characters");
             }
             if (says(written)) {
                 slot(slots.child(name));
@@ -67,8 +67,8 @@ final class SlotsCheck {
             standby.number("port", PostgresqlReader.PORT, 1, 65_535);
         }
         if (List.of("host", "port", "restore_command").stream().noneMatch(standby::has)) {
-            standby.findings().warn(standby.origin("host"), standby.full("host") + ": missing, and so are port and restore_command;"
-                + " this is no standby cluster");
+            standby.findings().warn(standby.origin("host"), standby.full("host")
+                    + ": missing, and so are port and restore_command; this is not a standby cluster");
         }
     }
 }

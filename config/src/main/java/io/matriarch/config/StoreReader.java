@@ -31,16 +31,16 @@ final class StoreReader {
         Optional<HostPort> bind = section.address("bind_addr", AddressRule.LISTEN);
         List<HostPort> partners = partners(section, self);
         if (self.isEmpty() && !section.has("self_addr") && partners.isEmpty() && !section.has("partner_addrs")) {
-            section.missing("self_addr", "HOST:PORT at which the other peers reach this one; or partner_addrs alone, to use a"
-                + " group without a peer of one's own");
+            section.missing("self_addr", "HOST:PORT at which the other peers reach this one; or only partner_addrs, to use a Raft group without running"
+                    + " a peer");
         }
         Optional<Path> dataDir = section.file("data_dir");
         if (dataDir.isEmpty() && self.isPresent() && !section.has("data_dir")) {
             section.findings().warn(section.origin("data_dir"), "raft.data_dir is not set: the Raft log goes to the working directory "
                 + Path.of("").toAbsolutePath());
         }
-        section.withoutEffect("peers know each other by certificates: raft.certfile, keyfile and cafile", "password");
-        section.withoutEffect("elections are timed by the program", "min_timeout", "max_timeout", "connection_timeout",
+        section.withoutEffect("peers authenticate with certificates: raft.certfile, keyfile and cafile", "password");
+        section.withoutEffect("election timeouts are set automatically", "min_timeout", "max_timeout", "connection_timeout",
             "append_entries_period", "connection_retry_time", "leader_fallback_timeout");
         Duration lease = section.duration("leader_lease", ttl.compareTo(LEADER_LEASE) < 0 ? ttl : LEADER_LEASE, SHORTEST_LEASE, ttl);
         Duration usualMost = ttl.compareTo(MAX_LEADER_LEASE) < 0 ? ttl : MAX_LEADER_LEASE;
@@ -71,7 +71,7 @@ final class StoreReader {
             boolean own = self.filter(partner::equals).isPresent();
             if (own || others.contains(partner)) {
                 section.findings().warn(section.origin("partner_addrs"), "raft.partner_addrs: " + partner
-                    + (own ? " is this peer's own address; it is left out" : " is listed twice"));
+                    + (own ? " is this peer's own address; it is ignored" : " is listed twice"));
             } else {
                 others.add(partner);
             }
@@ -82,7 +82,7 @@ final class StoreReader {
     private static Optional<Secret> rootPassword(Section section) {
         Optional<Secret> password = section.secret("root_password");
         if (password.filter(p -> p.reveal().isBlank()).isPresent()) {
-            section.bad("root_password", "a password, or no such key");
+            section.bad("root_password", "a password, or omit the key");
         }
         return password;
     }

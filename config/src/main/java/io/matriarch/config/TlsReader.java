@@ -46,7 +46,7 @@ final class TlsReader {
         Optional<Path> authority = section.file("cafile");
         ClientCheck clients = clients(section);
         if (own.isEmpty() && clients != ClientCheck.NONE) {
-            section.missing("certfile", "a certificate, since clients can show theirs only over TLS (verify_client)");
+            section.missing("certfile", "a certificate, since clients can present theirs only over TLS (verify_client)");
         }
         return own.map(o -> new ServerTls(o, authority, clients));
     }

@@ -54,7 +54,7 @@ final class ToolOptions {
             add(equals < 0 ? word : word.substring(0, equals), equals < 0 ? "" : word.substring(equals), item.origin());
         } else {
             section.findings().bad(item.origin(), section.full(key), String.valueOf(Redaction.value(key, PlainValue.of(item))),
-                "a word, or one option with its value");
+                "an option name, or one option with its value");
         }
     }
 
@@ -80,7 +80,7 @@ final class ToolOptions {
     private void add(String name, String equalsValue, Origin origin) {
         String option = name.trim().replace('_', '-');
         if (own.contains(option)) {
-            section.findings().warn(origin, section.full(key) + ": the option " + option + " is left out, the agent sets it itself"
+            section.findings().warn(origin, section.full(key) + ": the option " + option + " is ignored because the agent sets it"
                 + (option.equals("command") ? " (it runs pg_basebackup from postgresql.bin_dir)" : ""));
         } else if (!option.matches("[A-Za-z0-9][A-Za-z0-9-]*")) {
             section.findings().bad(origin, section.full(key), option, "names of options, such as data-checksums");

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 public final class TrustedLogins {
 
-    private static final String WHO = " lets anybody who can connect that way be the superuser or a member, without a password; ";
+    private static final String WHO = " lets any matching client connect as the superuser or a member without a password; ";
     private static final String INSTEAD = "write scram-sha-256 in place of trust, or peer after local";
     private static final List<String> WAYS_OF_INITDB = List.of("local all all ", "host all all 127.0.0.1/32 ", "host all all ::1/128 ",
         "local replication all ", "host replication all 127.0.0.1/32 ", "host replication all ::1/128 ");
@@ -93,8 +93,8 @@ public final class TrustedLogins {
         List<String> ofInitdb = among(lines, roles);
         if (!ofInitdb.isEmpty()) {
             warnings.put("bootstrap.initdb", "initdb writes " + quoted(ofInitdb.subList(0, 1)) + (ofInitdb.size() > 1 ? " and the like" : "")
-                + " before the lines of bootstrap.pg_hba, which" + WHO + "add auth-local: peer and auth-host: scram-sha-256, or in a cluster"
-                + " that exists give all lines in postgresql.pg_hba");
+                + " before the lines of bootstrap.pg_hba, which" + WHO
+                + "add auth-local: peer and auth-host: scram-sha-256, or in an existing cluster list all lines in postgresql.pg_hba");
         }
         lines.addAll(config.bootstrap().pgHba());
         List<String> appended = among(lines, roles).stream().filter(line -> !ofInitdb.contains(line)).toList();

@@ -223,14 +223,14 @@ final class YamlTree {
             for (NodeTuple tuple : mapping.getValue()) {
                 Origin place = origins.apply(tuple.getKeyNode().getStartMark().getLine() + 1);
                 if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
-                    findings.problem(place + ": a key must be a single word or text");
+                    findings.problem(place + ": a key must be a scalar");
                     continue;
                 }
                 Setting value = moved(of(tuple.getValueNode(), depth + 1), place);
                 Setting before = entries.put(key.getValue(), value);
                 if (before != null) {
-                    findings.hint(place, "the key " + key.getValue() + " is given twice; the last one counts"
-                        + (before instanceof Setting.Block ? ", so put the lines of both into one" : ""));
+                    findings.hint(place, "the key " + key.getValue() + " is given twice; the last one takes effect"
+                        + (before instanceof Setting.Block ? ", so merge the two sections" : ""));
                 }
             }
             return new Setting.Block(entries, origin);

@@ -181,7 +181,7 @@ public final class CertificateAuthority {
                 Files.delete(directory);
             }
         } catch (IOException | GeneralSecurityException e) {
-            throw new TlsException("a certificate could not be made: " + e.getMessage(), e);
+            throw new TlsException("a certificate could not be created: " + e.getMessage(), e);
         }
     }
 
@@ -201,7 +201,7 @@ public final class CertificateAuthority {
         }
         Path program = Path.of(System.getProperty("java.home"), "bin", "keytool");
         if (!Files.isExecutable(program)) {
-            throw new TlsException(program + " is missing: certificates are made with the keytool of Java");
+            throw new TlsException(program + " is missing: certificates are created with Java's keytool");
         }
         List<String> command = new ArrayList<>(List.of(program.toString(), "-J-Xshare:auto", "-J-XX:TieredStopAtLevel=1",
                 "-J-XX:+UseSerialGC", "-genkeypair", "-keystore", store.toString(), "-storetype", "PKCS12", "-storepass:env", PASSWORD,
@@ -218,7 +218,7 @@ public final class CertificateAuthority {
         try {
             if (!process.waitFor(SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
                 process.destroyForcibly();
-                throw new TlsException("keytool did not make the certificate: "
+                throw new TlsException("keytool did not create the certificate: "
                         + said.substring(0, Math.min(said.length(), LONGEST_ERROR)).strip());
             }
         } catch (InterruptedException e) {

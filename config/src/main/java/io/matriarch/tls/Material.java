@@ -68,9 +68,9 @@ record Material(List<X509Certificate> chain, Optional<PrivateKey> key, List<X509
                     return found;
                 }
             }
-            throw new TlsException("this Java has nothing that judges certificates");
+            throw new TlsException("this Java runtime has no X.509 trust manager");
         } catch (GeneralSecurityException | IOException e) {
-            throw new TlsException("the authorities cannot be used: " + e.getMessage(), e);
+            throw new TlsException("the CA certificates cannot be used: " + e.getMessage(), e);
         }
     }
 

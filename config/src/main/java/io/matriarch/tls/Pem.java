@@ -71,11 +71,11 @@ final class Pem {
                 }
             }
             if (found.isEmpty()) {
-                throw new TlsException(file + ": there is no certificate in it (-----BEGIN CERTIFICATE-----)");
+                throw new TlsException(file + ": the file contains no certificate (-----BEGIN CERTIFICATE-----)");
             }
             return List.copyOf(found);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new TlsException(file + ": a certificate in it is damaged", e);
+            throw new TlsException(file + ": a certificate in the file is damaged", e);
         }
     }
 
@@ -92,7 +92,7 @@ final class Pem {
             }
             return serials;
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
-            throw new TlsException(file + ": there is no revocation list in it (-----BEGIN X509 CRL-----), or it is damaged", e);
+            throw new TlsException(file + ": the file contains no revocation list (-----BEGIN X509 CRL-----), or the list is damaged", e);
         }
     }
 
@@ -127,13 +127,13 @@ final class Pem {
                 }
             }
         }
-        throw new TlsException(file + ": there is no private key in it (-----BEGIN PRIVATE KEY-----)");
+        throw new TlsException(file + ": the file contains no private key (-----BEGIN PRIVATE KEY-----)");
     }
 
     private static PrivateKey key(Path file, Block block, Optional<String> password)
             throws GeneralSecurityException, IOException, TlsException {
         if (block.content().contains("ENCRYPTED")) {
-            throw new TlsException(file + ": the key is encrypted in a form of old; convert it with: openssl pkcs8 -topk8");
+            throw new TlsException(file + ": the key uses a legacy encryption format; convert it with: openssl pkcs8 -topk8");
         }
         return switch (block.name()) {
             case "ENCRYPTED PRIVATE KEY" -> generate(decrypted(block.bytes(), password.orElseThrow(() -> new TlsException(

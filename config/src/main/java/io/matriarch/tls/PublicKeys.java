@@ -41,6 +41,6 @@ final class PublicKeys {
         } catch (GeneralSecurityException e) {
             throw new TlsException(file + ": the private key is damaged");
         }
-        throw new TlsException(file + ": the public key cannot be told from the private one, give it as well");
+        throw new TlsException(file + ": the public key cannot be derived from the private key; specify both");
     }
 }

@@ -40,7 +40,7 @@ public final class Refusals {
 
     /** @param host that was called, and did not show what it should */
     public void tellOfServer(String host, String reason) {
-        tell("did not believe the certificate of", host, reason);
+        tell("did not trust the certificate of", host, reason);
     }
 
     private void tell(String what, String whom, String reason) {

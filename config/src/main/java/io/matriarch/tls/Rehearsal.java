@@ -40,7 +40,7 @@ final class Rehearsal {
         try {
             return new Rehearsal(identity).run();
         } catch (SSLException | RuntimeException e) {
-            LOG.debug("no rehearsal of TLS for {}: {}", identity.name(), e.toString());
+            LOG.debug("TLS warm-up for {} failed: {}", identity.name(), e.toString());
             return false;
         }
     }

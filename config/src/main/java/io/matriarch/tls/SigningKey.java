@@ -61,7 +61,7 @@ public final class SigningKey {
             throw new TlsException(file + ": not a key for " + method);
         }
         if (secret.isPresent() && !key.isOne()) {
-            throw new TlsException("the public key in " + file + " and the private key in " + secretFile.get() + " do not belong together");
+            throw new TlsException("the public key in " + file + " and the private key in " + secretFile.get() + " do not match");
         }
         return key;
     }

@@ -140,7 +140,7 @@ public final class TlsIdentity implements AutoCloseable {
         try {
             Material fresh = Material.read(own, authority, rules);
             if (hasEnded(fresh) && !hasEnded(material)) {
-                throw new TlsException(own.map(KeyFiles::certificate).orElseThrow() + ": the certificate has ended");
+                throw new TlsException(own.map(KeyFiles::certificate).orElseThrow() + ": the certificate has expired");
             }
             material = fresh;
             keys.replace(fresh);
@@ -149,7 +149,7 @@ public final class TlsIdentity implements AutoCloseable {
             complained = false;
             nextWarning = Instant.MIN;
             LOG.info("{}: new certificates are in force{}{}", name, fresh.end().map(e -> ", until " + DATE.format(e)).orElse(""),
-                    rules.revoked().map(list -> ", and " + fresh.revoked().size() + " revoked ones in " + list).orElse(""));
+                    rules.revoked().map(list -> ", and " + fresh.revoked().size() + " revoked certificates in " + list).orElse(""));
             warnOfTheEnd();
         } catch (TlsException e) {
             // files are written one after the other: what does not fit together now may do so in a moment
@@ -176,10 +176,10 @@ public final class TlsIdentity implements AutoCloseable {
         nextWarning = now.plus(BETWEEN_WARNINGS);
         Path file = own.orElseThrow().certificate();
         if (hasEnded(material)) {
-            LOG.error("{}: the certificate {} has ended on {}: nobody believes it. New files are taken without a restart", name,
+            LOG.error("{}: certificate {} expired on {} and will be rejected. Replace the files; no restart is needed", name,
                     file, DATE.format(end.get()));
         } else {
-            LOG.warn("{}: the certificate {} ends on {}, in {} days. New files are taken without a restart", name, file,
+            LOG.warn("{}: certificate {} expires on {}, in {} days. Replace the files; no restart is needed", name, file,
                     DATE.format(end.get()), Duration.between(now, end.get()).toDays());
         }
     }

@@ -57,7 +57,7 @@ final class Discovery {
                 });
                 gateway.endpoints().discovered(found);
             } else {
-                LOG.debug("etcd did not name its members: {}", reply);
+                LOG.debug("etcd did not return its member list: {}", reply);
                 due.set(now + AFTER_A_FAILURE.toNanos());
             }
         }));
@@ -70,7 +70,7 @@ final class Discovery {
                 found.add(uri);
             }
         } catch (IllegalArgumentException e) {
-            LOG.debug("an address of etcd that is none: {}", url, e);
+            LOG.debug("invalid etcd address: {}", url, e);
         }
     }
 }

@@ -275,7 +275,7 @@ public final class EtcdStore implements ReplicatedStore {
         private void end(long lease) {
             revoke(lease, ENDING_A_LEASE).thenAccept(reply -> {
                 if (!(reply instanceof Reply.Answer)) {
-                    LOG.debug("lease {} ends by itself: {}", lease, reply);
+                    LOG.debug("lease {} is left to expire: {}", lease, reply);
                 }
             });
         }

@@ -69,7 +69,7 @@ final class EtcdWatch implements Watch {
         URI endpoint = gateway.endpoints().current();
         gateway.loggedIn(endpoint, LOGIN).thenCompose(failed -> {
             if (failed.isPresent()) {
-                return CompletableFuture.failedFuture(new IOException("no login: " + failed.get()));
+                return CompletableFuture.failedFuture(new IOException("authentication failed: " + failed.get()));
             }
             return gateway.send(endpoint, "/v3/watch", request(from), request -> request.header("Grpc-Metadata-hasleader", "true"),
                     HttpResponse.BodyHandlers.fromLineSubscriber(opened));
@@ -208,7 +208,7 @@ final class EtcdWatch implements Watch {
                     read(this, line);
                 }
             } catch (IOException | IllegalArgumentException e) {
-                LOG.debug("a watch answered something else", e);
+                LOG.debug("unexpected response to a watch", e);
                 later(this);
             }
         }

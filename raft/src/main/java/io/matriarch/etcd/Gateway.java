@@ -118,7 +118,7 @@ final class Gateway {
             return refusal(body);
         } catch (IOException e) {
             throw new CompletionException(new IOException(endpoint + " answered " + response.statusCode()
-                    + " and no JSON object", e));
+                    + " without a JSON object", e));
         }
     }
 
@@ -126,7 +126,7 @@ final class Gateway {
     static Reply.Refused refusal(JsonNode body) {
         JsonNode error = body.path("error").isObject() ? body.path("error") : body;
         int code = error.path("code").asInt(error.path("grpc_code").asInt(UNKNOWN));
-        String text = error.path("message").asText(error.path("error").asText("an error without a text"));
+        String text = error.path("message").asText(error.path("error").asText("an error without a message"));
         return new Reply.Refused(code, text);
     }
 
@@ -243,8 +243,8 @@ final class Gateway {
         private void giveUp(String why) {
             // one member that does not answer is no news, since others may
             if (only.isEmpty() && isNews(why.endsWith(NO_ANSWER) ? Told.SILENCE : Told.REASON)) {
-                LOG.warn("etcd does not answer: {}; asked: {}. It is asked again until it does; see to etcd, to the network, or to"
-                        + " the addresses in the configuration", why, endpoints.all());
+                LOG.warn("etcd does not answer: {}; tried: {}. The agent keeps retrying; check etcd, the network and the configured addresses", why,
+                        endpoints.all());
             }
             result.complete(new Reply.Silence(why));
         }

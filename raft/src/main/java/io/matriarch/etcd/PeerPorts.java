@@ -54,7 +54,7 @@ final class PeerPorts {
                     failures.add(url + ": " + e);
                 }
             }
-            throw new IOException("no member of etcd tells of the others: " + String.join(", ", failures));
+            throw new IOException("no etcd member returned the member list: " + String.join(", ", failures));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while etcd was asked for its members", e);

@@ -96,7 +96,7 @@ final class Renewal {
                     return done(EtcdStore.outcome(reply, body -> new Result.BarrierResult(0)));
                 }
                 if (Json.term(answer.body()) != term) {
-                    return done(new Outcome.Unknown("etcd changed its leader meanwhile"));
+                    return done(new Outcome.Unknown("the etcd leader changed during the request"));
                 }
                 boolean onIt = Json.number(answer.body().path("kvs").path(0), "lease") == id;
                 return !onIt && mayHaveMoved ? askForKeys() : done(renewed(onIt ? 1 : 0, Json.revision(answer.body())));

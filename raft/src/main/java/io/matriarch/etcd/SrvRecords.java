@@ -58,7 +58,7 @@ final class SrvRecords {
                 context.close();
             }
         } catch (NamingException e) {
-            throw new IOException("the name service did not answer for " + config.srv().get().domain() + ": " + e.getMessage(), e);
+            throw new IOException("DNS did not answer for " + config.srv().get().domain() + ": " + e.getMessage(), e);
         }
     }
 
@@ -73,7 +73,7 @@ final class SrvRecords {
                         : config.at(hosts, secure ? Optional.of(tls) : Optional.empty());
             }
         }
-        throw new IOException("the name service has no SRV record " + String.join(", ", services.stream().map(this::name).toList()));
+        throw new IOException("DNS has no SRV record " + String.join(", ", services.stream().map(this::name).toList()));
     }
 
     /** With https nothing else will do; certificates without it are a reason to begin with what is encrypted. */

@@ -38,17 +38,17 @@ final class AddressCheck {
         try {
             Hello there = ask(address).join();
             throw anotherAt(address, there.id().equals(directory.record().id()) ? "The data directory " + directory.root()
-                    + " is a copy of its one: move it away, and give" : "Give");
+                    + " is a copy of that peer's: move it aside, and give" : "Give");
         } catch (CompletionException e) {
             if (Status.fromThrowable(e.getCause()).getCode() == Status.Code.FAILED_PRECONDITION) {
-                throw anotherAt(address, "It says that " + RemoteTarget.why(e) + ". Give");
+                throw anotherAt(address, "It reports that " + RemoteTarget.why(e) + ". Give");
             }
         }
     }
 
     private static RaftStartException anotherAt(HostPort address, String wayOut) {
-        return new RaftStartException("Another peer answers at " + address + ", the raft.self_addr of this one. " + wayOut
-                + " this node its own raft.self_addr, or stop the other one.");
+        return new RaftStartException("Another peer answers at " + address + ", the raft.self_addr of this node. " + wayOut
+                + " this node its own raft.self_addr, or stop the other peer.");
     }
 
     /**
@@ -68,13 +68,12 @@ final class AddressCheck {
             if (!known) {
                 refuse(directory);
             }
-            throw new RaftStartException("The data directory " + directory.root() + " is a copy of the one of the peer at "
-                    + former.get() + ". This peer never votes with it. Move the directory away and start again: the peer"
-                    + " then joins as a new one.");
+            throw new RaftStartException("The data directory " + directory.root() + " is a copy of the directory of the peer at "
+                    + former.get() + ". This peer never votes with it. Move the directory aside and start again: the peer then joins as a new one.");
         }
         return Optional.of(new DamagedStorageException(Optional.of(record.id()), "raft.self_addr was " + former.get()
-                + " when the storage in " + directory.root() + " became a member and is " + address + " now, so it cannot be"
-                + " told from a copy. Set it back; or change the addresses of one node at a time, while the others run."));
+                + " when the storage in " + directory.root() + " became a member and is " + address + " now, so it cannot be distinguished from a copy."
+                + " Restore the old address, or change the addresses of one node at a time, while the others run."));
     }
 
     /** Durable, so that the copy does not take the place of the original while that one is being restarted. */

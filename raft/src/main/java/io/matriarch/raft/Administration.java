@@ -76,11 +76,11 @@ final class Administration {
         Thread thread = new Thread(() -> {
             ChangeReport report;
             try {
-                LOG.info("Raft group '{}': an operator wants to {}.", group, change.describe());
+                LOG.info("Raft group '{}': an operator requested to {}.", group, change.describe());
                 report = perform(change, plan);
             } catch (IOException | RuntimeException e) {
-                report = plan.refuse(Refusal.FAILED, "it did not succeed: " + RemoteTarget.why(e)
-                        + "; look with 'raft members' at what the group is now");
+                report = plan.refuse(Refusal.FAILED, "the change failed: " + RemoteTarget.why(e)
+                        + "; run 'raft members' to see the current membership");
             } finally {
                 underWay.set("");
             }
@@ -101,7 +101,7 @@ final class Administration {
         return links.to(leader).call(Rpc.CHANGE, PeerEndpoint.frame(group, order.encode()), patience(order.planOnly()))
                 .thenApply(ChangeReport::decode).exceptionally(e -> ChangeReport.refused(Refusal.NO_LEADER,
                         "the Raft leader at " + leader + " did not answer (" + RemoteTarget.why(e)
-                                + "); look with 'raft members' at what the group is now"));
+                                + "); run 'raft members' to see the current membership"));
     }
 
     GroupFacts facts() {
@@ -127,7 +127,7 @@ final class Administration {
             return add(add, plan);
         } else if (change instanceof GroupChange.Expect expect) {
             return expectations.note(expect.address(), expect.listener()) ? plan.done("the peer at " + expect.address()
-                    + " is taken in when it starts") : plan.refuse(Refusal.FAILED, "it could not be noted in time");
+                    + " will be added when it starts") : plan.refuse(Refusal.FAILED, "it could not be recorded in time");
         } else if (change instanceof GroupChange.Remove remove) {
             return remove(remove.address(), plan);
         } else if (change instanceof GroupChange.Replace replace) {
@@ -136,7 +136,7 @@ final class Administration {
             RaftPeer peer = at(promote.address());
             membership.change(roster -> roster.withVoter(peer));
             expectations.noteBack(promote.address());
-            return plan.done(promote.address() + " has a vote now");
+            return plan.done(promote.address() + " is a voter now");
         } else if (change instanceof GroupChange.Demote demote) {
             return demote(demote.address(), plan);
         }
@@ -153,13 +153,13 @@ final class Administration {
             return plan.refuse(Refusal.UNREACHABLE, objection);
         }
         if (!expectations.note(add.address(), add.listener())) {
-            return plan.refuse(Refusal.FAILED, "it could not be noted in time");
+            return plan.refuse(Refusal.FAILED, "it could not be recorded in time");
         }
         invite(add.address());
         if (!await(TAKE_IN, () -> server.roster().at(add.address().toString()).isPresent())) {
             expectations.forget(add.address());
-            return plan.refuse(Refusal.FAILED, "the peer at " + add.address() + " answers, and was not taken in within "
-                    + TAKE_IN.toSeconds() + " s; its log says why");
+            return plan.refuse(Refusal.FAILED, "the peer at " + add.address() + " answers but was not added within "
+                    + TAKE_IN.toSeconds() + " s; see its agent's log");
         }
         return plan.done(add.address() + " is a " + (add.listener() ? "listener" : "voter") + " of the group now");
     }
@@ -175,8 +175,7 @@ final class Administration {
     private CompletableFuture<String> look(HostPort address) {
         return hello(address, HELLO_TRIES).thenApply(there -> objection(address, there)).exceptionally(e ->
                 "the Raft leader " + server.address() + " cannot reach " + address + " (" + RemoteTarget.why(e)
-                        + "); start the agent there first, with this address as raft.self_addr and those of the group as"
-                        + " raft.partner_addrs");
+                        + "); start the agent there first, with this address as raft.self_addr and the group's addresses as raft.partner_addrs");
     }
 
     /** More than once: a connection that was refused before fails the next call before it is tried anew. */
@@ -191,13 +190,13 @@ final class Administration {
     private static String objection(HostPort address, Hello there) {
         String why = "";
         if (!there.address().equals(address)) {
-            why = "it calls itself " + there.address() + "; name it by its raft.self_addr";
+            why = "its raft.self_addr is " + there.address() + "; use that address";
         } else if (there.stage() == Stage.FORMED) {
-            why = "it belongs to a group of its own; stop its agent, move its raft.data_dir away and start it again";
+            why = "it belongs to another group; stop its agent, move its raft.data_dir aside and start it again";
         } else if (there.stage() == Stage.REMOVED) {
-            why = "it was removed from a group; stop its agent, move its raft.data_dir away and start it again";
+            why = "it was removed from a group; stop its agent, move its raft.data_dir aside and start it again";
         }
-        return why.isEmpty() ? "" : "the peer at " + address + " cannot be taken in: " + why;
+        return why.isEmpty() ? "" : "the peer at " + address + " cannot be added: " + why;
     }
 
     /** Tells a peer where the group is; it may be about to join by itself. */
@@ -208,15 +207,15 @@ final class Administration {
         all.forEach(p -> out.text(p.getAddress()));
         links.to(address).call(Rpc.INVITE, PeerEndpoint.frame(group, out.done()), PROBE)
                 .exceptionally(e -> {
-                    LOG.warn("The peer at {} was not told of the group: {}.", address, RemoteTarget.why(e));
+                    LOG.warn("The peer at {} was not notified of the group: {}.", address, RemoteTarget.why(e));
                     return new byte[0];
                 });
     }
 
     private ChangeReport remove(HostPort address, ChangeReport plan) throws IOException {
         if (server.roster().at(address.toString()).isEmpty()) {
-            return expectations.forget(address) ? plan.done(address + " is not expected any more")
-                    : plan.refuse(Refusal.FAILED, "it could not be noted in time");
+            return expectations.forget(address) ? plan.done(address + " is no longer expected")
+                    : plan.refuse(Refusal.FAILED, "it could not be recorded in time");
         }
         if (address.equals(server.address())) {
             return asAnother(new GroupChange.Remove(address), plan);
@@ -224,8 +223,7 @@ final class Administration {
         RaftPeer peer = at(address);
         membership.change(roster -> roster.without(peer));
         expectations.noteBack(address);
-        return plan.done(address + " is no longer in the group; if its agent runs, it says so and goes on without a peer of its"
-                + " own");
+        return plan.done(address + " is no longer in the group; if its agent runs, it logs the removal and continues without a Raft peer");
     }
 
     private ChangeReport replace(GroupChange.Replace replace, ChangeReport plan) throws IOException {
@@ -263,10 +261,10 @@ final class Administration {
         }
         RaftPeer peer = at(address);
         if (!expectations.noteAway(address)) {
-            return plan.refuse(Refusal.FAILED, "it could not be noted in time");
+            return plan.refuse(Refusal.FAILED, "it could not be recorded in time");
         }
         membership.change(roster -> roster.withListener(peer));
-        return plan.done(address + " has no vote any more");
+        return plan.done(address + " is no longer a voter");
     }
 
     /** What concerns the Raft leader itself is done by its successor. */

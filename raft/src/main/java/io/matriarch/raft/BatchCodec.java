@@ -29,7 +29,7 @@ final class BatchCodec {
         in.u8();
         int version = in.u8();
         if (version != VERSION) {
-            throw new IllegalArgumentException("a batch of version " + version + ", known is " + VERSION);
+            throw new IllegalArgumentException("unsupported batch version " + version + ", expected " + VERSION);
         }
         return list(in);
     }

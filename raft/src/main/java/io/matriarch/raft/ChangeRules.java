@@ -45,7 +45,7 @@ final class ChangeRules {
         Optional<Place> known = facts.at(add.address());
         if (known.isPresent()) {
             return no(Refusal.KNOWN_PEER, add.address() + " is a " + (known.get().voter() ? "voter" : "listener")
-                    + " of the group already" + (known.get().voter() ? "" : "; 'raft promote' gives it a vote"));
+                    + " of the group already" + (known.get().voter() ? "" : "; 'raft promote' makes it a voter"));
         }
         return yes(facts.with(add.address(), !add.listener()));
     }
@@ -68,8 +68,7 @@ final class ChangeRules {
             return unknown(replace.former());
         }
         if (replace.by().equals(replace.former())) {
-            return no(Refusal.KNOWN_PEER, "a peer that lost its storage takes its own place by itself: start its agent with an empty"
-                    + " raft.data_dir");
+            return no(Refusal.KNOWN_PEER, "a peer that lost its storage rejoins automatically: start its agent with an empty raft.data_dir");
         }
         boolean voter = former.get().voter();
         Optional<Place> successor = facts.at(replace.by());
@@ -90,12 +89,11 @@ final class ChangeRules {
             return no(Refusal.NOT_A_LISTENER, address + " is a voter already");
         }
         if (!known.get().answers()) {
-            return no(Refusal.UNREACHABLE, address + " does not answer: it was last heard of "
+            return no(Refusal.UNREACHABLE, address + " does not answer: its last response was "
                     + known.get().silentMillis() + " ms ago");
         }
         if (known.get().missing() > NEAR) {
-            return no(Refusal.BEHIND, address + " lacks " + known.get().missing() + " entries of the log; try again when it"
-                    + " has caught up");
+            return no(Refusal.BEHIND, address + " lacks " + known.get().missing() + " Raft log entries; try again when it has caught up");
         }
         return yes(facts.with(address, true));
     }
@@ -123,7 +121,7 @@ final class ChangeRules {
             return no(Refusal.NOT_A_LISTENER, to.get() + " is a listener: only a voter can lead");
         }
         return known.get().answers() ? yes(facts) : no(Refusal.UNREACHABLE, to.get()
-                + " does not answer: it was last heard of " + known.get().silentMillis() + " ms ago");
+                + " does not answer: its last response was " + known.get().silentMillis() + " ms ago");
     }
 
     private ChangeReport unknown(HostPort address) {
@@ -140,7 +138,7 @@ final class ChangeRules {
         int answering = footing.voters().size() - footing.silent().size();
         return no(Refusal.QUORUM, "the group would lose its quorum: of the " + footing.voters().size()
                 + " voters that would be left " + answering + " answer" + (answering == 1 ? "s" : "") + ", and "
-                + footing.quorum() + " must (silent: " + join(footing.silent()) + ")");
+                + footing.quorum() + " must (unreachable: " + join(footing.silent()) + ")");
     }
 
     private ChangeReport no(Refusal kind, String why) {
@@ -154,7 +152,7 @@ final class ChangeRules {
         if (!after.voters().equals(before.voters())) {
             int voters = after.voters().size();
             if (voters % 2 == 0) {
-                warnings.add("an even number of voters (" + voters + ") survives the loss of no more of them than "
+                warnings.add("an even number of voters (" + voters + ") tolerates no more failures than "
                         + (voters - 1) + " would");
             }
             if (voters > MOST_VOTERS && voters > before.voters().size()) {

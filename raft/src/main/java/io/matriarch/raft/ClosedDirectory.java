@@ -21,10 +21,10 @@ final class ClosedDirectory {
         try {
             if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)).endsWith(NOBODY_ELSE)) {
                 Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-                LOG.debug("The Raft data directory {} has been closed to other users", directory);
+                LOG.debug("The Raft data directory {} is no longer accessible to other users", directory);
             }
         } catch (IOException | UnsupportedOperationException e) {
-            LOG.warn("The Raft data directory {} may be open to other users, and its mode cannot be changed: {}", directory,
+            LOG.warn("The Raft data directory {} may be accessible to other users, and its mode cannot be changed: {}", directory,
                     e.toString());
         }
     }

@@ -112,8 +112,8 @@ final class DeadLeader {
         }
         try {
             boolean stands = server.orders().standForElection(reign.leader(), server.lastEntry());
-            LOG.info("The process of the Raft leader at {} has ended; {}.", reign.address(),
-                    stands ? "this peer stands for election" : "the next one is elected in a moment");
+            LOG.info("The process of the Raft leader at {} has exited; {}.", reign.address(),
+                    stands ? "this peer stands for election" : "a new leader will be elected shortly");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -51,7 +51,7 @@ final class Departures {
     }
 
     void start(Threads threads) {
-        threads.repeat("tell peers that they were removed", LOOK_MILLIS, () -> server.get().filter(EmbeddedServer::leading)
+        threads.repeat("notify peers of their removal", LOOK_MILLIS, () -> server.get().filter(EmbeddedServer::leading)
                 .ifPresent(leader -> look(leader.roster(), System.nanoTime())));
     }
 

@@ -61,7 +61,7 @@ final class Formation implements AutoCloseable {
         this.group = config.group();
         this.listener = config.part().listener();
         this.abstains = listener ? Optional.of("is a listener: waits for a group of voters") : config.part().joins()
-                ? Optional.of("waits for the group that is said to be there already") : Optional.empty();
+                ? Optional.of("waits for the existing group to answer") : Optional.empty();
         this.list = new TreeSet<>(config.partnerAddrs().stream().map(HostPort::toString).toList());
         list.add(server.address().toString());
         this.progress = directory.record().stage() == Stage.FORMED ? Progress.formed()
@@ -113,7 +113,7 @@ final class Formation implements AutoCloseable {
         Optional<String> objection = FormationDecision.objectionToLeaveOut(self(), addresses);
         if (objection.isEmpty()) {
             without = Set.copyOf(addresses);
-            LOG.warn("Raft group '{}': an operator lets the group form without {}.", group, addresses);
+            LOG.warn("Raft group '{}': an operator allowed the group to form without {}.", group, addresses);
         }
         return new WireOut().text(objection.orElse("")).done();
     }
@@ -129,7 +129,7 @@ final class Formation implements AutoCloseable {
 
     /** The charter is in force. */
     synchronized byte[] commit(Charter charter) {
-        Optional<String> objection = Optional.of("did not accept this charter");
+        Optional<String> objection = Optional.of("did not accept this initial membership");
         boolean mine = directory.record().charter().map(c -> c.equals(charter)).orElse(false);
         if (mine) {
             objection = directory.record().stage() == Stage.ACCEPTED ? found(charter) : Optional.empty();
@@ -157,7 +157,7 @@ final class Formation implements AutoCloseable {
             return objection;
         }
         progress = Progress.formed();
-        LOG.info("The group '{}' is founded by {}.", group, charter.members().keySet());
+        LOG.info("The Raft group '{}' is being formed by {}.", group, charter.members().keySet());
         openGroup(peersOf(charter));
         return Optional.empty();
     }
@@ -182,8 +182,8 @@ final class Formation implements AutoCloseable {
             server.orders().addGroup(peers);
             directory.save(directory.record().withStarted());
         } catch (IOException e) {
-            LOG.error("Cannot create the log of the group: {}", e.toString(), e);
-            stopped("cannot create the log: " + e.getMessage());
+            LOG.error("Cannot create the Raft log: {}", e.toString(), e);
+            stopped("cannot create the Raft log: " + e.getMessage());
         }
     }
 
@@ -199,7 +199,7 @@ final class Formation implements AutoCloseable {
                 Thread.currentThread().interrupt();
                 return;
             } catch (RuntimeException e) {
-                LOG.error("Formation failed, it is tried again: {}", e.toString(), e);
+                LOG.error("Forming the Raft group failed; retrying: {}", e.toString(), e);
             }
         }
     }
@@ -325,11 +325,11 @@ final class Formation implements AutoCloseable {
                 if (save(directory.record().withStage(Stage.JOINING)).isPresent()) {
                     return;
                 }
-                LOG.info("The partners form the group '{}' already; this peer joins it.", group);
+                LOG.info("The partners have already formed the Raft group '{}'; this peer is joining it.", group);
             }
         }
         if (progress.formation() == GroupStatus.Formation.WAITING) {
-            progress = new Progress(GroupStatus.Formation.JOINING, List.of(), "asks the group to take it in");
+            progress = new Progress(GroupStatus.Formation.JOINING, List.of(), "asks to join the group");
         }
         openGroup(List.of());
         if (server.isMember() && server.leader().isPresent()) {

@@ -66,8 +66,8 @@ final class FormationDecision {
      */
     static Step decide(Hello self, Map<String, Reply> answers, Set<String> without, UUID fresh) {
         if (answers.get(self.address().toString()) instanceof Reply.Present) {
-            return new Step.Wait(List.of(), "another peer answers at " + self.address() + ", the raft.self_addr of this"
-                    + " one; if the configuration was copied from another node, give this node its own addresses");
+            return new Step.Wait(List.of(), "another peer answers at " + self.address()
+                    + ", the raft.self_addr of this node; if the configuration was copied from another node, give this node its own addresses");
         }
         SortedMap<String, Hello> present = new TreeMap<>();
         List<String> missing = new ArrayList<>();
@@ -142,7 +142,7 @@ final class FormationDecision {
         String founder = self.list().stream().filter(a -> !without.contains(a)).findFirst()
                 .orElse(self.address().toString());
         if (!founder.equals(self.address().toString())) {
-            return new Step.Wait(List.of(), "all addresses answer; " + founder + " founds the group");
+            return new Step.Wait(List.of(), "all addresses answer; " + founder + " forms the group");
         }
         SortedMap<String, UUID> members = new TreeMap<>();
         present.forEach((address, hello) -> members.put(address, hello.id()));

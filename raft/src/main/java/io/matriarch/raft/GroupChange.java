@@ -51,7 +51,7 @@ public sealed interface GroupChange {
         } else if (this instanceof Promote promote) {
             return "promote " + promote.address();
         } else if (this instanceof Demote demote) {
-            return "take the vote of " + demote.address();
+            return "demote the voter " + demote.address();
         }
         return "transfer the Raft leadership" + ((Transfer) this).to().map(a -> " to " + a).orElse("");
     }

@@ -89,7 +89,7 @@ final class JointEntries {
         in.u8();
         int version = in.u8();
         if (version != VERSION) {
-            throw new IllegalArgumentException("a joint entry of version " + version + ", known is " + VERSION);
+            throw new IllegalArgumentException("unsupported group commit version " + version + ", expected " + VERSION);
         }
         List<Call> calls = new ArrayList<>();
         while (in.flag()) {

@@ -37,19 +37,19 @@ final class LeaveOfAbsence implements AutoCloseable {
 
     /** From here on a vote that was handed in is asked for. */
     void start(Threads threads) {
-        threads.repeat("ask for the vote that was handed in", LOOK_MILLIS, this::look);
+        threads.repeat("request promotion back to voter", LOOK_MILLIS, this::look);
     }
 
     private void look() {
         if (leaving || !expectations.isAway(server.address()) || !isListener() || !asking.compareAndSet(false, true)) {
             return;
         }
-        Background.run(LOG, "ask for the vote that was handed in", administration.order(
+        Background.run(LOG, "request promotion back to voter", administration.order(
                 new GroupChange.Order(new GroupChange.Promote(server.address()), false)).thenAccept(report -> {
             if (!report.isRefused()) {
-                LOG.info("This peer has its vote back.");
+                LOG.info("This peer is a Raft voter again.");
             } else if (report.kind() != Refusal.BUSY && report.kind() != Refusal.NO_LEADER) {
-                LOG.info("This peer does not have its vote back yet: {}.", report.refusal());
+                LOG.info("This peer is not a Raft voter again yet: {}.", report.refusal());
             }
         }).whenComplete((done, failure) -> asking.set(false)));
     }
@@ -73,9 +73,9 @@ final class LeaveOfAbsence implements AutoCloseable {
             }
         }
         if (report.isRefused() && hasVote()) {
-            LOG.info("This peer stops and keeps its vote: {}.", report.refusal());
+            LOG.info("This peer is stopping and remains a Raft voter: {}.", report.refusal());
         } else {
-            LOG.info("This peer stops and has handed in its vote; it takes it back when it starts.");
+            LOG.info("This peer is stopping and has become a non-voter; it becomes a voter again when it starts.");
         }
     }
 

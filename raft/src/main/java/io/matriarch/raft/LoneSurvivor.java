@@ -56,7 +56,7 @@ public final class LoneSurvivor implements AutoCloseable {
                 PeerDirectory.Record record = directory.record();
                 if (record.stage() != Stage.FORMED || !record.started()) {
                     throw new RaftStartException("The storage in " + root + " belongs to no group (stage "
-                            + record.stage() + "), so nothing can be founded on it.");
+                            + record.stage() + "), so no group can be recovered from it.");
                 }
                 UUID group = PeerEndpoint.groupId(config.group());
                 directory.hideLog(group, false);
@@ -80,8 +80,7 @@ public final class LoneSurvivor implements AutoCloseable {
         }
         String owner = Files.getOwner(root).getName();
         if (!owner.equals(System.getProperty("user.name"))) {
-            throw new RaftStartException("Run this as the user " + owner + ", to whom " + root + " belongs; otherwise the agent"
-                    + " could not write there any more.");
+            throw new RaftStartException("Run this as the user " + owner + ", who owns " + root + "; otherwise the agent could not write there any more.");
         }
     }
 
@@ -100,9 +99,8 @@ public final class LoneSurvivor implements AutoCloseable {
         }
         Optional<RaftVoter> ahead = answering.stream().filter(v -> v.commit() > log.last()).findFirst();
         if (ahead.isPresent()) {
-            throw new RaftStartException("The peer at " + ahead.get().address() + " has more than this one: it knows entry "
-                    + ahead.get().commit() + " as committed, here the last is " + log.last() + ". Do this there instead; nothing"
-                    + " was changed.");
+            throw new RaftStartException("The peer at " + ahead.get().address() + " is ahead of this peer: it has committed entry "
+                    + ahead.get().commit() + ", and the last entry here is " + log.last() + ". Run the command there instead; nothing was changed.");
         }
     }
 
@@ -174,7 +172,7 @@ public final class LoneSurvivor implements AutoCloseable {
         try {
             directory.close();
         } catch (IOException e) {
-            throw new RaftStartException("Cannot let go of the Raft data directory " + config.dataDir() + ": " + e, e);
+            throw new RaftStartException("Cannot release the Raft data directory " + config.dataDir() + ": " + e, e);
         }
     }
 }

@@ -54,7 +54,7 @@ final class Lookout implements AutoCloseable {
             endAsRemoved();
             return;
         }
-        threads.repeat("look after the Raft peer", LOOK_MILLIS, () -> {
+        threads.repeat("supervise the Raft peer", LOOK_MILLIS, () -> {
             endStalledLead();
             if (!closed && !ended.isDone() && (space.isDue() || haltedForSpace || isOpenable() && standing.isDoubtful())) {
                 lookNow();
@@ -64,8 +64,8 @@ final class Lookout implements AutoCloseable {
 
     private void endStalledLead() {
         if (server.lead().filter(lead -> stalled.isDue(lead, System.nanoTime())).isPresent()) {
-            LOG.warn("Raft: nothing has been committed for seconds, though the followers answer; this peer lets another one lead, or begins anew.");
-            Background.run(LOG, "have another peer lead",
+            LOG.warn("Raft: nothing has been committed for several seconds although the followers answer; this peer transfers the leadership or restarts.");
+            Background.run(LOG, "transfer the Raft leadership",
                     server.orders().stepDown(Duration.ofMillis(TRANSFER_MILLIS)).thenAcceptAsync(this::leaveLead, executor));
         }
     }
@@ -121,7 +121,7 @@ final class Lookout implements AutoCloseable {
         if (level == DiskSpace.Level.EXHAUSTED) {
             halt();
         } else if (haltedForSpace) {
-            haltedForSpace = !reopen("There is space again");
+            haltedForSpace = !reopen("Disk space is available again");
         } else if (isOpenable() && System.nanoTime() - triedAt >= REPEAT_NANOS && standing.isDoubtful()) {
             triedAt = System.nanoTime();
             Standing.Verdict verdict = directory.record().stage() == Stage.FORMED ? standing.ask() : Standing.Verdict.UNDECIDED;
@@ -130,7 +130,7 @@ final class Lookout implements AutoCloseable {
             } else if (server.isStopped()) {
                 reopen("Ratis closed this peer");
             } else if (verdict == Standing.Verdict.LEADERLESS) {
-                reopen("No peer has been elected for seconds, though enough of them run");
+                reopen("No Raft leader has been elected for several seconds although enough peers are running");
             }
         }
     }
@@ -148,7 +148,7 @@ final class Lookout implements AutoCloseable {
         trouble = switch (now) {
             case ENOUGH -> "";
             case LOW -> "the disk is nearly full: " + left;
-            case EXHAUSTED -> "stopped since the disk is full: " + left + "; it goes on by itself when there is space";
+            case EXHAUSTED -> "stopped since the disk is full: " + left + "; it resumes automatically when space is available";
         };
         level = now;
     }
@@ -174,8 +174,8 @@ final class Lookout implements AutoCloseable {
     }
 
     private void endAsRemoved() {
-        String sentence = "this peer was removed from the group, which goes on without it; to take it in as a new"
-                + " one move " + directory.root() + " away and start again";
+        String sentence = "this peer was removed from the group, which continues without it; to add it as a new peer, move " + directory.root()
+                + " aside and restart the agent";
         end(sentence, false);
     }
 
@@ -190,18 +190,18 @@ final class Lookout implements AutoCloseable {
         if (!isOpenable()) {
             return true;
         }
-        LOG.warn("{}; it is opened again from {}.", why, directory.root());
+        LOG.warn("{}; the Raft peer is reopened from {}.", why, directory.root());
         try {
             directory.hideLog(server.group(), false);
             server.reopenGroup(Formation.firstPeers(directory.record()));
             return true;
         } catch (IOException | RuntimeException e) {
             if (StartFailure.isDamage(e)) {
-                end("the files in " + directory.root() + " are damaged: " + e.getMessage() + "; start this process again,"
-                        + " it then joins as a new peer if the others are a majority", true);
+                end("the files in " + directory.root() + " are damaged: " + e.getMessage()
+                        + "; restart the agent, which then joins as a new peer if the others are a majority", true);
                 return true;
             }
-            LOG.error("The Raft peer cannot be opened again: {}. It is tried once more soon.", e.toString());
+            LOG.error("The Raft peer cannot be reopened: {}. Retrying shortly.", e.toString());
             return false;
         }
     }

@@ -99,7 +99,7 @@ final class Membership {
         long deadline = System.nanoTime() + TURN.toNanos();
         while (!busy.compareAndSet(false, true)) {
             if (System.nanoTime() - deadline > 0) {
-                throw new IOException("a peer is being taken in");
+                throw new IOException("a peer is being added");
             }
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
@@ -125,9 +125,8 @@ final class Membership {
         int voters = server.peers().size();
         return "the group has no Raft leader at the moment. " + (voters / 2 + 1) + " of its " + voters + " voters ("
                 + server.peers().stream().map(RaftPeer::getAddress).sorted().collect(Collectors.joining(", "))
-                + ") must run with the storage they had: bring those back. If too many of them have lost it for good, stop"
-                + " all agents, move raft.data_dir away on every node, and start them: the group forms anew, the data"
-                + " directories of PostgreSQL stay as they are";
+                + ") must run with the storage they had: restart them. If too many of them have lost it permanently, stop all agents, move raft.data_dir aside"
+                + " on every node, and start them: the group forms again, and the PostgreSQL data directories are not changed";
     }
 
     private String joinNow(Applicant applicant) {
@@ -143,7 +142,7 @@ final class Membership {
                 }
                 if (sameId) {
                     return "this identity is known at " + peer.getAddress() + ", not at " + address
-                            + "; keep raft.self_addr, or move the data directory away to join as a new peer";
+                            + "; keep raft.self_addr, or move the data directory aside to join as a new peer";
                 }
             }
             UUID there = whoAnswersAt(address);
@@ -162,7 +161,7 @@ final class Membership {
             }
             return add(applicant);
         } catch (IOException e) {
-            LOG.warn("Taking the peer at {} into the group failed: {}", address, e.getMessage());
+            LOG.warn("Adding the peer at {} to the group failed: {}", address, e.getMessage());
             return String.valueOf(e.getMessage());
         }
     }
@@ -179,7 +178,7 @@ final class Membership {
     private Optional<String> remove(RaftPeer old) throws IOException {
         long silent = silentMillis(old);
         if (silent < SILENT_MILLIS) {
-            return Optional.of("the former peer of this place answered " + silent + " ms ago");
+            return Optional.of("the previous peer at this address answered " + silent + " ms ago");
         }
         Roster current = server.roster();
         Roster rest = current.without(old);
@@ -258,9 +257,9 @@ final class Membership {
         if (ahead.isEmpty() || !yieldedAt.compareAndSet(last, now)) {
             return;
         }
-        LOG.warn("The disk of {} is slower than those of the others: the Raft leadership is handed on.", server.address());
-        Background.run(LOG, "hand on the Raft leadership",
-                transfer(ahead.get()).thenAccept(moved -> LOG.info("The Raft leadership was {}handed on.", moved ? "" : "not ")));
+        LOG.warn("The disk of {} is slower than the other peers' disks: transferring the Raft leadership.", server.address());
+        Background.run(LOG, "transfer the Raft leadership",
+                transfer(ahead.get()).thenAccept(moved -> LOG.info("The Raft leadership was {}transferred.", moved ? "" : "not ")));
     }
 
     private Optional<Followers> followers() {

@@ -163,7 +163,7 @@ final class PeerDirectory implements AutoCloseable {
             FileLock lock = tryLock(channel);
             if (lock == null) {
                 throw new RaftStartException("The Raft data directory " + root + " is in use by another process (it "
-                        + "holds " + root.resolve(LOCK) + "). Stop that one, or give this one its own raft.data_dir.");
+                        + "holds " + root.resolve(LOCK) + "). Stop that process, or give this node its own raft.data_dir.");
             }
             PeerDirectory directory = new PeerDirectory(root, channel, lock, Record.fresh());
             channel = null;
@@ -180,8 +180,8 @@ final class PeerDirectory implements AutoCloseable {
         long usable = Files.getFileStore(root).getUsableSpace();
         if (usable < DiskSpace.LEAST) {
             throw new RaftStartException("The disk of the Raft data directory " + root + " is full: " + usable / 1024
-                    + " KiB are left, and at least " + DiskSpace.LEAST / 1024 + " KiB are needed. Make room there, or move the"
-                    + " whole directory to another disk and change raft.data_dir.");
+                    + " KiB are left, and at least " + DiskSpace.LEAST / 1024
+                    + " KiB are needed. Free some space, or move the whole directory to another disk and change raft.data_dir.");
         }
     }
 
@@ -271,8 +271,8 @@ final class PeerDirectory implements AutoCloseable {
         Path file = root.resolve(FILE);
         if (!Files.exists(file)) {
             if (Files.exists(root.resolve(LOG))) {
-                throw new DamagedStorageException(Optional.empty(), "The Raft data directory " + root + " has a log but no " + FILE
-                        + ", so its identity is lost. Move the directory away; the peer then joins as a new one.");
+                throw new DamagedStorageException(Optional.empty(), "The Raft data directory " + root + " has a Raft log but no " + FILE
+                        + ", so its identity is lost. Move the directory aside; the peer then joins as a new one.");
             }
             return Record.fresh();
         }
@@ -291,7 +291,7 @@ final class PeerDirectory implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new DamagedStorageException(Optional.empty(), "The file " + file + " is damaged (" + content.length + " bytes, "
                     + new String(content, 0, Math.min(content.length, 40), StandardCharsets.UTF_8).strip()
-                    + "). Move the directory " + root + " away; the peer then joins as a new one.", e);
+                    + "). Move the directory " + root + " aside; the peer then joins as a new one.", e);
         }
     }
 

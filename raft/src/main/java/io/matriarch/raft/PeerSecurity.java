@@ -114,7 +114,7 @@ final class PeerSecurity implements AutoCloseable {
             return false;
         }
         if (isRevoked(session)) {
-            refusals.tell(String.valueOf(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)), "its certificate is revoked by now");
+            refusals.tell(String.valueOf(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)), "its certificate has been revoked");
             return false;
         }
         return check != PeerCheck.MEMBER || isMember(connection, session);
@@ -141,7 +141,7 @@ final class PeerSecurity implements AutoCloseable {
             return true;
         }
         refusals.tell(String.valueOf(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)), "its certificate names " + names
-                + ", the members of the group are " + now.members + " by now");
+                + ", the members of the group are now " + now.members);
         return false;
     }
 

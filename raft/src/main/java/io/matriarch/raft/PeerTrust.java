@@ -64,7 +64,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         Set<String> expected = members.get();
         if (check == PeerCheck.MEMBER && !nameAny(named, expected)) {
             throw new CertificateException("its certificate names " + named + ", the members of the group are " + expected
-                    + " (another host that may connect belongs into raft.allowed_names)");
+                    + " (to allow another host, add it to raft.allowed_names)");
         }
     }
 

@@ -225,7 +225,7 @@ public final class RatisPeer implements AutoCloseable {
         if (record.started() && record.stage() != Stage.REMOVED && !there) {
             throw new DamagedStorageException(Optional.of(record.id()), "The Raft log in " + directory.storage() + " of the group '" + config.group()
                     + "' is gone, so this peer has forgotten its votes. If raft.group was changed, change it back; "
-                    + "otherwise move " + directory.root() + " away: the peer then joins as a new one.");
+                    + "otherwise move " + directory.root() + " aside: the peer then joins as a new one.");
         }
     }
 
@@ -280,7 +280,7 @@ public final class RatisPeer implements AutoCloseable {
     }
 
     private void expire(Command.LeaseExpire command) {
-        LOG.info("Lease {} has run out.", Long.toHexString(command.id()));
+        LOG.info("Lease {} has expired.", Long.toHexString(command.id()));
         store.propose(command, Duration.ofMillis(500));
     }
 

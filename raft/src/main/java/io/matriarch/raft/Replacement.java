@@ -50,7 +50,7 @@ final class Replacement {
         }
         String why = healthyGroup();
         if (!why.isEmpty()) {
-            throw new RaftStartException(damage.getMessage() + " It was not replaced by itself, since " + why + ".", damage);
+            throw new RaftStartException(damage.getMessage() + " It was not replaced automatically because " + why + ".", damage);
         }
         Path kept = PeerDirectory.setAside(config.dataDir(), damage.id(), STAMP.format(clock.instant()));
         LOG.error("{} The others are a majority without it, so it was moved to {} and this peer joins as a new one.",
@@ -96,7 +96,7 @@ final class Replacement {
     private String objection(GroupStatus leader) {
         List<GroupStatus.PeerStatus> voters = leader.voters();
         if (leader.peers().stream().noneMatch(this::isFormer)) {
-            return "the group does not count this peer as one of its own";
+            return "this peer is not a member of the group";
         }
         long answering = voters.stream().filter(p -> !isFormer(p) && (p.role() == GroupStatus.Role.LEADER
                 || p.role() == GroupStatus.Role.FOLLOWER)).count();

@@ -21,8 +21,7 @@ final class StartFailure {
 
     static RaftStartException port(HostPort bind, Exception e) {
         return new RaftStartException("Cannot listen on " + bind + ": " + e.getMessage() + ". Port " + bind.port()
-                + " is taken by another process or the address is not of this machine; stop the other one or change "
-                + "raft.self_addr or raft.bind_addr.", e);
+                + " is used by another process or the address does not belong to this host; stop that process or change raft.self_addr or raft.bind_addr.", e);
     }
 
     static RaftStartException explain(Exception e, HostPort bind, Path root, UUID id) {
@@ -31,11 +30,11 @@ final class StartFailure {
         }
         if (isDamage(e)) {
             return new DamagedStorageException(Optional.of(id), "The Raft log in " + root + " is corrupt: "
-                    + deepest(e).getMessage() + ". This peer does not vote with it. Move the directory away and start again:"
-                    + " the peer then joins the group as a new one and gets the state from the others.", e);
+                    + deepest(e).getMessage() + ". This peer does not vote with it. Move the directory aside and start again: the peer then joins the group as"
+                    + " a new one and gets the state from the others.", e);
         }
         return new RaftStartException("Cannot start the Raft peer in " + root + ": " + deepest(e)
-                + ". If the directory is damaged, move it away: the peer then joins the group as a new one.", e);
+                + ". If the directory is damaged, move it aside: the peer then joins the group as a new one.", e);
     }
 
     /** The files themselves are wrong, not the disk they are on or the right to read them. */

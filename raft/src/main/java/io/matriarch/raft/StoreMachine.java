@@ -183,7 +183,7 @@ final class StoreMachine extends BaseStateMachine {
         try {
             logged = LoggedCalls.read(entry.getStateMachineLogEntry());
         } catch (RuntimeException e) {
-            LOG.error("Entry {} of the log cannot be read; every peer refuses it.", entry.getIndex(), e);
+            LOG.error("Raft log entry {} cannot be read; every peer rejects it.", entry.getIndex(), e);
             state.advance(entry.getIndex());
             Reply refusal = Reply.of(new Result.ErrorResult(state.revision(), StoreError.UNKNOWN_COMMAND));
             return refusal::encode;
@@ -247,7 +247,7 @@ final class StoreMachine extends BaseStateMachine {
 
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto failed) {
-        LOG.error("The log cannot be written: {}. Check the disk of the data directory.", String.valueOf(cause));
+        LOG.error("The Raft log cannot be written: {}. Check the disk of raft.data_dir.", String.valueOf(cause));
         signals.logFailed();
     }
 

@@ -53,7 +53,7 @@ final class Threads implements AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("Failed to {}; it is tried again.", what, e);
+                LOG.error("Failed to {}; retrying.", what, e);
             }
         }, pauseMillis, pauseMillis, TimeUnit.MILLISECONDS);
     }

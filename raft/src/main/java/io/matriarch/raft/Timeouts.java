@@ -133,7 +133,7 @@ final class Timeouts implements AutoCloseable {
         try {
             limit.late.run();
         } catch (RuntimeException e) {
-            LOG.error("What took too long could not be ended.", e);
+            LOG.error("A call that timed out could not be canceled.", e);
         }
     }
 }

@@ -101,7 +101,7 @@ final class WireIn {
 
     private int length(int size) {
         if (size < 0 || size > in.remaining()) {
-            throw new IllegalArgumentException("message ends too early", new BufferUnderflowException());
+            throw new IllegalArgumentException("message is truncated", new BufferUnderflowException());
         }
         return size;
     }

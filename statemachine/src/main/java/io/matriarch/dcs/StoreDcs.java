@@ -338,7 +338,7 @@ public final class StoreDcs implements Dcs {
     public WriteResult forget(String former, Optional<String> present, Duration timeout) {
         return write(writes.forget(former, present), timeout,
                 found -> !present.equals(Optional.of(former)) && present.equals(Optional.of(found.value().utf8())),
-                "somebody leads the cluster, or it is another one by now");
+                "the cluster has a leader, or its system identifier has changed");
     }
 
     @Override

@@ -86,7 +86,7 @@ public final class CommandCodec {
         }
         int found = in.octet();
         if (found != version) {
-            throw new IllegalArgumentException("format version " + found + ", known is " + version);
+            throw new IllegalArgumentException("unsupported format version " + found + ", expected " + version);
         }
     }
 

@@ -52,7 +52,7 @@ final class SnapshotReader {
         }
         int version = in.read();
         if (version != SnapshotCodec.VERSION) {
-            throw new IOException("snapshot of format version " + version + ", known is " + SnapshotCodec.VERSION);
+            throw new IOException("unsupported snapshot format version " + version + ", expected " + SnapshotCodec.VERSION);
         }
         WireReader header = nextRecord();
         require(header.octet() == SnapshotCodec.HEADER, "header is missing");
@@ -73,7 +73,7 @@ final class SnapshotReader {
         do {
             next = in.read();
             if (next < 0) {
-                throw new EOFException("snapshot ends too early");
+                throw new EOFException("snapshot is truncated");
             }
             length |= (long) (next & 0x7F) << shift;
             shift += 7;
@@ -84,7 +84,7 @@ final class SnapshotReader {
         // Reads in pieces, so that a damaged length cannot take more memory than the stream has bytes.
         byte[] content = in.readNBytes((int) length);
         if (content.length < length) {
-            throw new EOFException("snapshot ends too early");
+            throw new EOFException("snapshot is truncated");
         }
         return WireReader.of(content);
     }
@@ -95,7 +95,7 @@ final class SnapshotReader {
             case SnapshotCodec.LEASE -> leases.restore(record.number(), record.number(), record.number(),
                     record.number());
             case SnapshotCodec.NOTE -> require(notes.write(new Command.Note(record.bytes(), record.bytes())),
-                    "more notes than there is room for");
+                    "too many notes");
             case SnapshotCodec.AUTH -> auth = readAuth(record);
             case SnapshotCodec.KEY -> readBase(ResultCodec.readKeyValue(record.record()));
             case SnapshotCodec.REVISION -> readRevision(record);

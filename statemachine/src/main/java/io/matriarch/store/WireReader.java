@@ -75,7 +75,7 @@ final class WireReader {
         Bytes bytes = bytes();
         String text = bytes.utf8();
         if (!Bytes.of(text).equals(bytes)) {
-            throw new IllegalArgumentException("a text is not UTF-8");
+            throw new IllegalArgumentException("a string is not UTF-8");
         }
         return text;
     }
@@ -144,7 +144,7 @@ final class WireReader {
 
     private void need(int count) {
         if (end - at < count) {
-            throw new IllegalArgumentException("ends too early");
+            throw new IllegalArgumentException("data is truncated");
         }
     }
 }

@@ -7,6 +7,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.doctor.FactsDocument;
 import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.MemberFacts;
+import io.matriarch.doctor.VolumeFindings;
 import io.matriarch.explain.Assessment;
 import io.matriarch.explain.Assessor;
 import io.matriarch.explain.MemberStatus;
@@ -86,7 +87,7 @@ public record Evidence(String cluster, ClusterView view, boolean current, Map<Me
     }
 
     private Observations observations() {
-        return new Observations(cluster, view, current, reports, survey, events, findings, now);
+        return new Observations(cluster, view, current, reports, survey, events, VolumeFindings.add(findings, reports), now);
     }
 
     /** The same with what the doctor has found. */

@@ -8,7 +8,9 @@ import io.matriarch.ha.Closed;
 import io.matriarch.ha.Decision;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.ScheduledRestart;
+import io.matriarch.ha.StallReport;
 import io.matriarch.ha.Tick;
+import io.matriarch.ha.VolumeState;
 import io.matriarch.loop.NodeStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,6 +70,13 @@ public final class StatusDocument {
             own.put("leader_lease", lease.lease().toMillis() / MILLIS);
             lease.because().ifPresent(stall -> own.put("leader_lease_reason", stall.text()));
         });
+        StallReport stalls = status.map(known -> known.postgres().vitals().report()).orElse(StallReport.UNKNOWN);
+        if (stalls.volume() != VolumeState.UNKNOWN) {
+            own.put("data_volume", stalls.volume().wire());
+        }
+        if (stalls.stalledRecently()) {
+            own.put("stalled_recently", true);
+        }
         return own;
     }
 

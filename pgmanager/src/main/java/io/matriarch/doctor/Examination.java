@@ -38,6 +38,6 @@ public final class Examination {
     public static List<Finding> of(ClusterFacts cluster) {
         Findings found = new Findings();
         SUBJECTS.forEach(subject -> subject.accept(cluster, found));
-        return found.sorted();
+        return VolumeFindings.add(found.sorted(), cluster.reports());
     }
 }

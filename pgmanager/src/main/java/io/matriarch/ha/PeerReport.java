@@ -18,13 +18,20 @@ import java.util.Optional;
  * @param silentSince when the first question was put that it has left unanswered since; empty when there is none
  * @param unreplayed  bytes of the log that a replica has received and would have to replay before a promotion
  * @param leaderLease how long its leader lock lasts without a renewal; empty when it does not tell, as Patroni does not
+ * @param stalls      the state of its data volume, and whether it has stalled recently
  */
 public record PeerReport(Tick receivedAt, boolean running, PostgresRole role, Lsn position, Timeline timeline,
                          boolean watchdogFailed, Map<String, Object> tags, boolean hasMore, Tick askedAt, Optional<Tick> silentSince,
-                         long unreplayed, Optional<Duration> leaderLease) {
+                         long unreplayed, Optional<Duration> leaderLease, StallReport stalls) {
 
     public PeerReport {
         tags = Map.copyOf(tags);
+    }
+
+    /** Of a member that does not report stalls. */
+    public PeerReport(Tick receivedAt, boolean running, PostgresRole role, Lsn position, Timeline timeline, boolean watchdogFailed,
+                      Map<String, Object> tags, boolean hasMore, Tick askedAt, Optional<Tick> silentSince, long unreplayed, Optional<Duration> leaderLease) {
+        this(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, StallReport.UNKNOWN);
     }
 
     /** Of a server that has replayed everything. */
@@ -47,16 +54,21 @@ public record PeerReport(Tick receivedAt, boolean running, PostgresRole role, Ls
 
     /** The same answer to a question that was put at {@code asked}, and whether there was none to a later one. */
     public PeerReport to(Tick asked, Optional<Tick> silent) {
-        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, asked, silent, unreplayed, leaderLease);
+        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, asked, silent, unreplayed, leaderLease, stalls);
     }
 
     /** The same of a server that has got further. */
     PeerReport at(Lsn other) {
-        return new PeerReport(receivedAt, running, role, other, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease);
+        return new PeerReport(receivedAt, running, role, other, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, stalls);
     }
 
     /** The same with what a failover would have to wait for. */
     public PeerReport waitingFor(long bytes, Optional<Duration> lease) {
-        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, bytes, lease);
+        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, bytes, lease, stalls);
+    }
+
+    /** Returns the same answer with what the member reports about stalls. */
+    public PeerReport with(StallReport reported) {
+        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, reported);
     }
 }

@@ -53,6 +53,8 @@ public final class PostgresFacts {
     public StandbyNames standbyNames = StandbyNames.NONE;
     public Revision cutEpoch = Revision.ABSENT;
 
+    public Vitals vitals = Vitals.UNKNOWN;
+
     PostgresFacts() {
     }
 
@@ -90,6 +92,7 @@ public final class PostgresFacts {
         guard = known.guard();
         standbyNames = known.standbyNames();
         cutEpoch = known.cutEpoch();
+        vitals = known.vitals();
     }
 
     PostgresStatus done() {
@@ -97,6 +100,6 @@ public final class PostgresFacts {
                 new PostgresStatus.Server(state, role, mayWrite, alive, connectable, refusesAgent, startTime, serverVersion, pendingRestart, closed),
                 new PostgresStatus.Wal(timeline, flushed, received, replayed, replayedTimestamp, replayPaused, restores, replaysOwnLog, awaitsCheckpoint, outgrown),
                 new PostgresStatus.Replication(receiver, following, applicationName, replicas, slots, slotStates),
-                new PostgresStatus.Protection(guard, standbyNames, cutEpoch));
+                new PostgresStatus.Protection(guard, standbyNames, cutEpoch), vitals);
     }
 }

@@ -11,7 +11,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** What was seen of the local PostgreSQL, in parts. It is made and changed by the names of its facts. */
-public record PostgresStatus(Data data, Server server, Wal wal, Replication replication, Protection protection) {
+public record PostgresStatus(Data data, Server server, Wal wal, Replication replication, Protection protection, Vitals vitals) {
+
+    /** A server whose volume and postmaster were not probed. */
+    public PostgresStatus(Data data, Server server, Wal wal, Replication replication, Protection protection) {
+        this(data, server, wal, replication, protection, Vitals.UNKNOWN);
+    }
 
     /** All facts in one list. {@link #of} is safer: it names them. */
     public PostgresStatus(DataDirectory dataDirectory, Optional<String> systemIdentifier, PostgresState state, boolean mayWrite, boolean alive,

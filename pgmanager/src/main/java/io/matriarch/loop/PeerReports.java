@@ -10,7 +10,9 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.PeerReport;
+import io.matriarch.ha.StallReport;
 import io.matriarch.ha.Tick;
+import io.matriarch.ha.VolumeState;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +47,11 @@ public final class PeerReports {
         return Optional.of(new PeerReport(receivedAt, position != 0, role, new Lsn(position),
                 new Timeline(root.path("timeline").asInt(0)), root.path("watchdog_failed").asBoolean(false),
                 tags(root.path("tags")), wal.path("replays_own_log").asBoolean(false))
-                .waitingFor(replayed == 0 ? 0 : Math.max(0, received - replayed), leaderLease(root)));
+                .waitingFor(replayed == 0 ? 0 : Math.max(0, received - replayed), leaderLease(root)).with(stalls(root.path("matriarch"))));
+    }
+
+    private static StallReport stalls(JsonNode own) {
+        return new StallReport(VolumeState.ofWire(own.path("data_volume").asText()), own.path("stalled_recently").asBoolean(false));
     }
 
     private static Optional<Duration> leaderLease(JsonNode root) {

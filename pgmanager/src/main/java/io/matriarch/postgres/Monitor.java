@@ -8,6 +8,7 @@ import io.matriarch.ha.Closed;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.StandbyNames;
+import io.matriarch.ha.Vitals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -44,6 +45,14 @@ final class Monitor {
 
     /** @param shown the state that a running operation shows */
     PostgresStatus look(Duration timeout, Optional<Work> work) {
+        Optional<ProcessTable.Identity> running = server.postmaster().filter(postmaster -> postmaster.equals(current));
+        VolumeProbe volume = heartbeat.volume();
+        volume.poll(running);
+        PostgresStatus status = status(timeout, work);
+        return status.with(facts -> facts.vitals = Vitals.measured(volume.result(), volume.pending(), Duration.ZERO));
+    }
+
+    private PostgresStatus status(Duration timeout, Optional<Work> work) {
         boolean coming = server.isReplicaComing();
         Optional<ProcessTable.Identity> postmaster = server.postmaster();
         if (postmaster.isEmpty() || work.filter(Work::isPreparing).isPresent()) {

@@ -1,0 +1,44 @@
+package io.matriarch.ha;
+
+import io.matriarch.config.Internal;
+import java.time.Duration;
+
+/**
+ * Evidence of failures in which no process dies. A duration is zero if nothing is stalled.
+ *
+ * @param lastWrite        the result of the last test write that has returned
+ * @param writePending     for how long the current test write has been waiting for the volume
+ * @param postmasterFrozen for how long the postmaster has neither run nor answered a connection
+ * @param withoutProgress  the part of {@code writePending} in which the WAL position has not advanced either
+ * @param stalledRecently  whether a stall here was recently long enough for a failover
+ */
+@Internal
+public record Vitals(VolumeState lastWrite, Duration writePending, Duration postmasterFrozen, Duration withoutProgress, boolean stalledRecently) {
+
+    public static final Vitals UNKNOWN = measured(VolumeState.UNKNOWN, Duration.ZERO, Duration.ZERO);
+
+    /** After this time the result of the previous write no longer counts. */
+    static final Duration SLOW_AFTER = Duration.ofSeconds(2);
+    static final Duration HANGS_AFTER = Duration.ofSeconds(5);
+
+    /** Returns the measurements of the probes. */
+    public static Vitals measured(VolumeState lastWrite, Duration writePending, Duration postmasterFrozen) {
+        return new Vitals(lastWrite, writePending, postmasterFrozen, Duration.ZERO, false);
+    }
+
+    public VolumeState volume() {
+        if (writePending.compareTo(HANGS_AFTER) >= 0) {
+            return VolumeState.HANGING;
+        }
+        return isWaitingForVolume() && lastWrite == VolumeState.WRITABLE ? VolumeState.UNKNOWN : lastWrite;
+    }
+
+    /** Returns what the member tells the others. */
+    public StallReport report() {
+        return new StallReport(volume(), stalledRecently);
+    }
+
+    boolean isWaitingForVolume() {
+        return writePending.compareTo(SLOW_AFTER) >= 0;
+    }
+}

@@ -1,0 +1,92 @@
+package io.matriarch.harness;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.Shell;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** An ext4 file system in a file, which a test can fill and freeze. Needs root and a loop device; the test is skipped without them. */
+public final class LoopVolume implements AutoCloseable {
+
+    /**
+     * Freezes the file system, and thaws it when its input ends or after 150 s, even if the test is killed. Given any other directory,
+     * fsfreeze would freeze the file system that contains it, so the script first checks that the directory is on the image.
+     */
+    private static final String FREEZE = """
+            trap '' HUP INT TERM PIPE
+            cd "$1" && device=$(losetup -n -O NAME -j "$2") && [ -n "$device" ] && [ "$(findmnt -n -o SOURCE -T .)" = "$device" ] || exit 1
+            fsfreeze -f . || exit 1
+            echo frozen
+            timeout -s KILL 150 cat
+            fsfreeze -u .
+            """;
+
+    private final Path image;
+    private final Path directory;
+    private Optional<Process> freezer = Optional.empty();
+
+    private LoopVolume(Path image, Path directory) {
+        this.image = image;
+        this.directory = directory;
+    }
+
+    /** Skips the calling test if this machine cannot mount a loop device. */
+    public static void assumeAvailable() {
+        assumeTrue(ServerAccount.isRoot() && Files.exists(Path.of("/dev/loop-control")), "needs root and loop devices");
+    }
+
+    /** Mounts a new file system on a directory, for the user of PostgreSQL. The image is a sparse file in memory. */
+    public static LoopVolume mount(Path directory, int megabytes) throws IOException {
+        assumeAvailable();
+        Path image = Files.createTempFile(Path.of("/dev/shm"), "matriarch-volume", ".img");
+        try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
+            file.setLength((long) megabytes << 20);
+        }
+        Shell.must(List.of("mkfs.ext4", "-q", "-m", "0", "-b", "4096", "-E", "lazy_itable_init=1,lazy_journal_init=1", image.toString()));
+        Shell.must(List.of("mount", "-o", "loop,noinit_itable", image.toString(), Files.createDirectories(directory).toString()));
+        ServerAccount.choose().give(directory);
+        return new LoopVolume(image, directory);
+    }
+
+    /** Blocks every write until {@link #thaw}. */
+    public void freeze() throws IOException {
+        Process started = new ProcessBuilder("setsid", "sh", "-c", FREEZE, "sh", directory.toString(), image.toString()).redirectErrorStream(true).start();
+        freezer = Optional.of(started);
+        assertEquals("frozen", started.inputReader(StandardCharsets.UTF_8).readLine());
+    }
+
+    public void thaw() throws IOException {
+        if (freezer.isPresent()) {
+            Process ending = freezer.get();
+            freezer = Optional.empty();
+            ending.getOutputStream().close();
+            assertEquals(0, ending.onExit().join().exitValue(), "exit code of the thaw");
+        }
+    }
+
+    /** Allocates all free space but the given number of bytes. */
+    public void fillUpTo(long left) throws IOException {
+        long free = Files.getFileStore(directory).getUsableSpace();
+        Shell.must(List.of("fallocate", "-l", Long.toString(free - left), directory.resolve("filler").toString()));
+    }
+
+    /** Frees what {@link #fillUpTo} has allocated. */
+    public void free() throws IOException {
+        Files.delete(directory.resolve("filler"));
+    }
+
+    @Override
+    public void close() throws IOException {
+        thaw();
+        Shell.must(List.of("umount", "--lazy", directory.toString()));
+        Files.delete(image);
+    }
+}

@@ -51,6 +51,7 @@ static struct stat data;
 static DIR *proc;
 static pid_t postmaster, child, twin;
 static int armed, fired, gone;
+static int total; /* the most processes that one round has killed since the deadline */
 static ms_t epoch, incarnation, deadline, pinged, offset;
 
 /* The clock of the deadlines. */
@@ -147,16 +148,16 @@ static int is_sender(int pid) {
  * postmaster that is stopped takes note of no end, so the ids of its children are theirs. They are stopped before any is
  * killed: to stop takes a moment, to die much longer, and the first to die would keep the processors from this one while the
  * others go on. What was committed right before that may be on its way to the replicas still, and would be lost where nobody
- * waits for them: those who send it get a moment more.
+ * waits for them: those who send it get a moment more. Returns how many it killed, with the postmaster.
  */
-static void kill_children(void) {
+static int kill_children(void) {
     static char text[4096];
     char path[64];
-    int pid = 0, senders = 0;
-    if (child <= 0 || kill(child, SIGSTOP) != 0) return;
+    int pid = 0, senders = 0, killed = 0;
+    if (child <= 0 || kill(child, SIGSTOP) != 0) return 0;
     snprintf(path, sizeof path, "/proc/%d/task/%d/children", child, child);
     int list = open(path, O_RDONLY | O_CLOEXEC);
-    if (list < 0) return;
+    if (list < 0) return 1;
     enum { STOP, SEND, END };
     for (int step = STOP; step <= END && lseek(list, 0, SEEK_SET) == 0; step++) {
         if (step == END && senders) usleep(SENDING);
@@ -167,23 +168,26 @@ static void kill_children(void) {
                 } else if (pid > 0) {
                     if (step != SEND) kill(pid, step == STOP ? SIGSTOP : SIGKILL);
                     else if (is_sender(pid)) senders += kill(pid, SIGCONT) == 0;
+                    killed += step == END;
                     pid = 0;
                 }
     }
     close(list);
+    return killed + 1;
 }
 
 /* Ends the postmaster before it looks for what is left, since from then on no process can come. Returns how many it found. */
 static int kill_all(void) {
     char pid[16];
-    int found = 0;
-    kill_children();
+    int found = 0, killed = kill_children();
     snprintf(pid, sizeof pid, "%d", postmaster);
     if (child > 0) kill(child, SIGKILL);
-    kill_server(pid);
+    if (kill_server(pid) && !killed) killed = 1;
     rewinddir(proc);
     for (struct dirent *e; (e = readdir(proc));)
         if (e->d_name[0] >= '0' && e->d_name[0] <= '9') found += kill_server(e->d_name);
+    if (killed > total) total = killed;
+    if (found > total) total = found;
     return found;
 }
 
@@ -390,14 +394,13 @@ static int open_fifo(const char *which, int flags) {
 
 static void watch(int signals, int adopted) {
     ms_t since = 0;
-    for (int total = 0;;) {
+    for (;;) {
         if (armed && !fired && clock_now() >= deadline) {
             fired = 1;
             since = deadline;
             total = 0;
         }
         int left = fired || gone ? kill_all() : 0;
-        if (left > total) total = left;
         if (fired && since && !left) {
             say(1, "killed %lld %lld %d processes, none left %lld ms after the deadline", epoch, incarnation, total,
                     clock_now() - since);

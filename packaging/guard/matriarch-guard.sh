@@ -89,6 +89,8 @@ kill_all() { # the number found is in $left; the postmaster is stopped first, fr
         kill -STOP $children
         let_send $children
         kill -KILL $children "$postmaster"
+        set -- $children "$postmaster"
+        if [ $# -gt "${total:-0}" ]; then total=$#; fi
     fi 2>/dev/null
     for pid in /proc/[0-9]*; do
         pid=${pid#/proc/}

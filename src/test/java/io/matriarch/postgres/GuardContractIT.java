@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -162,7 +163,17 @@ class GuardContractIT {
         long deadline = fed.server.deadline();
         mustEnd(kind, "agent killed", fed.server, fed.clients, deadline, deadline + MARGIN);
         assertTrue(fed.server.guard.waitFor(5, TimeUnit.SECONDS), "with the server the guard ends");
+        TestMember.await("the guard reports the kill", () -> guardLog(fed).contains(" after the deadline"));
+        assertFalse(guardLog(fed).contains(" 0 processes"), guardLog(fed));
         TestMember.await("nothing of the guard left", () -> fed.server.guards().isEmpty());
+    }
+
+    private static String guardLog(Fed fed) {
+        try {
+            return Files.readString(fed.server.log());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** With asynchronous replication nobody waits for a replica: what was acknowledged right before the deadline is on its way still. */

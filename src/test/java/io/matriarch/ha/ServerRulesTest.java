@@ -220,6 +220,12 @@ class ServerRulesTest {
         assertEquals("restarting after failure", labelOfStart(stopped(PostgresRole.PRIMARY, "in production", false)));
     }
 
+    @Test
+    void aPrimaryThatWasShutDownBeforeTheAgentStartedHasNotFailed() {
+        assertEquals("starting primary", Situation.leading().postgres(stopped(PostgresRole.PRIMARY, "shut down", false)).decision().reason());
+        assertEquals("starting primary after failure", Situation.leading().postgres(stopped(PostgresRole.PRIMARY, "in production", false)).decision().reason());
+    }
+
     private static String labelOfStart(PostgresStatus stopped) {
         return Situation.following().postgres(stopped).decision().effects().stream().filter(e -> e instanceof Effect.Begin)
                 .map(e -> ((Effect.Begin) e).operation().label()).findFirst().orElseThrow();

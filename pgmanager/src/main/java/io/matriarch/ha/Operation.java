@@ -54,11 +54,17 @@ public sealed interface Operation {
      * Fences, then starts as primary in place. Needs the permit: the lock is checked again right before the start.
      *
      * @param timeout when exceeded the operation fails and leaves nothing that may write
+     * @param planned whether the server was shut down on purpose
      */
-    record StartPrimary(Duration timeout) implements Operation {
+    record StartPrimary(Duration timeout, boolean planned) implements Operation {
+
+        public StartPrimary(Duration timeout) {
+            this(timeout, false);
+        }
+
         @Override
         public String label() {
-            return "starting primary after failure";
+            return planned ? "starting primary" : "starting primary after failure";
         }
     }
 

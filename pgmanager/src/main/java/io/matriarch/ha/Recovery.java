@@ -49,7 +49,13 @@ final class Recovery {
                     Facts.CALM, new Effect.DisarmGuard(), new Effect.Begin(new Operation.StartReplica(Optional.empty(),
                             f.settings().pgCtlTimeout())));
         }
-        return StaleData.beforeStart(f).orElseGet(() -> startPrimary(used, Rule.START_PRIMARY, "starting primary after failure"));
+        return StaleData.beforeStart(f).orElseGet(() ->
+                startPrimary(used, Rule.START_PRIMARY, wasStoppedOnPurpose(f) ? "starting primary" : "starting primary after failure"));
+    }
+
+    /** As for Patroni, a server that shut down cleanly has failed only if this agent has seen it running. */
+    private static boolean wasStoppedOnPurpose(Facts f) {
+        return f.shutdownPosition().isPresent() && f.memory().hooks().role().isEmpty();
     }
 
     static Decision startPrimary(Facts f, Rule rule, String reason, Effect... more) {
@@ -58,7 +64,8 @@ final class Recovery {
         List<Effect> effects = new ArrayList<>();
         Election.beforeStart(f).ifPresent(effects::add);
         effects.add(new Effect.ArmGuard(lock.lease(), lock.epoch()));
-        effects.add(new Effect.Begin(new Operation.StartPrimary(limit.isZero() ? f.settings().pgCtlTimeout() : limit)));
+        effects.add(new Effect.Begin(new Operation.StartPrimary(limit.isZero() ? f.settings().pgCtlTimeout() : limit,
+                rule == Rule.SWITCHOVER_ABANDONED || wasStoppedOnPurpose(f))));
         effects.addAll(List.of(more));
         return new Decision(rule, reason, effects, f.memory(), Facts.CALM);
     }

@@ -17,6 +17,7 @@ import ch.qos.logback.core.read.ListAppender;
 import ch.qos.logback.core.spi.FilterReply;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.LogConfig;
+import io.matriarch.loop.LogMarkers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,9 +29,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.util.OpenCloseState;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,7 +70,7 @@ class AgentLogTest {
     }
 
     @Test
-    void ratisCannotFloodTheLog() {
+    void ratisCannotFloodTheLog() throws IOException {
         LoggerContext own = new LoggerContext();
         own.setMDCAdapter(new LogbackMDCAdapter());
         PatroniLog.install(own);
@@ -77,6 +80,11 @@ class AgentLogTest {
         own.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(written);
         own.getLogger("org.apache.ratis.server.RaftServer$Division").error("{}: Failed appendEntries* {}", "peer", "HEARTBEAT", new ServerNotReadyException("starting"));
         assertEquals(List.of(), written.list, "a heartbeat that reaches a starting peer is repeated");
+        OpenCloseState raftLog = new OpenCloseState("SegmentedRaftLog");
+        raftLog.open();
+        raftLog.close();
+        own.getLogger("org.apache.ratis.server.RaftServer$Division").error("Failed", new CompletionException(assertThrows(IllegalStateException.class, raftLog::assertOpen)));
+        assertEquals(List.of(), written.list, "so is a request that reaches a stopping peer");
         for (int i = 0; i < 1000; i++) {
             own.getLogger("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker").error("entry " + i, new IOException("No space left on device"));
         }
@@ -209,7 +217,7 @@ class AgentLogTest {
         String leading = "no action. I am (a), the leader with the lock";
         for (String line : List.of(leading, leading, "Lock owner: None; I am a", "promoted self to leader", leading, "PAUSE: no action. I am (a)",
                 leading)) {
-            log.info(line);
+            log.info(line.contains("no action") ? LogMarkers.HEARTBEAT : null, line);
         }
         AgentLog.end(0, context);
         assertEquals(List.of(leading, "Lock owner: None; I am a", "promoted self to leader", "PAUSE: no action. I am (a)", leading),

@@ -23,6 +23,7 @@ import io.matriarch.dcs.WriteResult;
 import io.matriarch.raft.ChangeReport;
 import io.matriarch.raft.GroupChange;
 import io.matriarch.raft.GroupStatus;
+import io.matriarch.raft.SnapshotResult;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -149,9 +150,9 @@ final class FakeWorld {
         }
 
         @Override
-        public SortedMap<String, String> snapshot(ClientConfig ignored, List<HostPort> of) {
+        public SortedMap<String, SnapshotResult> snapshot(ClientConfig ignored, List<HostPort> of) {
             requests.add("snapshot " + of);
-            return objections;
+            return new TreeMap<>(Map.of("a:1", new SnapshotResult(true, "at index 7"), "b:1", new SnapshotResult(false, "refused")));
         }
     }
 

@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.AppenderBase;
+import io.matriarch.loop.LogMarkers;
 
 /** Lets a line that says "no action" through only when it differs from the one before: {@code log.deduplicate_heartbeat_logs}. Threads: any. */
 final class Heartbeats extends AppenderBase<ILoggingEvent> {
@@ -17,7 +18,7 @@ final class Heartbeats extends AppenderBase<ILoggingEvent> {
     @Override
     protected void append(ILoggingEvent event) {
         String text = event.getFormattedMessage();
-        boolean heartbeat = text.startsWith("no action. ") || text.startsWith("PAUSE: no action");
+        boolean heartbeat = event.getMarkerList() != null && event.getMarkerList().contains(LogMarkers.HEARTBEAT);
         if (!heartbeat || !text.equals(last)) {
             next.doAppend(event);
         }

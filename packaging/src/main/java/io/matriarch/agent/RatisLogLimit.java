@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Marker;
 
 /**
@@ -19,6 +21,7 @@ final class RatisLogLimit extends TurboFilter {
 
     private static final long WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int MOST = 3;
+    private static final int CAUSES = 5;
 
     private final LongSupplier nanos;
     private final Map<String, Window> windows = new HashMap<>();
@@ -36,7 +39,7 @@ final class RatisLogLimit extends TurboFilter {
         if (level != Level.ERROR || format == null || !logger.getName().startsWith("org.apache.ratis") || logger.getEffectiveLevel() != Level.ERROR) {
             return FilterReply.NEUTRAL;
         }
-        if (isNotReady(thrown) || (arguments != null && Arrays.stream(arguments).anyMatch(RatisLogLimit::isNotReady))) {
+        if (isExpected(thrown) || (arguments != null && Arrays.stream(arguments).anyMatch(RatisLogLimit::isExpected))) {
             return FilterReply.DENY;
         }
         long count = count(logger.getName());
@@ -46,9 +49,15 @@ final class RatisLogLimit extends TurboFilter {
         return count > MOST ? FilterReply.DENY : FilterReply.NEUTRAL;
     }
 
-    /** The Raft leader's requests reach a peer before that peer has finished starting. They are repeated, so this is no fault. */
-    private static boolean isNotReady(Object argument) {
-        return argument != null && argument.getClass().getSimpleName().equals("ServerNotReadyException");
+    /** Requests reach a peer that is still starting, or whose Raft log has been closed because it is stopping. They are repeated, so this is no fault. */
+    private static boolean isExpected(Object argument) {
+        return argument instanceof Throwable failure && Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES)
+                .anyMatch(cause -> cause.getClass().getSimpleName().equals("ServerNotReadyException") || isOfClosedLog(cause));
+    }
+
+    private static boolean isOfClosedLog(Throwable failure) {
+        return failure instanceof IllegalStateException && failure.getStackTrace().length > 0
+                && failure.getStackTrace()[0].getClassName().equals("org.apache.ratis.util.OpenCloseState");
     }
 
     private synchronized long count(String logger) {

@@ -6,10 +6,13 @@ import io.matriarch.ha.Decision;
 import io.matriarch.ha.Decision.Note;
 import io.matriarch.ha.Effect;
 import io.matriarch.ha.Observation;
+import io.matriarch.ha.Rule;
 import io.matriarch.ha.Tick;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -19,6 +22,8 @@ final class DecisionLog {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.matriarch.ha");
     private static final int SENTENCES = 64;
+    private static final Set<Rule> NO_ACTION = EnumSet.of(Rule.LEADING, Rule.LEADING_STANDBY, Rule.SYNC_STEP, Rule.FOLLOWING, Rule.NUDGE, Rule.FOLLOW_BACKOFF,
+            Rule.FAILSAFE_PROMISED, Rule.PAUSED_WAITS, Rule.SWITCHOVER_CLEARED);
 
     private final Map<String, Tick> said = new HashMap<>();
     private String last = "";
@@ -39,9 +44,9 @@ final class DecisionLog {
         last = withoutNumbers(sentence);
         if (changed ? remember(seen, sentence) : isDue(seen, sentence)) {
             // one line for each heartbeat is enough, unless somebody looks closely
-            boolean heartbeat = decision.reason().startsWith("no action");
+            boolean heartbeat = NO_ACTION.contains(decision.rule());
             LOG.atLevel(heartbeat ? Level.DEBUG : Level.INFO).log("Lock owner: {}; I am {}", owner(seen), seen.settings().me());
-            LOG.info(sentence);
+            LOG.info(heartbeat ? LogMarkers.HEARTBEAT : null, sentence);
         }
         LOG.debug("rule {} effects {}", decision.rule(), decision.effects());
     }

@@ -190,12 +190,19 @@ public final class RemoteStore implements ReplicatedStore {
      * @return by address the index of the log it reaches, or why there is none
      */
     public SortedMap<String, String> snapshot(List<HostPort> of, Duration timeout) {
+        SortedMap<String, String> texts = new TreeMap<>();
+        takeSnapshots(of, timeout).forEach((address, result) -> texts.put(address, result.text()));
+        return texts;
+    }
+
+    /** Lets peers take a snapshot of their state now, and returns the results by address. */
+    public SortedMap<String, SnapshotResult> takeSnapshots(List<HostPort> of, Duration timeout) {
         byte[] message = PeerEndpoint.frame(group, new byte[0]);
-        SortedMap<String, CompletableFuture<String>> asked = new TreeMap<>();
+        SortedMap<String, CompletableFuture<SnapshotResult>> asked = new TreeMap<>();
         of.forEach(p -> asked.put(p.toString(), links.to(p).call(Rpc.SNAPSHOT, message, timeout)
-                .thenApply(b -> new WireIn(b).i64()).thenApply(i -> i < 0 ? "refused" : "at index " + i)
-                .exceptionally(RemoteTarget::why)));
-        SortedMap<String, String> answers = new TreeMap<>();
+                .thenApply(b -> new WireIn(b).i64()).thenApply(i -> new SnapshotResult(i >= 0, i < 0 ? "refused" : "at index " + i))
+                .exceptionally(failure -> new SnapshotResult(false, RemoteTarget.why(failure)))));
+        SortedMap<String, SnapshotResult> answers = new TreeMap<>();
         asked.forEach((address, answer) -> answers.put(address, answer.join()));
         return answers;
     }

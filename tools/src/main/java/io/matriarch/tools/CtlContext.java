@@ -5,6 +5,7 @@ import io.matriarch.config.HostPort;
 import io.matriarch.raft.ChangeReport;
 import io.matriarch.raft.GroupChange;
 import io.matriarch.raft.GroupStatus;
+import io.matriarch.raft.SnapshotResult;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.LocalDateTime;
@@ -88,7 +89,7 @@ record CtlContext(Terminal terminal, Map<String, String> environment, ConfigSour
         Survivor survivor(ClientConfig config);
 
         /** Lets peers take a snapshot; by address, what became of it. */
-        SortedMap<String, String> snapshot(ClientConfig config, List<HostPort> of);
+        SortedMap<String, SnapshotResult> snapshot(ClientConfig config, List<HostPort> of);
     }
 
     /** Storage that could become a group of one. */

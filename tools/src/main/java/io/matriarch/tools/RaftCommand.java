@@ -4,6 +4,7 @@ import io.matriarch.config.HostPort;
 import io.matriarch.raft.ChangeReport;
 import io.matriarch.raft.GroupChange;
 import io.matriarch.raft.GroupStatus;
+import io.matriarch.raft.SnapshotResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -104,9 +105,9 @@ final class RaftCommand implements Runnable {
         CtlContext context = root.context();
         List<HostPort> of = addresses == null || addresses.isEmpty() ? context.group().ask(root.config()).peers().stream()
                 .map(GroupStatus.PeerStatus::address).toList() : addresses.stream().map(RaftCommand::address).toList();
-        SortedMap<String, String> answers = context.group().snapshot(root.config(), of);
-        answers.forEach((address, text) -> context.terminal().line(address + ": " + text));
-        if (answers.values().stream().anyMatch(text -> !text.startsWith("at index "))) {
+        SortedMap<String, SnapshotResult> answers = context.group().snapshot(root.config(), of);
+        answers.forEach((address, result) -> context.terminal().line(address + ": " + result.text()));
+        if (!answers.values().stream().allMatch(SnapshotResult::taken)) {
             throw new CtlError("not every peer took a snapshot");
         }
     }

@@ -14,9 +14,10 @@ import io.matriarch.raft.GroupStatus;
 import io.matriarch.raft.LoneSurvivor;
 import io.matriarch.raft.RaftStartException;
 import io.matriarch.raft.RemoteStore;
-import java.nio.file.Path;
+import io.matriarch.raft.SnapshotResult;
 import io.matriarch.tls.TlsException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -109,10 +110,10 @@ final class SystemContext {
         }
 
         @Override
-        public SortedMap<String, String> snapshot(ClientConfig config, List<HostPort> of) {
+        public SortedMap<String, SnapshotResult> snapshot(ClientConfig config, List<HostPort> of) {
             RaftConfig raft = raft(config);
             try (RemoteStore store = connect(raft)) {
-                return store.snapshot(of, SNAPSHOT_PATIENCE);
+                return store.takeSnapshots(of, SNAPSHOT_PATIENCE);
             }
         }
     }

@@ -225,7 +225,8 @@ class ExaminationTest {
     void aCutLinkIsOneFindingForAllItsPorts() {
         Patient patient = new Patient();
         List.of("rest", "raft", "postgres").forEach(port -> patient.plant("a", "mesh.links.0." + port, "no connection to b:" + port));
-        assertEquals(List.of("It cannot reach the REST API, the Raft port and PostgreSQL of b, which others reach: no connection to b:rest, b:raft, b:postgres."),
+        assertEquals(List.of("It cannot reach the REST API, the Raft port and PostgreSQL of b, which others reach: no connection to b:rest;"
+                + " no connection to b:raft; no connection to b:postgres."),
                 patient.examine().stream().map(Finding::meaning).toList());
     }
 

@@ -227,7 +227,7 @@ class ExplainIT {
         });
         signal("CONT", startup);
         awaitWords(primary, 1, primary.name() + " has removed the WAL that follows: it cannot catch up",
-                replica.name() + ": Copy it anew: matriarch reinit demo " + replica.name());
+                replica.name() + ": Reinitialize it: matriarch reinit demo " + replica.name());
         running.changeConfig(Map.of("pause", false, "postgresql", Map.of("parameters", Map.of("max_slot_wal_keep_size", "-1", "wal_keep_size", "128MB"))));
         Matriarch.run("-c", primary.site().configFile().toString(), "reinit", "demo", replica.name(), "--force");
         running.awaitWhole();

@@ -44,7 +44,7 @@ class VoteKeptIT {
             withoutPrograms.start();
             ofAnotherCluster.start();
 
-            String programs = "PostgreSQL server programs not found; looked in /nowhere";
+            String programs = "PostgreSQL server programs not found; matriarch explain has the details";
             String foreign = "system ID mismatch, node " + ofAnotherCluster.name() + " belongs to a different cluster: ";
             awaitTold(running, withoutPrograms, programs);
             awaitTold(running, ofAnotherCluster, foreign);

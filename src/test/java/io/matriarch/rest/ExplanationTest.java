@@ -205,7 +205,7 @@ class ExplanationTest {
                 To do:
                   start node1 if it is down, which loses nothing: systemctl start matriarch (on node1)
                   start node3 if it is down, which loses nothing: systemctl start matriarch (on node3)
-                  check that every Raft voter is running and reachable at its raft.self_addr: matriarch raft status
+                  check the network: every Raft voter has to be running and reachable at its raft.self_addr: matriarch raft status
                 """);
     }
 
@@ -225,7 +225,7 @@ class ExplanationTest {
                   node2 is unreachable from here.
                   node3 is unreachable from here.
                 To do:
-                  node1: See what takes the room: du -xh --max-depth=2 /data | sort -h | tail
+                  node1: Enlarge the disk, or find files to remove (never from pg_wal): du -xh --max-depth=2 /data | sort -h | tail (on node1)
                   start node2 if it is down, which loses nothing: systemctl start matriarch (on node2)
                   start node3 if it is down, which loses nothing: systemctl start matriarch (on node3)
                 """);
@@ -262,7 +262,7 @@ class ExplanationTest {
                 What is wrong:
                   The Raft leader does not hear from the voter witness:2380.
                 To do:
-                  check that every Raft voter is running and reachable at its raft.self_addr: matriarch raft status
+                  check the network: every Raft voter has to be running and reachable at its raft.self_addr: matriarch raft status
                 Replicas:
                   node2  streaming, 0 bytes behind
                   node3  streaming, 0 bytes behind
@@ -318,7 +318,7 @@ class ExplanationTest {
                   node3: It cannot reach PostgreSQL of node1, which others reach: no answer within 1 s.
                   node3 does not stream WAL; it is 4.9 kB behind.
                 To do:
-                  node3: See what is in between, from node3: matriarch setup --check; then open the port in the firewall
+                  node3: Repair the link or open the ports in the firewall; to test them: matriarch setup --check (on node3)
                 Replicas:
                   node2  streaming, 0 bytes behind
                   node3  in archive recovery, 4.9 kB behind

@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * One simulation that compares assessments with the simulated world. Faults strike for two minutes, and every node assesses the cluster at
- * random moments. Then the cluster heals, perhaps loses a replica, and loses the primary's node to test the predicted successor.
+ * random moments, more often around an outage. Then the cluster heals, perhaps loses a replica, and loses the primary's node to test the predicted successor.
  */
 final class AssessmentTrial {
 
@@ -36,7 +36,7 @@ final class AssessmentTrial {
     private static final long SECOND = Options.SECOND;
     private static final long STEP = 50 * Options.MILLI;
     private static final long FAULTS_END = 140 * SECOND;
-    private static final long HEALED = FAULTS_END + 60 * SECOND;
+    private static final long HEALED = FAULTS_END + 40 * SECOND;
     private static final long END = HEALED + 90 * SECOND;
     /** A status document describes the last cycle of the HA loop, so a statement may be true of a moment this long ago. */
     private static final long STALENESS = 3 * SECOND;
@@ -97,14 +97,19 @@ final class AssessmentTrial {
     private void watch() {
         onlookers.watchRenewals(world);
         recordTruth();
-        if (chance.happens(0.02)) {
-            world.databases().forEach(host -> onlookers.assess(world, host).ifPresent(state -> {
-                tally.count("assessments", 1);
-                tally.count("writes " + state.writes().value().word(), 1);
-                variants.forEach(variant -> check(new Statements(host, variant, variant.apply(state))));
-            }));
+        if (chance.happens(world.now() - unwritableAt < 10 * SECOND ? 0.02 : 0.005)) {
+            world.databases().forEach(this::assess);
         }
         world.loop().after(STEP, this::watch);
+    }
+
+    private void assess(Host from) {
+        onlookers.assess(world, from).ifPresent(state -> {
+            tally.count("assessments", 1);
+            tally.count("writes " + state.writes().value().word(), 1);
+            state.lastChange().ifPresent(change -> tally.count(change.lowerBound() ? "outages with a lower bound" : "outages with a length", 1));
+            variants.forEach(variant -> check(new Statements(from, variant, variant.apply(state))));
+        });
     }
 
     private void recordTruth() {
@@ -175,12 +180,25 @@ final class AssessmentTrial {
                 .filter(said -> said.state().situation().hasPrimary() && said.state().leader().equals(Optional.of(primary.name()))
                         && said.state().outlook().majority() == Truth.YES && !said.state().outlook().successors().isEmpty()).toList();
         world.crash(primary);
-        world.loop().after(40 * SECOND, () -> predictions.forEach(said -> {
+        awaitSuccessor(predictions, world.now() + 40 * SECOND);
+    }
+
+    /** Ends the simulation as soon as a member accepts writes. */
+    private void awaitSuccessor(List<Statements> predictions, long deadline) {
+        if (world.now() < deadline && world.databases().stream().noneMatch(host -> host.server().orElseThrow().acceptsWrites())) {
+            world.loop().after(STEP, () -> awaitSuccessor(predictions, deadline));
+            return;
+        }
+        world.loop().after(2 * SECOND, () -> {
+            world.databases().forEach(this::assess);
+            world.loop().stop();
+        });
+        predictions.forEach(said -> {
             tally.count("predictions", said.variant().equals(variants.get(0)) ? 1 : 0);
             if (said.state().outlook().successors().stream().noneMatch(name -> world.byName().get(name.value()).server().orElseThrow().acceptsWrites())) {
                 breach(Claim.SUCCESSOR, said);
             }
-        }));
+        });
     }
 
     private void breach(Claim claim, Statements said) {
@@ -188,7 +206,7 @@ final class AssessmentTrial {
             List<String> journal = world.journal().lines();
             breaches.add(new Breach(said.variant(), claim, "seed " + seed + " at " + world.now() / Options.MILLI + " ms, from " + said.from().name() + ":\n"
                     + String.join("\n", new ExplainText(said.state(), Instant::toString).lines()) + "\n"
-                    + String.join("\n", journal.subList(Math.max(0, journal.size() - 30), journal.size()))));
+                    + String.join("\n", journal.subList(Math.max(0, journal.size() - 60), journal.size())) + "\nreal outages: " + outages));
         }
     }
 }

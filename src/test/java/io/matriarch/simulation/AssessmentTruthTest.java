@@ -24,11 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** An assessment is true or unknown. {@code -Dmatriarch.truth.seeds=2000} runs more seeds. */
+/** An assessment is true or unknown. {@code -Dmatriarch.truth.seeds=2000} runs more seeds, and {@code -Dmatriarch.truth.first} sets the first. */
 @Tag(Part.SIMULATION)
 class AssessmentTruthTest {
 
     private static final int SEEDS = Integer.getInteger("matriarch.truth.seeds", 10);
+    private static final long FIRST = Long.getLong("matriarch.truth.first", 1);
     private static final UnaryOperator<Assessment> REAL = UnaryOperator.identity();
     private static final Tally TALLY = new Tally();
     private static final List<AssessmentTrial.Breach> BREACHES = new ArrayList<>();
@@ -58,8 +59,8 @@ class AssessmentTruthTest {
     static void simulate() {
         Quiet.loop();
         List<UnaryOperator<Assessment>> variants = Stream.concat(Stream.of(REAL), Stream.of(Bug.values()).map(bug -> bug.change)).toList();
-        LongStream.rangeClosed(1, SEEDS).forEach(seed -> BREACHES.addAll(new AssessmentTrial(seed, variants, TALLY).run()));
-        System.out.println(SEEDS + " seeds: " + TALLY.counts());
+        LongStream.range(FIRST, FIRST + SEEDS).forEach(seed -> BREACHES.addAll(new AssessmentTrial(seed, variants, TALLY).run()));
+        System.out.println(SEEDS + " seeds from " + FIRST + ": " + TALLY.counts());
     }
 
     @Test

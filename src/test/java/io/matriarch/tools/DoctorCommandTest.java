@@ -70,7 +70,7 @@ class DoctorCommandTest {
         assertEquals(2, world.run("", "doctor", "--format", "json"));
         assertEquals("{\"cluster\": \"batman\", \"findings\": [{\"id\": \"rest-open\", \"severity\": \"critical\", \"member\": \"b\", \"meaning\": \"Everybody who"
                 + " reaches b:8008 may restart PostgreSQL and change its settings.\", \"remedy\": \"Set restapi.authentication in the file of every member, then:"
-                + " matriarch reload batman\"}], \"examined\": 3, \"unexamined\": {}}\n", world.out());
+                + " matriarch reload batman\", \"command\": \"matriarch reload batman\"}], \"examined\": 3, \"unexamined\": {}}\n", world.out());
     }
 
     @Test

@@ -125,8 +125,9 @@ class ExplainCommandTest {
     @Test
     void withoutAStoreTheAgentOfThisNodeTellsWhatItKnows() {
         world.storeDown = true;
-        assertEquals(1, world.run("", "explain"));
-        assertTrue(world.err().contains("the store did not answer"), world.err());
+        assertEquals(3, world.run("", "explain"));
+        assertTrue(world.out().contains("the store did not answer") && world.out().contains("systemctl start matriarch"), world.out());
+        int start = world.out().length();
         world.restapi = Optional.of(new HostPort("b", 8008));
         world.replies.put("b", new MemberApi.Reply(200, "{\"state\": \"running\", \"role\": \"replica\", \"dcs_last_seen\": 1795154400, \"patroni\": {\"name\": \"b\"}}"));
         world.journals.put("b", new MemberApi.Reply(200, JournalEvent.newest(List.of(new JournalEvent(FakeWorld.NOW.minusSeconds(90), new MemberName("b"),
@@ -139,7 +140,7 @@ class ExplainCommandTest {
                   2026-11-20 06:00:56  b  STORE_UNREACHABLE  DCS is not accessible
                 To do:
                   bring the store back: the store did not answer
-                """, world.out());
+                """, world.out().substring(start));
     }
 
     @Test

@@ -209,7 +209,54 @@ class ExplainFaultsTest {
     void thePlanOfAPauseDoesNotPromiseAFailoverWhileAMemberIsUnreachable() {
         unreachable("c");
         world.run("", "pause", "--plan");
-        assertTrue(world.out().contains("b leads after about 3 s, provided that the store keeps a majority."), world.out());
+        assertTrue(world.out().contains("b leads after about 3 s, provided that the store keeps a majority, which is unknown."), world.out());
+    }
+
+    @Test
+    void plansPredictNoSuccessorIfNoMajorityWouldBeLeft() {
+        unreachable("c");
+        facts("b", peer("b", true, false));
+        world.run("", "pause", "--plan");
+        assertTrue(world.out().contains("Without the pause no member can take over: no majority of the Raft voters would be left."), world.out());
+    }
+
+    @Test
+    void aPrimaryThatIsBeingStoppedMayNotAcceptWrites() {
+        answer("a", "\"state\": \"stopping\", \"role\": \"primary\", \"xlog\": {\"location\": " + END + "}");
+        assertExplains(3, List.of("The agent of a is stopping or restarting the primary."), "works");
+    }
+
+    @Test
+    void aPrimaryThatWasCutOffIsNamedAsSuch() {
+        event(900, "b", "LEADING", Map.of());
+        event(61, "b", "FENCE_STORE_UNREACHABLE", Map.of("store", "silent"));
+        event(60, "a", "ACQUIRE", renewed(63));
+        event(59, "a", "LEADING", Map.of());
+        assertExplains(0, List.of("b was running, but could not reach a majority of the store"));
+    }
+
+    @Test
+    void aRenewalThatWasAppliedAfterAnOutageOfTheStoreGivesOnlyALowerBound() {
+        event(900, "b", "LEADING", Map.of());
+        event(500, "a", "STORE_UNREACHABLE", Map.of("store", "silent"));
+        event(60, "a", "ACQUIRE", renewed(63));
+        event(59, "a", "LEADING", Map.of());
+        assertExplains(0, List.of("for at least 4.0 s"));
+    }
+
+    @Test
+    void theFatalLineOfAServerThatCannotStartIsShown() {
+        answer("c", "\"state\": \"starting\", \"role\": \"replica\"");
+        facts("c", peer("c", false, true) + ", \"server\": {\"running\": false, \"silence\": \"FATAL:  could not load pg_hba.conf\"}");
+        assertExplains(1, List.of("starting: FATAL:  could not load pg_hba.conf. Its agent is running.", "correct that error on c"), "systemctl", "wait a few");
+    }
+
+    @Test
+    void aRemedyHasItsCommandAndHostAsFields() throws IOException {
+        facts("c", peer("c", false, true) + ", \"host\": {\"removes_ipc\": true}");
+        world.run("", "explain", "--format", "json");
+        JsonNode advice = new ObjectMapper().readTree(world.out()).at("/advice/0");
+        assertEquals(List.of("systemctl restart systemd-logind", "c"), List.of(advice.path("command").asText(), advice.path("host").asText()));
     }
 
     @Test

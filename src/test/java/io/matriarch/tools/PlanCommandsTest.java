@@ -100,7 +100,7 @@ class PlanCommandsTest {
                 Would be done: the data of c is made anew
                 a leads afterwards. No write fails. No commit is lost.
                   1. c stops, and copies all data from a
-                If a is lost meanwhile, b leads.
+                If a is lost meanwhile, b leads after about 3 s, provided that the store keeps a majority, which is unknown.
                 The old data is kept aside where the disk has room for both, and removed where it has not.
                 matriarch reinit batman c
                 """, plan("reinit", "batman", "c", "--plan"));
@@ -166,7 +166,8 @@ class PlanCommandsTest {
                   1. nobody is promoted, and no PostgreSQL is started, stopped or made anew
                   2. a PostgreSQL that crashes stays down
                   3. the guard ends no primary that has lost its lock, and an agent that is stopped leaves PostgreSQL running
-                If a is lost meanwhile, writes fail until somebody acts. Without the pause b leads after about 3 s.
+                If a is lost meanwhile, writes fail until somebody acts. Without the pause b or c leads after about 3 s, \
+                provided that the store keeps a majority, which is unknown.
                 Still done when you ask for it: switchover and failover to a named member, restart, reinit.
                 matriarch pause
                 """, plan("pause", "--plan"));

@@ -8,6 +8,7 @@ import io.matriarch.doctor.Examination;
 import io.matriarch.doctor.FactsDocument;
 import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.MemberFacts;
+import io.matriarch.doctor.Remedy;
 import io.matriarch.doctor.Severity;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Tick;
@@ -59,7 +60,8 @@ public record Diagnosis(List<Finding> findings, int examined, Map<String, String
     /** Of a cluster whose store does not answer, and with it nobody who could lead. */
     public static Diagnosis withoutStore(String why) {
         return new Diagnosis(List.of(new Finding(Check.QUORUM_MARGIN, Severity.CRITICAL, Optional.empty(),
-                "Too few peers answer, and without a majority no member can lead or take over: " + why + ".", "On each machine of the cluster: systemctl start matriarch")),
+                "Too few peers answer, and without a majority no member can lead or take over: " + why + ".",
+                Remedy.run("On each machine of the cluster", "systemctl start matriarch"))),
                 0, Map.of());
     }
 

@@ -6,10 +6,14 @@ import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
 import io.matriarch.doctor.Words;
+import io.matriarch.explain.Assessment;
+import io.matriarch.explain.Messages;
+import io.matriarch.explain.Truth;
 import io.matriarch.ha.Forecast;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Succession;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -106,10 +110,11 @@ public final class LeaderPlan {
 
     /** Nobody leads: what the candidate lacks is lost, unless the votes of a synchronous cluster can prove that it lacks nothing. */
     private Plan taken(MemberName to) {
-        Succession.Outlook outlook = Succession.without(Optional.empty(), ground.view(), ground.reports(), PlanGround.MOMENT, ground.now());
+        Assessment state = ground.assessment();
+        Assessment.Outlook outlook = state.outlook();
         boolean lossless = outlook.successors().contains(to) && outlook.cost().filter(Succession.Cost::lossless).isPresent();
         List<String> remarks = new ArrayList<>();
-        remarks.add("Nobody leads now, so writes fail already.");
+        remarks.add(state.writes().value() == Truth.NO ? "Nobody leads now, so writes fail already." : new Messages(state, Instant::toString).headline(false));
         replay(to).ifPresent(remarks::add);
         ClusterView view = ground.view();
         String silent = String.join(", ", view.members().keySet().stream().filter(name -> !ground.reports().containsKey(name)).map(MemberName::value).toList());

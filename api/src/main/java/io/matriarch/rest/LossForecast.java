@@ -1,6 +1,7 @@
 package io.matriarch.rest;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.explain.Assessment;
 import io.matriarch.ha.Succession;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +17,7 @@ public record LossForecast(List<MemberName> successors, Optional<Duration> witho
 
     /** Asks the rules of a race. */
     public static LossForecast of(PlanGround ground) {
-        Succession.Outlook outlook = Succession.without(ground.leader(), ground.view(), ground.reports(), PlanGround.MOMENT, ground.now());
+        Assessment.Outlook outlook = ground.assessment().outlook();
         return new LossForecast(outlook.successors(), outlook.cost().map(Succession.Cost::outage));
     }
 }

@@ -42,7 +42,11 @@ public record Measurement(Metric metric, Map<String, String> labels, double valu
         ROUTER_CONNECTIONS("matriarch_router_connections", "gauge", "Clients that are connected to a port of the router."),
         ROUTER_WAITING("matriarch_router_waiting", "gauge", "Clients of a port of the router that wait for a server."),
         ROUTER_REFUSED("matriarch_router_refused_total", "counter", "Clients that got no server, by the setting of the router that was in the way."),
-        FINDING("matriarch_finding", "gauge", "Value is 1 for each kind of finding that the doctor's last look had, as matriarch doctor explains it.");
+        FINDING("matriarch_finding", "gauge", "Value is 1 for each kind of finding that the doctor's last look had, as matriarch doctor explains it."),
+        CLUSTER_WRITES("matriarch_cluster_writes", "gauge", "Value is 1 for whether the cluster accepts writes as this member assesses it: yes, no or unknown."),
+        CLUSTER_SUCCESSORS("matriarch_cluster_successors", "gauge", "Members that could take over if the node of the primary were lost; absent if unknown."),
+        CLUSTER_FAULT("matriarch_cluster_fault", "gauge", "Value is 1 for each present fault in the assessment of this member."),
+        ASSESSMENT_AGE("matriarch_assessment_age_seconds", "gauge", "How long ago this member assessed the cluster.");
 
         private final String text;
         private final String type;

@@ -1,8 +1,8 @@
 package io.matriarch.rest;
 
 import io.matriarch.cluster.FailoverRequest;
+import io.matriarch.explain.Assessment;
 import io.matriarch.explain.Messages;
-import io.matriarch.ha.Succession;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +20,8 @@ public final class PausePlan {
         }
         List<String> remarks = new ArrayList<>();
         ground.leader().ifPresent(leader -> {
-            Succession.Outlook outlook = Succession.without(ground.leader(), ground.view(), ground.reports(), PlanGround.MOMENT, ground.now());
-            remarks.add("If " + leader + " is lost meanwhile, writes fail until somebody acts." + outlook.cost().map(cost -> " Without the pause "
-                    + outlook.successors().get(0) + " leads after about " + Messages.seconds(cost) + " s" + ground.majorityCaveat() + ".").orElse(""));
+            Assessment.Outlook outlook = ground.assessment().outlook();
+            remarks.add("If " + leader + " is lost meanwhile, writes fail until somebody acts. Without the pause " + Messages.successor(outlook) + ".");
         });
         ground.view().failover().flatMap(FailoverRequest::scheduledAt).ifPresent(at ->
                 remarks.add("The switchover that is scheduled for " + at + " does not happen in a pause."));

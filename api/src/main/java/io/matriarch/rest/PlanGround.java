@@ -4,12 +4,19 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.explain.Assessment;
+import io.matriarch.explain.Assessor;
+import io.matriarch.explain.MemberStatus;
+import io.matriarch.explain.Observations;
+import io.matriarch.explain.Survey;
 import io.matriarch.ha.Forecast;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.PeerReports;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -19,11 +26,24 @@ import java.util.TreeMap;
  *
  * @param reports   of the members that answer
  * @param documents the same as they came, as JSON values
+ * @param survey    what the members report beyond their roles and WAL positions
  */
-public record PlanGround(String cluster, ClusterView view, Map<MemberName, PeerReport> reports, Map<MemberName, Map<?, ?>> documents, Instant now) {
+public record PlanGround(String cluster, ClusterView view, Map<MemberName, PeerReport> reports, Map<MemberName, Map<?, ?>> documents, Instant now,
+                         Survey survey) {
 
     /** All answers are of one moment. */
     static final Tick MOMENT = new Tick(0);
+
+    /** Creates a ground whose survey has only the status documents. */
+    public PlanGround(String cluster, ClusterView view, Map<MemberName, PeerReport> reports, Map<MemberName, Map<?, ?>> documents, Instant now) {
+        this(cluster, view, reports, documents, now, survey(documents));
+    }
+
+    private static Survey survey(Map<MemberName, Map<?, ?>> documents) {
+        Map<MemberName, MemberStatus> statuses = new TreeMap<>();
+        documents.forEach((name, document) -> MemberStatus.of(document).ifPresent(status -> statuses.put(name, status)));
+        return Survey.of(statuses);
+    }
 
     /**
      * Reads the answers; what is no status document counts as none.
@@ -52,10 +72,21 @@ public record PlanGround(String cluster, ClusterView view, Map<MemberName, PeerR
         return view.leader().map(LeaderLock::holder);
     }
 
-    /** Returns the condition for a predicted failover. Plans do not know the Raft voters, and an unreachable member may be one. */
-    String majorityCaveat() {
-        boolean complete = reports.keySet().containsAll(view.members().keySet()) && view.status().retainSlots().size() <= view.members().size();
-        return complete ? "" : ", provided that the store keeps a majority";
+    /** Adds the members' answers to {@code GET /doctor}, which show the Raft voters. */
+    public PlanGround withFacts(Map<MemberName, String> answers) {
+        return withSurvey(new Evidence(cluster, view, true, reports, List.of(), List.of(), now, ZoneOffset.UTC, false, survey).withFacts(answers).survey());
+    }
+
+    public PlanGround withSurvey(Survey other) {
+        return new PlanGround(cluster, view, reports, documents, now, other);
+    }
+
+    Observations observations() {
+        return new Observations(cluster, view, true, reports, survey, List.of(), List.of(), now);
+    }
+
+    Assessment assessment() {
+        return Assessor.assess(observations());
     }
 
     Forecast forecast() {

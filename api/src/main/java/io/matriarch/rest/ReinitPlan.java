@@ -5,8 +5,9 @@ import io.matriarch.doctor.DiskFacts;
 import io.matriarch.doctor.FactsDocument;
 import io.matriarch.doctor.MemberFacts;
 import io.matriarch.doctor.Words;
-import io.matriarch.ha.PeerReport;
-import io.matriarch.ha.Succession;
+import io.matriarch.explain.Assessment;
+import io.matriarch.explain.Assessor;
+import io.matriarch.explain.Messages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,6 @@ public final class ReinitPlan {
         List<String> steps = new ArrayList<>();
         List<MemberName> made = new ArrayList<>();
         List<MemberName> busy = new ArrayList<>();
-        Map<MemberName, PeerReport> left = new TreeMap<>(ground.reports());
         for (MemberName name : members) {
             Map<?, ?> document = ground.documents().get(name);
             Optional<MemberName> source = ground.forecast().copySource(name, fromLeader);
@@ -48,7 +48,6 @@ public final class ReinitPlan {
             } else if (COPYING.equals(document.get("state")) && !force) {
                 busy.add(name);
             } else {
-                left.remove(name);
                 made.add(name);
                 steps.add(name + " stops, and copies all data from " + source.map(from -> from + size(facts.get(from)))
                         .orElse("the leader, as soon as nobody counts on " + name + " for the last commits"));
@@ -58,9 +57,9 @@ public final class ReinitPlan {
             return Plan.refused(BUSY, List.of("With --force it begins again."));
         }
         List<String> remarks = new ArrayList<>();
-        Succession.Outlook outlook = Succession.without(ground.leader(), ground.view(), left, PlanGround.MOMENT, ground.now());
+        Assessment.Outlook outlook = Assessor.outlookWithout((facts.isEmpty() ? ground : ground.withFacts(facts)).observations(), made);
         remarks.add(outlook.successors().isEmpty() ? "Until that is done, NOBODY can take over from " + ground.leader().get() + "."
-                : "If " + ground.leader().get() + " is lost meanwhile, " + outlook.successors().get(0) + " leads" + ground.majorityCaveat() + ".");
+                : "If " + ground.leader().get() + " is lost meanwhile, " + Messages.successor(outlook) + ".");
         remarks.add("The old data is kept aside where the disk has room for both, and removed where it has not.");
         if (!busy.isEmpty()) {
             remarks.add("Refused by " + Plan.names(busy) + ": " + BUSY + ".");

@@ -29,6 +29,7 @@ import io.matriarch.loop.Ticker;
 import io.matriarch.postgres.LocalPostgres;
 import io.matriarch.postgres.PostgresSetupException;
 import io.matriarch.postgres.UnledStart;
+import io.matriarch.rest.Measurement;
 import io.matriarch.rest.RestPorts;
 import io.matriarch.rest.RestServer;
 import io.matriarch.rest.console.LiveConsole;
@@ -134,7 +135,7 @@ final class Agent {
         Figures figures = new Figures(ticker, board, loop.journal(), store::group, certificates(config), this::findings);
         doctor = new MemberDoctor(config, new MemberDoctor.Means(Version.PRODUCT, file, board, ticker, postgres::server, store::group,
                 new HttpPeerProbe(ticker, memberTls), now -> new ConfigurationRemarks(FileModes.readable(file, now.restapi()), AgentSettings.complaints(file, environment),
-                figures.ends(now.restapi()))));
+                figures.ends(now.restapi())), postgres::problem));
         settings.remarkOn(() -> {
             Map<String, Object> remarks = new HashMap<>(doctor.remarks());
             remarks.putAll(routing.published(config.postgresql().connectAddress().host()));
@@ -142,13 +143,17 @@ final class Agent {
         });
         RestPorts ports = new RestPorts(board, ticker, InstantSource.system(), dcs,
                 loop.control(), peers, config.scope(), config.name(), Version.SURFACE,
-                figures.andThen(own -> Stream.concat(own.stream(), routing.measurements().stream()).toList()), Optional.of(Version.PRODUCT),
+                figures.andThen(own -> Stream.of(own, routing.measurements(), assessment()).flatMap(List::stream).toList()), Optional.of(Version.PRODUCT),
                 doctor::document, events, Optional.empty(), () -> postgres.server().flatMap(LocalPostgres::hbaRules));
         consoleCalls = new MemberCalls(ticker, memberTls);
         consoleCalls.logInWith(login(config));
         console = new LiveConsole(ports, new LiveConsole.Sources(doctor::findings, () -> GroupPeers.of(store.group()),
-                () -> postgres.server().flatMap(LocalPostgres::progress), consoleCalls));
+                () -> postgres.server().flatMap(LocalPostgres::progress), consoleCalls, doctor::watched));
         rest = former.isPresent() ? former.get().replace(config.restapi(), ports.with(console), now -> keeper.hold().isValidAt(now)) : RestServer.start(config.restapi(), ports.with(console));
+    }
+
+    private List<Measurement> assessment() {
+        return console.measurements();
     }
 
     /** Takes over what may change while the process runs. PostgreSQL reads its files again in any case: some are not ours. */

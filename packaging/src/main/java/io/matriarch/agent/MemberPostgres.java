@@ -47,7 +47,7 @@ final class MemberPostgres implements AutoCloseable {
     private volatile AgentConfig config;
     private volatile Postgres current;
     /** Why PostgreSQL cannot be used; null while it can. */
-    private volatile String problem;
+    private volatile PostgresSetupException problem;
 
     private MemberPostgres(AgentConfig config) {
         this.config = config;
@@ -72,7 +72,7 @@ final class MemberPostgres implements AutoCloseable {
                 guarding(now));
         try {
             opened.obstacle(true).ifPresent(why -> {
-                throw new PostgresSetupException("PostgreSQL could not be run: " + why);
+                throw new PostgresSetupException("PostgreSQL could not be run", ": " + why);
             });
             preparation.accept(opened);
             return opened;
@@ -93,9 +93,9 @@ final class MemberPostgres implements AutoCloseable {
         if (!votes || LocalPostgres.rootComplaint().isPresent()) {
             throw why;
         }
-        problem = why.getMessage();
+        problem = why;
         current = new UnusablePostgres();
-        LOG.error("{}. The agent goes on without PostgreSQL, since its vote may be needed, and looks again every {} s", problem, LOOK_SECONDS);
+        LOG.error("{}. The agent goes on without PostgreSQL, since its vote may be needed, and looks again every {} s", why.getMessage(), LOOK_SECONDS);
         looking.setDaemon(true);
         looking.start();
     }
@@ -120,7 +120,10 @@ final class MemberPostgres implements AutoCloseable {
             LOG.info("PostgreSQL can be used again");
             listeners.forEach(Runnable::run);
         } catch (PostgresSetupException e) {
-            problem = e.getMessage();
+            if (!e.summary().equals(problem.summary())) {
+                LOG.error(e.getMessage());
+            }
+            problem = e;
         } catch (RuntimeException e) {
             LOG.error("Unexpected exception raised, please report it as a BUG", e);
         }
@@ -152,11 +155,17 @@ final class MemberPostgres implements AutoCloseable {
         }
     }
 
-    /** The decision with the reason why PostgreSQL cannot be used, where it is about that. */
+    /** Returns why PostgreSQL cannot be used. The text may quote a file or the output of a program. */
+    Optional<String> problem() {
+        return Optional.ofNullable(problem).map(PostgresSetupException::getMessage);
+    }
+
+    /** Gives a decision about unusable data the summary of the fault as its reason, which clients without credentials can read. */
     Decision explained(Decision decision) {
-        String known = problem;
+        PostgresSetupException known = problem;
         return known == null || decision.rule() != Rule.DATA_UNREADABLE ? decision
-                : new Decision(decision.rule(), known, decision.effects(), decision.memory(), decision.next(), decision.notes());
+                : new Decision(decision.rule(), known.summary() + "; matriarch explain has the details", decision.effects(), decision.memory(),
+                        decision.next(), decision.notes());
     }
 
     /**

@@ -20,11 +20,11 @@ final class AgentChecks {
     static void look(ClusterFacts cluster, Findings found) {
         cluster.each(MemberFacts::agent, (name, agent) -> {
             agent.open().ifPresent(address -> found.add(Check.REST_OPEN, Severity.CRITICAL, name, "Everybody who reaches " + address
-                    + " may restart PostgreSQL and change its settings.", "Set restapi.authentication in the file of every member, then: matriarch reload "
-                    + Words.shell(cluster.cluster())));
+                    + " may restart PostgreSQL and change its settings.", Remedy.run("Set restapi.authentication in the file of every member, then",
+                    "matriarch reload " + Words.shell(cluster.cluster()))));
             agent.readable().forEach(file -> found.add(Check.SECRETS_READABLE, Severity.WARNING, name, "Everybody on this host can read " + file
                     + " and the secrets in it.",
-                    "On " + name + ": chmod 600 " + Words.shell(file)));
+                    Remedy.run("chmod 600 " + Words.shell(file)).on(name)));
             guard(cluster.cluster(), name, agent, found);
             if (!agent.strangers().isEmpty()) {
                 found.add(Check.PGPASS_SHARED, Severity.WARNING, name, "Somebody else writes " + agent.pgpass() + ", too, for "
@@ -32,11 +32,10 @@ final class AgentChecks {
                         + ": a former primary may fail to come back.", "Give each cluster of this host a postgresql.pgpass of its own");
             }
             agent.ignored().forEach(remark -> found.add(Check.CONFIG_IGNORED, Severity.WARNING, name, remark + ".",
-                    "Correct the file, then: matriarch reload "
-                    + Words.shell(cluster.cluster()) + " " + Words.shell(name)));
+                    Remedy.run("Correct the file, then", "matriarch reload " + Words.shell(cluster.cluster()) + " " + Words.shell(name))));
             if (!agent.founding().isEmpty()) {
                 found.add(Check.BOOTSTRAP_DIFFERS, Severity.HINT, name, "bootstrap.dcs was changed after the cluster was founded, and has no effect any more: "
-                        + String.join(", ", agent.founding()) + ".", "matriarch edit-config");
+                        + String.join(", ", agent.founding()) + ".", Remedy.run("matriarch edit-config"));
             }
             agent.certificates().forEach(certificate -> end(cluster.now(), name, certificate, found));
         });
@@ -46,11 +45,11 @@ final class AgentChecks {
     private static void guard(String cluster, MemberName name, AgentFacts agent, Findings found) {
         if (agent.unguarded()) {
             found.add(Check.GUARD_OFF, Severity.WARNING, name, "PostgreSQL runs without a guard: when the agent is killed or frozen, it goes on accepting writes beside"
-                    + " the next primary.", "Take guard: off from the file, then at a good moment: matriarch restart " + Words.shell(cluster) + " "
-                    + Words.shell(name));
+                    + " the next primary.", Remedy.run("Take guard: off from the file, then at a good moment",
+                    "matriarch restart " + Words.shell(cluster) + " " + Words.shell(name)));
         } else if (!agent.trouble().isEmpty()) {
             found.add(Check.GUARD_OFF, Severity.WARNING, name, "The watchdog is configured and cannot be used: " + agent.trouble() + ".",
-                    "On " + name + ": modprobe softdog && chown postgres /dev/watchdog");
+                    Remedy.run("modprobe softdog && chown postgres /dev/watchdog").on(name));
         }
     }
 
@@ -74,7 +73,7 @@ final class AgentChecks {
         if (trial && backups.tool().isEmpty()) {
             return;
         }
-        String see = "See what the tool says on the primary: " + (backups.tool().equals("wal-g") ? "wal-g backup-list" : "pgbackrest info");
+        Remedy see = Remedy.run("See what the tool says on the primary", backups.tool().equals("wal-g") ? "wal-g backup-list" : "pgbackrest info");
         if (backups.tool().isEmpty()) {
             found.add(Check.BACKUP_OLD, Severity.HINT, "No backup tool is known here: replicas repeat a DROP TABLE at once, and only a backup undoes it.",
                     "Set archive_command for pgBackRest or WAL-G, and try a restore");

@@ -33,6 +33,6 @@ final class BalancerChecks {
                 .ifPresent(primary -> found.add(Check.LB_ABSENT, Severity.HINT,
                 "No load balancer asks for the primary, and " + primary.remoteClients()
                 + " sessions come from other machines: a pool may stay with the former primary.",
-                "Let clients name all members: matriarch dsn; or use HAProxy with the file that matriarch setup writes"));
+                Remedy.run("Use HAProxy with the file that matriarch setup writes, or let clients name all members", "matriarch dsn")));
     }
 }

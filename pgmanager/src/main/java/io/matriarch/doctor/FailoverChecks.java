@@ -65,12 +65,12 @@ final class FailoverChecks {
                 remedy(cluster, obstacles));
     }
 
-    private static String remedy(ClusterFacts cluster, Map<MemberName, String> obstacles) {
+    private static Remedy remedy(ClusterFacts cluster, Map<MemberName, String> obstacles) {
         if (obstacles.isEmpty()) {
-            return "Start an agent on another node: systemctl enable --now matriarch";
+            return Remedy.run("Start an agent on another node", "systemctl enable --now matriarch");
         }
         Optional<MemberName> silent = obstacles.keySet().stream().filter(name -> !cluster.reports().containsKey(name)).findFirst();
-        return silent.map(name -> "On " + name + ": systemctl start matriarch").orElse("matriarch explain");
+        return silent.map(name -> Remedy.run("systemctl start matriarch").on(name)).orElse(Remedy.run("matriarch explain"));
     }
 
     /** With synchronous replication the one that has every commit leads, however far it is. */
@@ -87,7 +87,7 @@ final class FailoverChecks {
             if (behind > limit) {
                 found.add(Check.FAILOVER_LAG, Severity.WARNING, name, "It could not take over: it is " + Words.bytes(behind)
                         + " behind, and maximum_lag_on_failover is " + Words.bytes(limit) + ".",
-                        "If so much may be lost: matriarch edit-config -s maximum_lag_on_failover=" + 2 * behind);
+                        Remedy.run("If so much may be lost", "matriarch edit-config -s maximum_lag_on_failover=" + 2 * behind));
             }
         });
     }
@@ -98,11 +98,13 @@ final class FailoverChecks {
             boolean delayed = server.number("recovery_min_apply_delay").orElse(0L) > 0;
             if (server.replica() && server.isOn("replay_paused")) {
                 found.add(Check.REPLAY_PAUSED, Severity.WARNING, name, "WAL replay is paused, with " + Words.bytes(server.unreplayed())
-                        + " received and not replayed: queries return old data, and WAL accumulates.", "In PostgreSQL on " + name + ": SELECT pg_wal_replay_resume()");
+                        + " received and not replayed: queries return old data, and WAL accumulates.",
+                        Remedy.query("", cluster.cluster(), name, "SELECT pg_wal_replay_resume()"));
             } else if (server.replica() && !delayed && takes.compareTo(LONG_REPLAY) > 0) {
                 found.add(Check.FAILOVER_REPLAY, Severity.WARNING, name, "It has " + Words.bytes(server.unreplayed())
                         + " of WAL to replay before it could lead, which takes about " + Words.time(takes) + ".",
-                        "See what holds the replay up: SELECT pid, query FROM pg_stat_activity WHERE state <> 'idle' ORDER BY xact_start");
+                        Remedy.query("See what holds the replay up", cluster.cluster(), name,
+                                "SELECT pid, query FROM pg_stat_activity WHERE state <> 'idle' ORDER BY xact_start"));
             }
         });
     }
@@ -117,8 +119,8 @@ final class FailoverChecks {
         boolean alone = successors.stream().map(cluster.view()::member).flatMap(Optional::stream).allMatch(member -> site(member).equals(here));
         if (here.isPresent() && all.size() > 1 && alone) {
             found.add(Check.FAILOVER_SITE, Severity.WARNING, "If the site " + here.get() + " is lost, nobody can take over: all candidates ("
-                    + Words.names(successors) + ") are there.", "Let a member elsewhere lead: take the tag nofailover from its file, then: matriarch reload "
-                    + Words.shell(cluster.cluster()));
+                    + Words.names(successors) + ") are there.", Remedy.run("Let a member elsewhere lead: take the tag nofailover from its file, then",
+                    "matriarch reload " + Words.shell(cluster.cluster())));
         }
     }
 }

@@ -8,7 +8,17 @@ import java.util.Optional;
  *
  * @param member  where; empty when it is about the cluster
  * @param meaning one sentence with the figures
- * @param remedy  what to type, or to change
+ * @param fix     what to run, or to change
  */
-public record Finding(Check check, Severity severity, Optional<MemberName> member, String meaning, String remedy) {
+public record Finding(Check check, Severity severity, Optional<MemberName> member, String meaning, Remedy fix) {
+
+    /** Creates a finding whose remedy has no command. */
+    public Finding(Check check, Severity severity, Optional<MemberName> member, String meaning, String remedy) {
+        this(check, severity, member, meaning, Remedy.of(remedy));
+    }
+
+    /** Returns the fix as one line. */
+    public String remedy() {
+        return fix.text();
+    }
 }

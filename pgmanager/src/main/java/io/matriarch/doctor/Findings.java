@@ -19,6 +19,14 @@ final class Findings {
         all.add(new Finding(check, severity, Optional.of(member), meaning, remedy));
     }
 
+    void add(Check check, Severity severity, String meaning, Remedy remedy) {
+        all.add(new Finding(check, severity, Optional.empty(), meaning, remedy));
+    }
+
+    void add(Check check, Severity severity, MemberName member, String meaning, Remedy remedy) {
+        all.add(new Finding(check, severity, Optional.of(member), meaning, remedy));
+    }
+
     /** The worst first. */
     List<Finding> sorted() {
         return all.stream().sorted(Comparator.comparing(Finding::severity).thenComparing(Finding::check)).toList();

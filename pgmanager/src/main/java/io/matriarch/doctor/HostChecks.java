@@ -21,14 +21,14 @@ final class HostChecks {
         cluster.each(MemberFacts::host, (name, host) -> {
             host.rivals().forEach(unit -> found.add(Check.POSTGRES_TWICE, Severity.CRITICAL, name,
                     "The system, too, starts a server on this member's data or port, by " + unit + ": after a reboot it may be a second primary.",
-                    "On " + name + ": " + disabling(unit)));
+                    Remedy.run(disabling(unit)).on(name)));
             if (host.restarted()) {
                 found.add(Check.AUTO_RESTART, Severity.WARNING, name, "needrestart may restart the agents of all members at the same time when a library is renewed.",
-                        "On " + name + ": echo '$nrconf{override_rc}{qr(^matriarch)} = 0;' >/etc/needrestart/conf.d/matriarch.conf");
+                        Remedy.run("echo '$nrconf{override_rc}{qr(^matriarch)} = 0;' >/etc/needrestart/conf.d/matriarch.conf").on(name));
             }
             if (host.removesIpc()) {
                 found.add(Check.REMOVE_IPC, Severity.CRITICAL, name, "systemd removes the shared memory of PostgreSQL when its user logs out.",
-                        "On " + name + ": set RemoveIPC=no in /etc/systemd/logind.conf, then: systemctl restart systemd-logind");
+                        Remedy.run("Set RemoveIPC=no in /etc/systemd/logind.conf, then", "systemctl restart systemd-logind").on(name));
             }
             stalls(name, host, found);
             server(cluster, name).ifPresent(server -> memory(name, host, server, found));
@@ -67,11 +67,11 @@ final class HostChecks {
         if (host.memory() > 0 && buffers + sessions > host.memory()) {
             found.add(Check.MEMORY, Severity.WARNING, name, "PostgreSQL may take more memory than there is: shared_buffers and a work_mem for each of max_connections are "
                     + Words.bytes(buffers + sessions) + ", and the machine has " + Words.bytes(host.memory()) + ".",
-                    "Lower work_mem or max_connections: matriarch edit-config -p work_mem=4MB");
+                    Remedy.run("Lower work_mem or max_connections", "matriarch edit-config -p work_mem=4MB"));
         }
         if (buffers >= LARGE && host.hugePages() == 0) {
             found.add(Check.HUGE_PAGES, Severity.HINT, name, "shared_buffers is " + Words.bytes(buffers) + ", and no huge pages are reserved for it.",
-                    "On " + name + ": sysctl -w vm.nr_hugepages=" + (buffers / (2 * Words.MIB) + LARGE / Words.GIB * BLOCK / Words.KIB));
+                    Remedy.run("sysctl -w vm.nr_hugepages=" + (buffers / (2 * Words.MIB) + LARGE / Words.GIB * BLOCK / Words.KIB)).on(name));
         }
     }
 }

@@ -35,7 +35,7 @@ final class MeshChecks {
                     link.ahead().map(Duration::ofMillis).filter(ahead -> ahead.compareTo(EXACT) > 0).ifPresent(ahead ->
                             found.add(Check.CLOCK_OFFSET, Severity.WARNING, new MemberName(link.member()), "Its clock is " + Words.time(ahead)
                             + " ahead of that of "
-                                    + name + ".", "On both machines: timedatectl set-ntp true"));
+                                    + name + ".", Remedy.run("On both machines", "timedatectl set-ntp true")));
                 }));
         password(cluster, "replication", Link::replicationState, found);
         password(cluster, "rewind", Link::rewindState, found);
@@ -49,8 +49,8 @@ final class MeshChecks {
         if (!rejections.isEmpty()) {
             found.add(Check.PASSWORD_REJECTED, Severity.CRITICAL, "PostgreSQL rejects the password of the " + user + " user (" + String.join(", ", rejections)
                     + "), so " + (user.equals("rewind") ? "pg_rewind fails after a failover." : "a replica can neither reconnect nor be reinitialized."),
-                    "Set postgresql.authentication." + user + ".password to the role's password in the file of every member, then: matriarch reload "
-                    + Words.shell(cluster.cluster()));
+                    Remedy.run("Set postgresql.authentication." + user + ".password to the role's password in the file of every member, then",
+                            "matriarch reload " + Words.shell(cluster.cluster())));
         }
     }
 
@@ -68,8 +68,8 @@ final class MeshChecks {
         closed.values().removeIf(String::isEmpty);
         if (!closed.isEmpty()) {
             found.add(Check.NET_PARTIAL, Severity.CRITICAL, name, "It cannot reach " + String.join(", ", closed.keySet()).replaceFirst(", ([^,]+)$", " and $1") + " of "
-                    + link.member() + ", which others reach: " + String.join("; ", closed.values()).replace("; no connection to ", ", ") + ".",
-                    "See what is in between, from " + name + ": matriarch setup --check; then open the port in the firewall");
+                    + link.member() + ", which others reach: " + String.join("; ", closed.values()) + ".",
+                    Remedy.run("Repair the link or open the ports in the firewall; to test them", "matriarch setup --check").on(name));
         }
     }
 
@@ -77,7 +77,7 @@ final class MeshChecks {
         if (!problem.isEmpty() && !sqlState.equals(INVALID_PASSWORD)) {
             found.add(Check.HBA_MESH, Severity.CRITICAL, name, "Its " + user + " user may not log in to " + link.member()
                     + ", which it needs after a failover: "
-                    + problem + ".", "Let it in under postgresql.pg_hba, for all members: matriarch edit-config");
+                    + problem + ".", Remedy.run("Let it in under postgresql.pg_hba, for all members", "matriarch edit-config"));
         }
     }
 }

@@ -29,7 +29,8 @@ public final class PublicFacts {
     }
 
     private static ServerFacts server(ServerFacts server) {
-        return new ServerFacts(server.running(), replaced(server.silence(), "the agent cannot connect"), server.version(), server.programs(),
+        return new ServerFacts(server.running(), replaced(server.silence(), server.running() ? "the agent cannot connect" : "it cannot start"),
+                server.version(), server.programs(),
                 server.replica(), server.settings(), server.slots(), server.archiver(), server.databases(), server.collations(), server.standbys(),
                 server.unreplayed(), server.clients(), server.remoteClients(), server.backlog());
     }

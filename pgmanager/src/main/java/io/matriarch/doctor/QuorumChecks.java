@@ -46,7 +46,7 @@ final class QuorumChecks {
             String names = silent.stream().map(Voter::address).collect(Collectors.joining(", "));
             found.add(Check.QUORUM_MARGIN, Severity.CRITICAL, "No further peer may fail: " + (voters - silent.size()) + " of " + voters
                     + " answer, " + needed + " are needed, and " + names + (silent.size() == 1 ? " is" : " are") + " silent.",
-                    "Open the way from the Raft leader to " + silent.get(0).address() + " or, if no agent runs there: systemctl start matriarch");
+                    Remedy.run("Open the way from the Raft leader to " + silent.get(0).address() + " or, if no agent runs there", "systemctl start matriarch"));
         }
     }
 
@@ -58,7 +58,7 @@ final class QuorumChecks {
             if (!others.isEmpty() && others.stream().noneMatch(peer.listed()::contains)) {
                 found.add(Check.PEERS_DIFFER, Severity.WARNING, name, "Its raft.partner_addrs names no other voter of the Raft group (" + String.join(" ", voters)
                         + "), so it would not find the group after the loss of its disk.",
-                        "Set raft.partner_addrs to the other voters in the file of " + name + "; to list them: matriarch raft members");
+                        Remedy.run("Set raft.partner_addrs to the other voters in the file of " + name + "; to list them", "matriarch raft members"));
             }
         });
     }
@@ -72,7 +72,8 @@ final class QuorumChecks {
                     .map(e -> e.getKey() + ": " + String.join(" ", new TreeSet<>(e.getValue().peer().get().listed())))
                     .collect(Collectors.joining("; "));
             found.add(Check.PEERS_DIFFER, Severity.WARNING, "The members do not name the same peers (" + lists + ").",
-                    "Make raft.self_addr and raft.partner_addrs name the same addresses in every file; see those of the group with: matriarch raft members");
+                    Remedy.run("Make raft.self_addr and raft.partner_addrs name the same addresses in every file; see those of the group with",
+                            "matriarch raft members"));
         }
     }
 }

@@ -24,6 +24,8 @@ final class ReplicationChecks {
     private static final Set<PostgresState> COMING = Set.of(PostgresState.INITDB, PostgresState.CUSTOM_BOOTSTRAP,
             PostgresState.BOOTSTRAP_STARTING, PostgresState.CREATING_REPLICA, PostgresState.STARTING, PostgresState.RESTARTING);
 
+    private static final Remedy READ_LOG = Remedy.run("journalctl -u matriarch -n 50");
+
     private ReplicationChecks() {
     }
 
@@ -51,14 +53,13 @@ final class ReplicationChecks {
         }
         if (report == null) {
             found.add(Check.REPLICA_DOWN, leads ? Severity.CRITICAL : Severity.WARNING, member.name(), (leads ? "It holds the leader lock and" : "It")
-                    + " does not answer.", "On " + member.name() + ": systemctl start matriarch");
+                    + " does not answer.", Remedy.run("systemctl start matriarch").on(member.name()));
         } else if (!report.running() && !coming) {
             found.add(Check.REPLICA_DOWN, leads ? Severity.CRITICAL : Severity.WARNING, member.name(), "Its PostgreSQL does not run: "
-                    + member.record().extra().getOrDefault("problem", member.record().state()) + ".", "On " + member.name()
-                    + ": journalctl -u matriarch -n 50");
+                    + Optional.ofNullable(cluster.members().get(member.name())).flatMap(MemberFacts::server).flatMap(ServerFacts::startFailure)
+                            .orElse(member.record().extra().getOrDefault("problem", member.record().state()).toString()) + ".", READ_LOG.on(member.name()));
         } else if (report.running() && !leads && member.record().replicationState().isEmpty() && !cluster.isPasswordRejected(member.name())) {
-            found.add(Check.REPLICA_DOWN, Severity.WARNING, member.name(), "It runs and gets no WAL.", "On " + member.name()
-                    + ": journalctl -u matriarch -n 50");
+            found.add(Check.REPLICA_DOWN, Severity.WARNING, member.name(), "It runs and gets no WAL.", READ_LOG.on(member.name()));
         }
     }
 
@@ -69,7 +70,7 @@ final class ReplicationChecks {
             if (right.filter(timeline -> report.running() && report.timeline().isKnown() && report.timeline().compareTo(timeline) < 0).isPresent()
                     && !cluster.isPasswordRejected(name)) {
                 found.add(Check.TIMELINE_BEHIND, Severity.WARNING, name, "It is on timeline " + report.timeline().value() + ", and the primary on "
-                        + right.get().value() + ".", "If that lasts: matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(name));
+                        + right.get().value() + ".", Remedy.run("If that lasts", "matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(name)));
             }
         });
     }
@@ -81,7 +82,7 @@ final class ReplicationChecks {
             if (server.replica() && here < there) {
                 found.add(Check.STANDBY_PARAMS, Severity.CRITICAL, name, setting + " is " + here + " here and " + there
                         + " on the primary: the replica stops replaying, and does not start again.",
-                        "matriarch edit-config -p " + setting + "=" + there + ", and take it from the member's own file");
+                        Remedy.run("Remove it from the member's own file, then", "matriarch edit-config -p " + setting + "=" + there));
             }
         }
     }
@@ -102,7 +103,7 @@ final class ReplicationChecks {
 
     private static void few(MemberName leader, String setting, long is, String why, long better, Findings found) {
         found.add(Check.SENDERS_FEW, Severity.WARNING, leader, setting + " is " + is + ", and " + why + ".",
-                "matriarch edit-config -p " + setting + "=" + better + ", then: matriarch roll restart");
+                Remedy.run("matriarch edit-config -p " + setting + "=" + better + " && matriarch roll restart"));
     }
 
     private static void logical(ClusterFacts cluster, MemberName leader, ServerFacts primary, Findings found) {
@@ -110,7 +111,7 @@ final class ReplicationChecks {
         for (Slot slot : primary.slots()) {
             if (slot.logical() && !slot.kept() && !permanent.contains(slot.name()) && cluster.view().members().size() > 1) {
                 found.add(Check.SLOTS_LOGICAL, Severity.WARNING, leader, "The logical slot " + slot.name() + " is lost with a failover.",
-                        "Name it under slots, with its database and plugin: matriarch edit-config");
+                        Remedy.run("Name it under slots, with its database and plugin", "matriarch edit-config"));
             }
         }
     }
@@ -118,7 +119,7 @@ final class ReplicationChecks {
     private static void rewind(ClusterFacts cluster, MemberName name, ServerFacts server, Findings found) {
         if ("off".equals(server.settings().get("data_checksums")) && "off".equals(server.settings().get("wal_log_hints"))) {
             found.add(Check.REWIND_IMPOSSIBLE, Severity.WARNING, name, "After a failover it has to be copied anew, since pg_rewind needs data checksums or wal_log_hints.",
-                    "matriarch edit-config -p wal_log_hints=on, then: matriarch roll restart " + Words.shell(cluster.cluster()));
+                    Remedy.run("matriarch edit-config -p wal_log_hints=on && matriarch roll restart " + Words.shell(cluster.cluster())));
         }
     }
 

@@ -27,17 +27,17 @@ final class ServerChecks {
         cluster.each(MemberFacts::server, (name, server) -> {
             if (server.running() && !server.silence().isEmpty()) {
                 found.add(Check.POSTMASTER_SILENT, Severity.CRITICAL, name, "PostgreSQL runs and accepts no new session: " + server.silence() + ".",
-                        "On " + name + ", see its log, and when nothing else helps: matriarch restart " + Words.shell(cluster.cluster()) + " "
-                        + Words.shell(name));
+                        Remedy.run("Read the PostgreSQL log of " + name + "; if nothing else helps",
+                                "matriarch restart " + Words.shell(cluster.cluster()) + " " + Words.shell(name)));
             }
         });
         cluster.servers((name, server) -> {
-            connections(name, server, found);
+            connections(cluster, name, server, found);
             renewed(cluster, name, server, found);
             server.databases().forEach(database -> recorded(name, server, database, found));
             if (server.remoteClients() > 0 && server.number("tcp_keepalives_idle").filter(idle -> idle > LATE).isPresent()) {
                 found.add(Check.KEEPALIVE, Severity.HINT, name, "A client whose machine is gone keeps its session and its locks for up to two hours.",
-                        "matriarch edit-config -p tcp_keepalives_idle=60 -p tcp_keepalives_interval=10 -p tcp_keepalives_count=3");
+                        Remedy.run("matriarch edit-config -p tcp_keepalives_idle=60 -p tcp_keepalives_interval=10 -p tcp_keepalives_count=3"));
             }
         });
         cluster.primary().ifPresent(primary -> primary.databases().forEach(database -> age(cluster.leader().orElseThrow(), database, found)));
@@ -45,11 +45,11 @@ final class ServerChecks {
         versions(cluster, found);
     }
 
-    private static void connections(MemberName name, ServerFacts server, Findings found) {
+    private static void connections(ClusterFacts cluster, MemberName name, ServerFacts server, Findings found) {
         long most = server.number("max_connections").orElse(0L) - server.number("superuser_reserved_connections").orElse(0L);
         if (most > 0 && server.clients() * PERCENT >= most * NEARLY_ALL) {
             found.add(Check.CONNECTIONS, Severity.WARNING, name, server.clients() + " of " + most + " connections are in use.",
-                    "See whose they are: SELECT usename, state, count(*) FROM pg_stat_activity GROUP BY 1, 2 ORDER BY 3 DESC");
+                    Remedy.query("See whose they are", cluster.cluster(), name, "SELECT usename, state, count(*) FROM pg_stat_activity GROUP BY 1, 2 ORDER BY 3 DESC"));
         }
     }
 
@@ -57,7 +57,7 @@ final class ServerChecks {
         String running = server.version() / MAJOR + "." + server.version() % MAJOR;
         if (server.programs().matches("\\d+[.]\\d+") && !server.programs().equals(running)) {
             found.add(Check.PG_BINARY_NEWER, Severity.WARNING, name, "PostgreSQL " + running + " runs, and its programs on disk are "
-                    + server.programs() + ".", "matriarch roll postgres " + Words.shell(cluster.cluster()));
+                    + server.programs() + ".", Remedy.run("matriarch roll postgres " + Words.shell(cluster.cluster())));
         }
     }
 

@@ -8,7 +8,8 @@ import java.util.Optional;
  * What PostgreSQL says of itself.
  *
  * @param running       whether there is a postmaster
- * @param silence       why it lets the agent open no session; empty when it does, and then all below is known
+ * @param silence       why it lets the agent open no session or, if it is not running, why its last start failed; if it is running and this is
+ *                      empty, all below is known
  * @param version       as a number, for example 150004
  * @param programs      version of the programs on disk, for example {@code 15.4}
  * @param replica       whether it is in recovery
@@ -30,6 +31,16 @@ public record ServerFacts(boolean running, String silence, long version, String 
             List<Standby> standbys, long unreplayed, long clients, long remoteClients) {
         this(running, silence, version, programs, replica, settings, slots, archiver, databases, collations, standbys, unreplayed, clients,
                 remoteClients, Optional.empty());
+    }
+
+    /** Returns the facts of a server that cannot be queried. */
+    public static ServerFacts without(boolean running, String why) {
+        return new ServerFacts(running, why, 0, "", false, Map.of(), List.of(), Optional.empty(), List.of(), Map.of(), List.of(), 0, 0, 0);
+    }
+
+    /** Returns the error that keeps the server from starting, if it is known. */
+    public Optional<String> startFailure() {
+        return Optional.of(silence).filter(why -> !running && !why.isEmpty());
     }
 
     /** Returns these facts with the given backlog. */

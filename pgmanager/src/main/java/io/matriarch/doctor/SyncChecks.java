@@ -26,7 +26,8 @@ final class SyncChecks {
             missing(cluster, found);
         } else if (!alone && cluster.dynamic().get(MODE) == null && StandbyCluster.of(cluster.dynamic()).isEmpty()) {
             found.add(Check.ASYNC_LOSS, Severity.HINT, "Nobody has decided whether a failover may lose commits: replication is asynchronous, and those of"
-                    + " the last moments may be lost.", "matriarch edit-config -s synchronous_mode=quorum (or =off, when that is as it should be)");
+                    + " the last moments may be lost.", Remedy.run("Set synchronous_mode to off if that is acceptable, or else",
+                    "matriarch edit-config -s synchronous_mode=quorum"));
         }
     }
 
@@ -37,7 +38,7 @@ final class SyncChecks {
             boolean strict = DynamicConfig.isOn(cluster.dynamic().get("synchronous_mode_strict"));
             found.add(Check.SYNC_MISSING, strict ? Severity.CRITICAL : Severity.WARNING, "Replication is to be synchronous, and no replica is: "
                     + (strict ? "commits wait for ever." : "commits are acknowledged that only the primary has."),
-                    "See what keeps each replica from being synchronous: matriarch explain MEMBER");
+                    Remedy.run("See what keeps the replicas from being synchronous", "matriarch explain"));
         }
     }
 }

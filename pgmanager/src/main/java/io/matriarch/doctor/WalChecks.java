@@ -17,7 +17,7 @@ final class WalChecks {
     /** A slot that keeps less is no trouble. */
     private static final long MUCH = Words.GIB;
     private static final Duration SOON = Duration.ofDays(1);
-    private static final String COPY = "Copy it anew: ";
+    private static final String COPY = "Reinitialize it";
     private static final int HEX = 16;
     /** A segment is named by its timeline, the upper half of its position, and its number in that half; all in hexadecimal. */
     private static final int UPPER_HALF = 8;
@@ -32,14 +32,14 @@ final class WalChecks {
             Optional<Volume> disk = cluster.members().get(name).disks().flatMap(disks -> disks.volume(DiskFacts.WAL));
             server.slots().forEach(slot -> slot(cluster, name, slot, disk, found));
             unbounded(cluster, name, server, found);
-            server.archiver().filter(Archiver::fails).ifPresent(archiver -> archiving(name, archiver, found));
+            server.archiver().filter(Archiver::fails).ifPresent(archiver -> archiving(cluster, name, archiver, found));
             server.backlog().ifPresent(backlog -> gap(name, backlog, found));
         });
         cluster.leader().ifPresent(leader -> gone(cluster, leader, found));
     }
 
     private static void slot(ClusterFacts cluster, MemberName member, Slot slot, Optional<Volume> disk, Findings found) {
-        String drop = "When nobody needs it: SELECT pg_drop_replication_slot(" + Words.literal(slot.name()) + ")";
+        Remedy drop = Remedy.query("If no client needs it", cluster.cluster(), member, "SELECT pg_drop_replication_slot(" + Words.literal(slot.name()) + ")");
         Optional<MemberName> user = cluster.view().members().keySet().stream().filter(name -> !slot.logical() && SlotName.of(name).equals(slot.name())).findFirst();
         if (slot.status().equals("lost") && user.isPresent()) {
             if (cluster.leader().equals(Optional.of(member)) && !isStranded(cluster, user.get())) { // else that is said, with its position
@@ -48,7 +48,7 @@ final class WalChecks {
         } else if (slot.status().equals("lost")) {
             found.add(Check.WAL_GONE, Severity.CRITICAL, member, "The WAL that the slot " + slot.name()
                     + " needs has been removed: who uses it cannot go on.",
-                    slot.logical() ? drop : "Make the replica anew that uses it. " + drop);
+                    slot.logical() ? drop : new Remedy("Reinitialize the replica that uses it. " + drop.step(), drop.command(), drop.node()));
         } else if (slot.retained() > MUCH) {
             Optional<Duration> full = disk.flatMap(Volume::secondsToFull).map(Duration::ofSeconds).filter(left -> left.compareTo(SOON) < 0);
             boolean tight = disk.filter(volume -> volume.free() < slot.retained()).isPresent();
@@ -67,9 +67,9 @@ final class WalChecks {
     private static void lost(ClusterFacts cluster, MemberName replica, String removed, Findings found) {
         if (restores(cluster, replica)) {
             found.add(Check.WAL_GONE, Severity.WARNING, replica, removed + "it catches up only if its restore_command finds that WAL.",
-                    "Watch its lag in matriarch list. Where that does not shrink: " + reinit(cluster, replica));
+                    reinit("Watch its lag in matriarch list. If that does not shrink, reinitialize it", cluster, replica));
         } else {
-            found.add(Check.WAL_GONE, Severity.CRITICAL, replica, removed + "it cannot catch up.", COPY + reinit(cluster, replica));
+            found.add(Check.WAL_GONE, Severity.CRITICAL, replica, removed + "it cannot catch up.", reinit(COPY, cluster, replica));
         }
     }
 
@@ -85,22 +85,23 @@ final class WalChecks {
         if (foreign.isPresent() && !server.replica() && server.number("max_slot_wal_keep_size").filter(size -> size < 0).isPresent()) {
             found.add(Check.SLOT_UNBOUNDED, Severity.WARNING, member, "Once nobody reads from the slot " + foreign.get().name()
                     + ", the WAL that it keeps fills the disk: max_slot_wal_keep_size is -1.",
-                    "With less than the disk has: matriarch edit-config -p max_slot_wal_keep_size=100GB");
+                    Remedy.run("With less than the disk has", "matriarch edit-config -p max_slot_wal_keep_size=100GB"));
         }
     }
 
-    private static void archiving(MemberName member, Archiver archiver, Findings found) {
+    private static void archiving(ClusterFacts cluster, MemberName member, Archiver archiver, Findings found) {
         found.add(Check.ARCHIVE_FAILS, Severity.CRITICAL, member, "The archiver fails with " + archiver.segment()
                 + archiver.idle().map(seconds -> ", has archived nothing for " + Words.time(Duration.ofSeconds(seconds)))
                 .orElse(" and has never archived anything")
-                + ", and WAL is kept until it succeeds.", "See why in PostgreSQL's log, and try by hand what this says: SHOW archive_command");
+                + ", and WAL is kept until it succeeds.",
+                    Remedy.query("Make archive_command succeed; the PostgreSQL log has its error. To see the command", cluster.cluster(), member, "SHOW archive_command"));
     }
 
     private static void gap(MemberName member, ArchiveFacts backlog, Findings found) {
         if (backlog.lost() > 0) {
             found.add(Check.ARCHIVE_GAP, Severity.CRITICAL, member, "An earlier primary was last seen with unarchived WAL of which this member has no copy ("
                     + files(backlog.lost(), backlog.firstLost()) + "). Unless that primary archives it, no older backup can be restored past the gap.",
-                    "Take a new base backup. Then clear this finding: rm " + Words.shell(backlog.directory()) + "/*.missing");
+                    Remedy.run("Take a new base backup. Then clear this finding", "rm " + Words.shell(backlog.directory()) + "/*.missing").on(member));
         }
         if (backlog.waiting() > 0) {
             found.add(Check.ARCHIVE_GAP, backlog.absent() ? Severity.CRITICAL : Severity.WARNING, member, "Archiving the WAL of an earlier primary fails ("
@@ -118,12 +119,12 @@ final class WalChecks {
     private static void gone(ClusterFacts cluster, MemberName leader, Findings found) {
         cluster.view().members().keySet().stream().filter(name -> isStranded(cluster, name)).forEach(name -> found.add(Check.WAL_GONE, Severity.CRITICAL, name,
                 "It stopped at " + cluster.reports().get(name).position() + ", and " + leader + " has removed the WAL that follows: it cannot catch up.",
-                COPY + reinit(cluster, name)));
+                reinit(COPY, cluster, name)));
     }
 
-    private static String reinit(ClusterFacts cluster, MemberName replica) {
-        return (cluster.isPasswordRejected(replica) ? "once its replication password is accepted: " : "")
-                + "matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(replica);
+    private static Remedy reinit(String step, ClusterFacts cluster, MemberName replica) {
+        return Remedy.run(step + (cluster.isPasswordRejected(replica) ? " once its replication password is accepted" : ""),
+                "matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(replica));
     }
 
     /** Whether a replica does not stream, and the primary has its next segment no more. */

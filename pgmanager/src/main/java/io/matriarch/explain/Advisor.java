@@ -3,6 +3,7 @@ package io.matriarch.explain;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.doctor.Check;
+import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.Words;
 import io.matriarch.explain.Advice.Kind;
 import io.matriarch.explain.Assessment.Outlook;
@@ -54,10 +55,11 @@ final class Advisor {
             case PRIMARY, STANDBY_LEADER, PRIMARY_IMPAIRED, PRIMARY_UNCHECKED -> provideSuccessor();
             case HOLDER_NOT_READY, PRIMARY_SILENT -> investigate(seen.holder().orElseThrow());
             case PRIMARY_WITHOUT_LOCK -> steps.add(seen.current() ? WAIT : CHECK_RAFT);
-            case NO_MAJORITY, NOTHING_KNOWN -> steps.add(CHECK_RAFT);
+            case NO_MAJORITY -> steps.add(CHECK_RAFT);
+            case NOTHING_KNOWN -> steps.addAll(List.of(Advice.of(Kind.START_AGENT, START), CHECK_RAFT));
             case MINORITY -> regainMajority();
             case NO_LEADER -> provideLeader();
-            case UNFENCED -> steps.add(WAIT);
+            case UNFENCED, PRIMARY_STOPPING -> steps.add(WAIT);
             case NO_MEMBERS, PROMOTING, HOLDER_UNREACHABLE -> { }
         }
         if (seen.view().isPaused()) {
@@ -68,7 +70,8 @@ final class Advisor {
     private void repair(Fault fault) {
         Optional<MemberName> member = fault.member();
         switch (fault.kind()) {
-            case FINDING -> steps.add(new Advice(Kind.REMEDY, member, Optional.empty(), Optional.empty(), fault.finding()));
+            case FINDING -> fault.finding().map(Finding::fix).ifPresent(fix -> steps.add(new Advice(Kind.REMEDY, member, fix.command(),
+                    fix.node().map(name -> seen.host(name).orElse(name.value())), fault.finding())));
             case UNREACHABLE -> member.ifPresent(name -> steps.add(isLockHolder(name) || (seen.reports().isEmpty() && seen.current()) ? checkAccess(name)
                     : Advice.about(Kind.START_AGENT, name, START, seen.host(name))));
             case UNREACHABLE_FROM_HERE -> member.ifPresent(name -> steps.add(checkAccess(name)));
@@ -139,7 +142,10 @@ final class Advisor {
     private void regainMajority() {
         boolean confirmed = !seen.reports().isEmpty() && seen.missing().equals(seen.unreachable()) && seen.missing().size() >= seen.reports().size()
                 && seen.reports().keySet().stream().allMatch(name -> seen.status(name).filter(MemberStatus::unlocked).isPresent());
-        steps.add(confirmed && !seen.survey().group().external() ? Advice.of(Kind.RECOVER_GROUP, "matriarch raft force-new-cluster --help") : CHECK_RAFT);
+        steps.add(CHECK_RAFT);
+        if (confirmed && !seen.survey().group().external()) {
+            steps.add(Advice.of(Kind.RECOVER_GROUP, "matriarch raft force-new-cluster --help"));
+        }
     }
 
     private void removeTags() {

@@ -36,6 +36,8 @@ public record Assessment(String cluster, Optional<MemberName> observer, Instant 
         PRIMARY_IMPAIRED(Truth.UNKNOWN),
         /** The primary runs, but its checks gave no result, as when a disk hangs. */
         PRIMARY_UNCHECKED(Truth.UNKNOWN),
+        /** The agent is stopping or restarting the primary, which accepts writes until its checkpoint and the drain have ended. */
+        PRIMARY_STOPPING(Truth.UNKNOWN),
         /** The agent that holds the lock gets no answer from a PostgreSQL that may be running. */
         PRIMARY_SILENT(Truth.UNKNOWN),
         HOLDER_UNREACHABLE(Truth.UNKNOWN),
@@ -66,7 +68,7 @@ public record Assessment(String cluster, Optional<MemberName> observer, Instant 
 
         /** Returns whether the holder of the lock has reported that it leads. */
         public boolean hasPrimary() {
-            return writes == Truth.YES || this == PRIMARY_IMPAIRED || this == PRIMARY_UNCHECKED;
+            return writes == Truth.YES || this == PRIMARY_IMPAIRED || this == PRIMARY_UNCHECKED || this == PRIMARY_STOPPING;
         }
     }
 

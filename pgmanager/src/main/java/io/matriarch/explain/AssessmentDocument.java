@@ -55,7 +55,8 @@ public final class AssessmentDocument {
         return member.map(MemberName::value).orElse(null);
     }
 
-    private static String id(Enum<?> constant) {
+    /** Returns the name of a constant as documents and metrics have it. */
+    public static String id(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 

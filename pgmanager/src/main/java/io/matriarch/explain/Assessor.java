@@ -17,11 +17,13 @@ import io.matriarch.ha.Succession;
 import io.matriarch.ha.Tick;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Assesses a cluster. "Yes" and "no" each need positive evidence; everything else is unknown. */
@@ -48,6 +50,14 @@ public final class Assessor {
         return new Assessor(seen).assessment();
     }
 
+    /** Predicts a failover while PostgreSQL is stopped on some members, whose agents keep running. */
+    public static Outlook outlookWithout(Observations seen, Collection<MemberName> stopped) {
+        Assessor assessor = new Assessor(seen);
+        Map<MemberName, PeerReport> reports = new TreeMap<>(seen.reports());
+        stopped.forEach(reports::remove);
+        return assessor.outlook(assessor.situation(), reports);
+    }
+
     private Assessment assessment() {
         Situation situation = situation();
         Optional<MemberName> leader = situation == Situation.PRIMARY_WITHOUT_LOCK ? anyPrimary() : seen.holder();
@@ -55,7 +65,7 @@ public final class Assessor {
                 ? LeaderChanges.outageStart(seen.events()).filter(seen.now()::isAfter) : Optional.empty();
         Optional<FailoverRequest> switchover = switchover(seen.view()).filter(request -> seen.current() && seen.holder().isPresent()
                 && situation != Situation.HOLDER_UNREACHABLE && since.filter(seen.now().minus(LONGEST_SWITCHOVER)::isAfter).isEmpty());
-        Outlook outlook = outlook(situation);
+        Outlook outlook = outlook(situation, seen.reports());
         List<MemberState> members = members();
         List<Fault> faults = Faults.of(seen, situation, members, outlook);
         Optional<LeaderChange> last = LeaderChanges.in(seen.events()).stream().reduce((first, second) -> second)
@@ -106,6 +116,9 @@ public final class Assessor {
         if (seen.reports().get(primary).role() != PostgresRole.PRIMARY) {
             return Situation.STANDBY_LEADER;
         }
+        if (seen.status(primary).filter(status -> status.is(PostgresState.STOPPING, PostgresState.RESTARTING)).isPresent()) {
+            return Situation.PRIMARY_STOPPING;
+        }
         if (seen.findings().stream().anyMatch(finding -> finding.severity() == Severity.CRITICAL && STOP_WRITES.contains(finding.check())
                 && finding.member().orElse(primary).equals(primary))) {
             return Situation.PRIMARY_IMPAIRED;
@@ -124,8 +137,8 @@ public final class Assessor {
                 .map(Map.Entry::getKey).findFirst();
     }
 
-    private Outlook outlook(Situation situation) {
-        Succession.Prediction race = Succession.predict(seen.holder(), seen.view(), seen.reports(), NOW, seen.now());
+    private Outlook outlook(Situation situation, Map<MemberName, PeerReport> reports) {
+        Succession.Prediction race = Succession.predict(seen.holder(), seen.view(), reports, NOW, seen.now());
         Truth majority = !seen.current() ? Truth.UNKNOWN : situation.hasPrimary() ? majorityWithout(seen.primary().orElseThrow()) : Truth.YES;
         return majority == Truth.NO ? new Outlook(majority, List.of(), race.obstacles(), Optional.empty())
                 : new Outlook(majority, race.outlook().successors(), race.obstacles(), race.outlook().cost());

@@ -30,6 +30,8 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
     /** Why the former leader stopped leading. */
     public enum Cause {
         SWITCHOVER,
+        /** The agent of the former leader was running, and lost contact with the majority of the store. */
+        NO_MAJORITY,
         /** The former leader recorded a decision to stop: a restart, a shutdown or a fence. */
         DECISION,
         /** The guard of the former leader killed PostgreSQL. */
@@ -72,6 +74,9 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         if (isPlanned()) {
             return Cause.SWITCHOVER;
         }
+        if (lostMajority()) {
+            return Cause.NO_MAJORITY;
+        }
         if (later.stream().anyMatch(event -> event.name().equals(GuardKill.EVENT) && !event.at().isBefore(began)
                 && decision().filter(own -> own.at().isBefore(event.at())).isEmpty())) {
             return Cause.GUARD;
@@ -88,6 +93,16 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         JournalEvent start = during(Rule.START_PRIMARY).filter(this::isOfFormerLeader).findFirst().orElseThrow();
         return later.stream().anyMatch(event -> !event.at().isAfter(start.at()) && LeaderChanges.is(event, Rule.ACQUIRE, Rule.ADOPT_LOCK))
                 ? Cause.AGENT_INTERRUPTED : Cause.POSTGRES_EXITED;
+    }
+
+    /**
+     * Returns whether the agent of the former leader found the store unreachable during the outage. An agent that was frozen or dead records
+     * nothing in that time, and one that was restarted says nothing about the cause.
+     */
+    private boolean lostMajority() {
+        return decision().filter(event -> !LeaderChanges.isFence(event)).isEmpty() && later.stream().filter(event -> !event.at().isBefore(began))
+                .takeWhile(event -> !event.name().equals(Reboot.EVENT) && !LeaderChanges.is(event, Rule.ADOPT_LOCK, Rule.ACQUIRE, Rule.START_PRIMARY))
+                .anyMatch(event -> !event.at().isAfter(ended) && LeaderChanges.is(event, Rule.FENCE_STORE_UNREACHABLE));
     }
 
     /** Returns the first event of the outage in which the former leader stopped or fenced PostgreSQL, unless PostgreSQL had exited before. */

@@ -68,7 +68,19 @@ public final class LeaderChanges {
                 .filter(event -> event.member().equals(from.get())).takeWhile(event -> !event.at().isAfter(leads.at())
                         || (!from.get().equals(leads.member()) && !is(event, LEADS) && !is(event, Rule.FOLLOW, Rule.START_REPLICA))).toList();
         return Optional.of(new LeaderChange(from, leads.member(), drained(between, from, start).orElse(start), leads.at(), window,
-                began.isEmpty() || !isStartRecorded(recent, from.get(), start), later));
+                began.isEmpty() || !isStartRecorded(recent, from.get(), start) || mayHaveBegunEarlier(between, from.get(), start), later));
+    }
+
+    /**
+     * Returns whether an event shows that the last renewal of the lock does not prove that writes were accepted until then. A renewal is applied
+     * late while the store has no majority, and an agent that was restarted renews the lock whether or not PostgreSQL is running.
+     */
+    private static boolean mayHaveBegunEarlier(List<JournalEvent> between, MemberName from, Instant start) {
+        if (between.stream().anyMatch(event -> event.member().equals(from) && event.at().equals(start) && is(event, STOPS) && event.facts().containsKey("position"))) {
+            return false;
+        }
+        return between.stream().filter(event -> !event.at().isAfter(start)).anyMatch(event -> is(event, Rule.STORE_UNREACHABLE)
+                || (event.member().equals(from) && (is(event, Rule.ADOPT_LOCK, Rule.ACQUIRE, Rule.PRIMARY_SILENT, Rule.FOLLOW) || is(event, STARTS))));
     }
 
     /** Returns whether a member that was running at the start of an outage has recorded that start. */
@@ -112,6 +124,10 @@ public final class LeaderChanges {
     static boolean endsLeadership(JournalEvent event) {
         return is(event, STOPS) || is(event, FENCES) || event.name().equals(GuardKill.EVENT)
                 || is(event, Rule.START_PRIMARY, Rule.LOCK_LOST, Rule.FROZEN_PRIMARY);
+    }
+
+    static boolean isFence(JournalEvent event) {
+        return is(event, FENCES) || event.name().equals(GuardKill.EVENT);
     }
 
     static boolean isRequest(JournalEvent event) {

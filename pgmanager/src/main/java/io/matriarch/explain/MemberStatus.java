@@ -40,6 +40,10 @@ public record MemberStatus(String state, Optional<String> replication, Optional<
         return new MemberStatus(state, replication, problem, replayPaused, unlocked, failsafe, Optional.of(operation));
     }
 
+    MemberStatus withProblem(String error) {
+        return new MemberStatus(state, replication, Optional.of(error), replayPaused, unlocked, failsafe, work);
+    }
+
     boolean is(PostgresState... states) {
         return Stream.of(states).anyMatch(candidate -> candidate.wire().equals(state));
     }

@@ -55,6 +55,7 @@ public final class Messages {
             case STANDBY_LEADER -> verdict + " leads this standby cluster" + since + ".";
             case PRIMARY_IMPAIRED -> verdict + " is the primary" + since + ". WRITES MAY FAIL.";
             case PRIMARY_UNCHECKED -> unknown + leader + " is the primary, but could not be checked.";
+            case PRIMARY_STOPPING -> unknown + "The agent of " + leader + " is stopping or restarting the primary.";
             case PRIMARY_SILENT -> unknown + "PostgreSQL on " + leader + " does not respond to its agent.";
             case HOLDER_UNREACHABLE -> unknown + observer() + " cannot reach " + leader + ", which holds the leader lock.";
             case PRIMARY_WITHOUT_LOCK -> unknown + leader + " reports that it is the primary, but its leader lock cannot be confirmed from here.";
@@ -117,12 +118,13 @@ public final class Messages {
         String name = step.member().map(MemberName::value).orElse("");
         return switch (step.kind()) {
             case WAIT -> "wait a few seconds, and ask again";
-            case START_AGENT -> "start " + name + " if it is down, which loses nothing";
+            case START_AGENT -> "start " + (name.isEmpty() ? "the agent of each node" : name) + " if it is down, which loses nothing";
             case CHECK_ACCESS -> "ask on another node; if " + name + " answers there, check the network path and the TLS settings from here to its REST API";
             case CHECK_NETWORK -> "check the network between these members";
-            case CHECK_RAFT -> "check that every Raft voter is running and reachable at its raft.self_addr";
+            case CHECK_RAFT -> "check the network: every Raft voter has to be running and reachable at its raft.self_addr";
             case RECOVER_GROUP -> "only after you have confirmed that those nodes are permanently lost, read how to recover the Raft group";
-            case READ_LOG -> "read the reason in the log of " + name;
+            case READ_LOG -> step.member().flatMap(this::member).flatMap(MemberState::status).flatMap(MemberStatus::problem).isPresent()
+                    ? "correct that error on " + name + "; its log has more" : "read the reason in the log of " + name;
             case RESUME_REPLAY -> "resume the replay on " + name;
             case RESUME -> "management is paused" + state.pause().flatMap(Assessment.Pause::event).map(event -> " since " + time.apply(event.at()) + " by "
                     + event.facts().getOrDefault("by", "an operator") + " from " + event.facts().getOrDefault("from", "an unknown address")).orElse("")
@@ -133,19 +135,23 @@ public final class Messages {
             case ADD_MEMBER -> "add a node: an automatic failover needs a second member and three Raft voters";
             case REMOVE_OBSTACLES -> "remove what keeps the other members from leading";
             case RUN_DOCTOR -> "see which checks fail";
-            case REMEDY -> (name.isEmpty() ? "" : name + ": ") + step.finding().orElseThrow().remedy();
+            case REMEDY -> (name.isEmpty() ? "" : name + ": ") + step.finding().map(finding -> finding.fix().step()).filter(text -> !text.isEmpty()).orElse("run");
         };
     }
 
     /** Returns the prediction for the loss of the primary. */
     public String outlook() {
         Assessment.Outlook outlook = state.outlook();
-        String lost = "If " + leader + " is lost now, ";
-        return outlook.cost().map(cost -> lost + outlook.successors().stream().map(MemberName::value).collect(Collectors.joining(" or ")) + " leads after about "
-                + seconds(cost) + " s" + (outlook.majority() == Truth.UNKNOWN ? ", provided that the store keeps a majority, which is unknown. " : ". ")
-                + (cost.lossless() ? "No acknowledged commit is lost." : "The commits of the last moments may be lost: replication is asynchronous."))
-                .orElse(lost + "no member can take over" + (outlook.majority() == Truth.NO ? ": no majority of the Raft voters would be left."
-                : isOutlookPartial() ? ", as far as is known here." : "."));
+        boolean partial = outlook.cost().isEmpty() && outlook.majority() != Truth.NO && isOutlookPartial();
+        return "If " + leader + " is lost now, " + successor(outlook) + (partial ? ", as far as is known here." : ".") + outlook.cost().map(cost -> cost.lossless()
+                ? " No acknowledged commit is lost." : " The commits of the last moments may be lost: replication is asynchronous.").orElse("");
+    }
+
+    /** Returns a clause that says who would take over, and when. */
+    public static String successor(Assessment.Outlook outlook) {
+        return outlook.cost().map(cost -> outlook.successors().stream().map(MemberName::value).collect(Collectors.joining(" or ")) + " leads after about "
+                + seconds(cost) + " s" + (outlook.majority() == Truth.UNKNOWN ? ", provided that the store keeps a majority, which is unknown" : ""))
+                .orElse("no member can take over" + (outlook.majority() == Truth.NO ? ": no majority of the Raft voters would be left" : ""));
     }
 
     private boolean isOutlookPartial() {
@@ -185,6 +191,7 @@ public final class Messages {
                     .flatMap(event -> LeaderChanges.fact(event, "from")).map(address -> " from " + address).orElse("");
             case DECISION -> former + ": " + change.decision().orElseThrow().text();
             case GUARD -> "the guard on " + former + " fenced PostgreSQL, because the agent did not renew the leader lock in time";
+            case NO_MAJORITY -> former + " was running, but could not reach a majority of the store: it was cut off, or the other voters were down";
             case REBOOT -> "the host of " + former + " was rebooted or lost power";
             case POSTGRES_EXITED -> "PostgreSQL on " + former + " exited while its agent held the leader lock";
             case AGENT_INTERRUPTED -> "the agent of " + former + " was interrupted, and then found PostgreSQL stopped";
@@ -196,7 +203,7 @@ public final class Messages {
         return switch (loss.reason()) {
             case SAME_PRIMARY, HANDED_OVER -> "No acknowledged commit is lost.";
             case SYNCHRONOUS -> "No acknowledged commit is lost: replication is synchronous.";
-            case ASYNCHRONOUS -> loss.bytes() > 0 ? "At least " + loss.bytes() + " bytes of WAL are lost, with any commits in them: replication is asynchronous."
+            case ASYNCHRONOUS -> loss.bytes() > 0 ? "At least " + Words.bytes(loss.bytes()) + " of WAL are lost, with any commits in them: replication is asynchronous."
                     : "The commits of the last moment before may be lost: replication is asynchronous.";
             case FORCED -> "Acknowledged commits may be lost: an operator forced the promotion.";
             case JOURNAL_INCOMPLETE -> "It is unknown whether commits are lost: another member may have been the primary in between.";

@@ -4,6 +4,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Internal;
 import io.matriarch.doctor.MemberFacts;
 import io.matriarch.doctor.PeerFacts;
+import io.matriarch.doctor.ServerFacts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +49,9 @@ public record Survey(Optional<MemberName> observer, Map<MemberName, MemberStatus
         Map<MemberName, Map<MemberName, Boolean>> links = new TreeMap<>();
         Map<MemberName, RaftGroup.PeerView> views = new TreeMap<>();
         Map<MemberName, String> disks = new TreeMap<>();
+        Map<MemberName, MemberStatus> detailed = new TreeMap<>(statuses);
         facts.forEach((name, known) -> {
+            known.server().flatMap(ServerFacts::startFailure).ifPresent(error -> detailed.computeIfPresent(name, (key, status) -> status.withProblem(error)));
             known.mesh().ifPresent(mesh -> mesh.links().stream().filter(link -> link.answers() || !link.rest().isEmpty()).forEach(link ->
                     links.computeIfAbsent(name, key -> new TreeMap<>()).put(new MemberName(link.member()), link.answers())));
             known.peer().ifPresent(peer -> views.put(name, new RaftGroup.PeerView(peer.self(), peer.leads(),
@@ -56,7 +59,7 @@ public record Survey(Optional<MemberName> observer, Map<MemberName, MemberStatus
             DISK_CHECKS.stream().filter(known.unknown()::containsKey).map(known.unknown()::get).findFirst().ifPresent(why -> disks.put(name, why));
         });
         boolean external = views.isEmpty() && !facts.isEmpty();
-        return new Survey(observer, statuses, errors, links, external ? RaftGroup.EXTERNAL : RaftGroup.of(views), disks);
+        return new Survey(observer, detailed, errors, links, external ? RaftGroup.EXTERNAL : RaftGroup.of(views), disks);
     }
 
     /** Returns the members that reach a member. */

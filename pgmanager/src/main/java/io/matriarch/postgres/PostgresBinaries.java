@@ -69,7 +69,7 @@ public record PostgresBinaries(Path directory, Map<String, String> names, int ma
             }
         }
         if (best == null) {
-            throw new PostgresSetupException("PostgreSQL server programs not found; looked in "
+            throw new PostgresSetupException("PostgreSQL server programs not found", "; looked in "
                     + String.join(", ", looked) + ". Install PostgreSQL " + OLDEST
                     + " or newer, or set postgresql.bin_dir");
         }

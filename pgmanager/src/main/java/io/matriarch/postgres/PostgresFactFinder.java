@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Finds out for the doctor how the local server is, and whether this member may log in to others. Any thread; each call ends within seconds. */
@@ -30,18 +29,18 @@ public final class PostgresFactFinder {
     private final Supplier<Connections.Target> target;
     private final Programs programs;
     private final PgPass pgpass;
-    private final BooleanSupplier running;
+    private final ServerProcess server;
     private final Supplier<Optional<ArchiveFacts>> backlog;
     private final BackupTool.Polls backups;
 
     PostgresFactFinder(Supplier<ServerSettings> settings, Supplier<Connections.Target> target, Programs programs, PgPass pgpass,
-            BooleanSupplier running, Supplier<Optional<ArchiveFacts>> backlog) {
+            ServerProcess server, Supplier<Optional<ArchiveFacts>> backlog) {
         this.backlog = backlog;
         this.settings = settings;
         this.target = target;
         this.programs = programs;
         this.pgpass = pgpass;
-        this.running = running;
+        this.server = server;
         this.backups = new BackupTool.Polls(programs);
     }
 
@@ -72,14 +71,18 @@ public final class PostgresFactFinder {
     }
 
     private ServerFacts queryServer() {
-        if (!running.getAsBoolean()) {
-            return ServerLook.without(false, "");
+        if (server.postmaster().isEmpty()) {
+            return stopped();
         }
         try {
             return ServerLook.at(target.get(), programs.binaries());
         } catch (SQLException e) {
-            return ServerLook.without(running.getAsBoolean(), told(e));
+            return server.postmaster().isPresent() ? ServerFacts.without(true, told(e)) : stopped();
         }
+    }
+
+    private ServerFacts stopped() {
+        return ServerFacts.without(false, server.startFailure().orElse(""));
     }
 
     /** What the backup tool said within the last minute; empty when there is one that cannot be asked. */

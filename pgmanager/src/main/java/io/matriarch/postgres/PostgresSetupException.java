@@ -8,7 +8,21 @@ public final class PostgresSetupException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
+    private final String summary;
+
     public PostgresSetupException(String message) {
         super(message);
+        this.summary = "PostgreSQL cannot be used";
+    }
+
+    /** Joins a fixed summary and details, which may quote a file or the output of a program. */
+    public PostgresSetupException(String summary, String details) {
+        super(summary + details);
+        this.summary = summary;
+    }
+
+    /** Returns the kind of the fault, for clients without credentials. */
+    public String summary() {
+        return summary;
     }
 }

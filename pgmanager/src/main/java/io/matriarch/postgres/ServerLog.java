@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +27,10 @@ final class ServerLog {
     private static final long LARGEST = 8L * 1024 * 1024;
     private static final int TAIL_BYTES = 8000;
     private static final int TAIL_LINES = 8;
+    private static final Pattern FATAL = Pattern.compile("\\b(FATAL|PANIC): .*[^.\\s]");
+    /** PostgreSQL also logs as FATAL that it refuses or ends a session, or that a WAL receiver has failed. The server survives these. */
+    private static final Pattern REFUSED_SESSION = Pattern.compile("FATAL: +(the database system is |terminating |could not connect to the primary"
+            + "|could not receive data from WAL|could not start WAL streaming)");
 
     private final Path file;
 
@@ -74,19 +81,34 @@ final class ServerLog {
         }
     }
 
+    /** Returns the line since {@code from} that says why PostgreSQL ended, without its prefix. */
+    Optional<String> fatal(long from) {
+        try {
+            return lines(from).stream().filter(line -> !REFUSED_SESSION.matcher(line).find()).map(FATAL::matcher).filter(Matcher::find).map(Matcher::group).findFirst();
+        } catch (IOException e) {
+            LOG.debug("cannot read {}", file, e);
+            return Optional.empty();
+        }
+    }
+
     /** The last lines written since {@code from}. */
     String tail(long from) {
+        try {
+            List<String> lines = lines(from);
+            return String.join("; ", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
+        } catch (IOException e) {
+            return "no output: " + e.getMessage();
+        }
+    }
+
+    private List<String> lines(long from) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             long start = Math.max(from > channel.size() ? 0 : from, channel.size() - TAIL_BYTES);
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(0, channel.size() - start));
             while (bytes.hasRemaining() && channel.read(bytes, start + bytes.position()) >= 0) {
                 continue;
             }
-            String[] lines = new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8).strip().split("\n");
-            int first = Math.max(0, lines.length - TAIL_LINES);
-            return String.join("; ", java.util.Arrays.copyOfRange(lines, first, lines.length));
-        } catch (IOException e) {
-            return "no output: " + e.getMessage();
+            return List.of(new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8).strip().split("\n"));
         }
     }
 }

@@ -7,7 +7,6 @@ import io.matriarch.doctor.ServerFacts;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -75,10 +74,5 @@ final class ServerLook {
         } catch (PostgresSetupException e) {
             return "";
         }
-    }
-
-    /** A server that runs and lets nobody in, or none. */
-    static ServerFacts without(boolean running, String why) {
-        return new ServerFacts(running, why, 0, "", false, Map.of(), List.of(), Optional.empty(), List.of(), Map.of(), List.of(), 0, 0, 0);
     }
 }

@@ -35,6 +35,7 @@ final class ServerProcess implements AutoCloseable {
     /** What was started here last: the guard, or without one the postmaster itself. */
     private volatile Process child;
     private volatile long logStart;
+    private volatile Optional<String> startFailure = Optional.empty();
     private volatile boolean meantToRun;
     private volatile boolean comingReplica;
     private volatile ProcessTable.Identity startup;
@@ -129,7 +130,7 @@ final class ServerProcess implements AutoCloseable {
             Optional<ProcessTable.Identity> postmaster = guard.awaitPostmaster(child);
             work.goOn();
             if (postmaster.isEmpty()) {
-                throw new OperationFailedException("PostgreSQL did not start under its guard: " + log.tail(logStart));
+                throw failedStart("PostgreSQL did not start under its guard: ");
             }
             started(postmaster.get());
         }
@@ -164,15 +165,27 @@ final class ServerProcess implements AutoCloseable {
         while (System.nanoTime() - deadline < 0) {
             Optional<ProcessTable.Identity> postmaster = postmaster();
             if (postmaster.isEmpty()) {
-                throw new OperationFailedException("PostgreSQL did not start: " + log.tail(logStart));
+                throw failedStart("PostgreSQL did not start: ");
             }
             boolean mine = dataDirectory.pidFilePid().filter(pid -> pid == postmaster.get().pid()).isPresent();
             if (mine && dataDirectory.acceptsConnections()) {
+                startFailure = Optional.empty();
                 return true;
             }
             work.pause(POLL);
         }
+        startFailure = Optional.empty();
         return false;
+    }
+
+    private OperationFailedException failedStart(String message) {
+        startFailure = log.fatal(logStart);
+        return new OperationFailedException(message + log.tail(logStart));
+    }
+
+    /** Returns the FATAL line of the last start, if that start failed. */
+    Optional<String> startFailure() {
+        return startFailure;
     }
 
     /** What the server started last has written since. */

@@ -58,6 +58,19 @@ class StateDocumentTest {
     }
 
     @Test
+    void theMetricsHaveTheSameAssessment() {
+        assertEquals(List.of("matriarch_assessment_age_seconds{} 2.0", "matriarch_cluster_writes{value=yes} 1.0", "matriarch_cluster_successors{} 2.0"), metrics());
+        cluster.silent("node3");
+        assertEquals(List.of("matriarch_assessment_age_seconds{} 2.0", "matriarch_cluster_writes{value=yes} 1.0",
+                "matriarch_cluster_fault{kind=unreachable, member=node3} 1.0"), metrics());
+    }
+
+    private List<String> metrics() {
+        return AssessmentMetrics.of(cluster.snapshot().seen().assessment(), Duration.ofSeconds(2)).stream().filter(metric -> metric.value() > 0)
+                .map(metric -> metric.metric().text() + metric.labels() + " " + metric.value()).toList();
+    }
+
+    @Test
     void aFailoverThreeMinutesAgo() throws IOException {
         cluster.failover();
         cluster.servedBy = "node2";

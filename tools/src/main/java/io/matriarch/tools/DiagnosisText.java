@@ -61,6 +61,8 @@ record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unans
         finding.member().ifPresent(name -> object.put("member", name.value()));
         object.put("meaning", finding.meaning());
         object.put("remedy", finding.remedy());
+        finding.fix().command().ifPresent(command -> object.put("command", command));
+        finding.fix().node().ifPresent(name -> object.put("on", name.value()));
         return object;
     }
 

@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
+import io.matriarch.doctor.Remedy;
 import io.matriarch.doctor.Severity;
 import io.matriarch.doctor.Words;
 import io.matriarch.rest.Diagnosis;
@@ -99,6 +100,6 @@ final class DoctorCommand implements Callable<Integer> {
     private static Finding unfinished(RollProgress roll, String cluster) {
         return new Finding(Check.ROLL_UNFINISHED, Severity.WARNING, Optional.empty(), "The roll " + roll.kind() + " that began at " + roll.since()
                 + " is unfinished (" + roll.done().size() + " of " + roll.members().size() + " members done), and no command is running it.",
-                "Repeat its command to resume it, or: matriarch roll cancel " + Words.shell(cluster));
+                Remedy.run("Repeat its command to resume it, or", "matriarch roll cancel " + Words.shell(cluster)));
     }
 }

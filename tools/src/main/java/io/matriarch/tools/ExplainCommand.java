@@ -7,6 +7,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.explain.Assessment;
 import io.matriarch.explain.AssessmentDocument;
 import io.matriarch.explain.Assessor;
+import io.matriarch.explain.ExplainText;
 import io.matriarch.explain.Observations;
 import io.matriarch.rest.Diagnosis;
 import io.matriarch.rest.Evidence;
@@ -115,7 +116,10 @@ final class ExplainCommand implements Callable<Integer> {
                 LOG.debug("{} does not answer", url, e);
             }
         }
-        throw silent;
+        Assessment unknown = Assessor.assess(Observations.none(session.cluster(), root.context().clock().instant()));
+        new ExplainText(unknown, Instant::toString).lines().forEach(session.terminal()::line);
+        session.terminal().line("The store cannot be read: " + silent.getMessage());
+        return unknown.exitCode();
     }
 
     private int number(String text) {

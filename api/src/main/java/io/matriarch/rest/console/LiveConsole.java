@@ -20,6 +20,7 @@ import io.matriarch.rest.Console;
 import io.matriarch.rest.Evidence;
 import io.matriarch.rest.ExplanationOfPast;
 import io.matriarch.rest.JsonText;
+import io.matriarch.rest.Measurement;
 import io.matriarch.rest.RestPorts;
 import java.io.IOException;
 import java.time.DateTimeException;
@@ -61,6 +62,7 @@ public final class LiveConsole implements Console, AutoCloseable {
     private final ClusterEvents events;
     private final LiveMember self;
     private final LiveActions actions;
+    private final LiveMetrics metrics;
     private final LiveSubscribers subscribers = new LiveSubscribers();
     private final Curves curves = new Curves();
     private final Background.Repetition samples;
@@ -81,8 +83,14 @@ public final class LiveConsole implements Console, AutoCloseable {
      * @param group    the voters as the own peer sees them; empty without one
      * @param progress of the local base backup or rewind
      * @param calls    the way to the other members, for the console alone; closed with this
+     * @param watched  is run at each request that an open page causes, on this member or another
      */
-    public record Sources(Supplier<List<Finding>> findings, Supplier<List<GroupPeer>> group, Supplier<Optional<TaskProgress>> progress, MemberCalls calls) {
+    public record Sources(Supplier<List<Finding>> findings, Supplier<List<GroupPeer>> group, Supplier<Optional<TaskProgress>> progress, MemberCalls calls,
+                          Runnable watched) {
+
+        public Sources(Supplier<List<Finding>> findings, Supplier<List<GroupPeer>> group, Supplier<Optional<TaskProgress>> progress, MemberCalls calls) {
+            this(findings, group, progress, calls, () -> { });
+        }
     }
 
     /**
@@ -95,6 +103,7 @@ public final class LiveConsole implements Console, AutoCloseable {
         /** While roles or states change, and for actions. */
         static final Freshness CHANGING = new Freshness(Duration.ofMillis(900), Duration.ofSeconds(1));
         static final Freshness STEADY = new Freshness(Duration.ofMillis(4500), Duration.ofSeconds(10));
+        static final Freshness SCRAPE = new Freshness(Duration.ofMillis(4500), LiveMember.UNWATCHED);
     }
 
     /** @param outline as {@link #outline} was then */
@@ -113,7 +122,13 @@ public final class LiveConsole implements Console, AutoCloseable {
         this.actions = new LiveActions(me, () -> now(Freshness.CHANGING).snapshot(), sources.calls(), members);
         this.events = new ClusterEvents(ports.journal(), ports.dcs(), ports.name());
         this.self = new LiveMember(ports, sources, members);
+        this.metrics = new LiveMetrics(() -> now(Freshness.SCRAPE).snapshot().seen().assessment(), ports.ticker());
         this.samples = Background.repeat(LOG, "sample the curves", Curves.STEP, this::sample);
+    }
+
+    /** Returns the assessment for {@code /metrics}. */
+    public List<Measurement> measurements() {
+        return metrics.measurements();
     }
 
     @Override

@@ -21,6 +21,8 @@ final class LiveMember {
 
     /** The parameter with which an agent says that a page is open, and how many milliseconds old the observation of PostgreSQL may be. */
     static final String MAX_AGE = "max_age";
+    /** The {@link #MAX_AGE} of a request for the metrics, which is longer than that of any page. */
+    static final Duration UNWATCHED = Duration.ofSeconds(30);
 
     private final RestPorts ports;
     private final LiveConsole.Sources sources;
@@ -40,7 +42,8 @@ final class LiveMember {
         Tick now = ports.ticker().now();
         Optional<NodeStatus> known = ports.board().read();
         Duration age = known.map(seen -> now.since(seen.taken())).orElse(Duration.ZERO);
-        if (maxAge.isPresent()) {
+        if (maxAge.filter(given -> given.compareTo(UNWATCHED) < 0).isPresent()) {
+            sources.watched().run();
             known.flatMap(NodeStatus::cluster).ifPresent(view -> others.probe(view, maxAge.get()));
             if (age.compareTo(maxAge.get()) > 0) {
                 ports.control().wake(); // for the next answer

@@ -5,6 +5,7 @@ import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
+import io.matriarch.doctor.Remedy;
 import io.matriarch.doctor.Severity;
 import io.matriarch.explain.MemberStatus;
 import io.matriarch.explain.RaftGroup;
@@ -91,7 +92,14 @@ final class Snapshots {
     /** A finding as members tell it to each other. */
     static Map<String, Object> document(Finding finding) {
         return StateDocument.map("id", finding.check().id(), "severity", finding.severity().word(), "member", finding.member().map(MemberName::value).orElse(null),
-                "meaning", finding.meaning(), "remedy", finding.remedy());
+                "meaning", finding.meaning(), "remedy", finding.remedy(), "step", finding.fix().step(), "command", finding.fix().command().orElse(null),
+                "on", finding.fix().node().map(MemberName::value).orElse(null));
+    }
+
+    /** Returns the remedy of a finding. An earlier version sends only its text. */
+    private static Remedy remedy(Map<?, ?> document) {
+        return document.get("step") instanceof String step ? new Remedy(step, document.get("command") instanceof String command ? Optional.of(command) : Optional.empty(),
+                document.get("on") instanceof String name ? Optional.of(new MemberName(name)) : Optional.empty()) : Remedy.of(String.valueOf(document.get("remedy")));
     }
 
     /** Empty for one that only a later version knows: it is shown, and explains nothing. */
@@ -100,6 +108,6 @@ final class Snapshots {
         Optional<Severity> severity = Stream.of(Severity.values()).filter(known -> known.word().equals(document.get("severity"))).findFirst();
         return check.isPresent() && severity.isPresent() ? Optional.of(new Finding(check.get(), severity.get(),
                 document.get("member") instanceof String name ? Optional.of(new MemberName(name)) : Optional.empty(), String.valueOf(document.get("meaning")),
-                String.valueOf(document.get("remedy")))) : Optional.empty();
+                remedy(document))) : Optional.empty();
     }
 }

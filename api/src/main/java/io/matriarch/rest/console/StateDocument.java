@@ -147,7 +147,8 @@ public final class StateDocument {
         snapshot.answers().forEach((name, answer) -> answer.findings().forEach(finding -> findings.put(List.of("critical", "warning", "hint")
                 .indexOf(String.valueOf(finding.get("severity"))) + " " + finding.get("id") + " " + finding.get("member") + " " + finding.get("meaning"),
                 map("id", finding.get("id"), "severity",
-                finding.get("severity"), "member", finding.get("member"), "meaning", finding.get("meaning"), "remedy", finding.get("remedy")))));
+                finding.get("severity"), "member", finding.get("member"), "meaning", finding.get("meaning"), "remedy", finding.get("remedy"),
+                "step", finding.get("step"), "command", finding.get("command"), "on", finding.get("on")))));
         return List.copyOf(findings.values());
     }
 

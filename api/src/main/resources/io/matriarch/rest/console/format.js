@@ -40,9 +40,8 @@ export function time(moment) {
   return html`<time datetime=${utc} title="${utc.slice(0, 19).replace('T', ' ')} UTC">${day === dateAndTime(clock.now())[0] ? hour : `${day} ${hour}`}</time>`;
 }
 
-/** A sentence of the agent, with its moments in the chosen zone and its large byte counts in units. */
-export const sentence = text => text.split(MOMENT)
-  .map((part, i) => i % 2 ? time(part) : part.replace(/\b(\d{5,}) bytes/g, (all, count) => bytes(Number(count))));
+/** A sentence of the agent, with its moments in the chosen zone. */
+export const sentence = text => text.split(MOMENT).map((part, i) => i % 2 ? time(part) : part);
 
 /** The clipboard API is missing on plain HTTP, so the selection is copied. */
 function copy({currentTarget: button}) {

@@ -83,18 +83,15 @@ export function leftBehind(state) {
     ${all.length ? list(all) : html`<p class="figure">Nothing</p><p>No pause, pending restart, restricting tag or scheduled action.</p>`}</section>`;
 }
 
-/** A remedy is a command, advice that ends in one, or advice alone. Only a command gets a button to copy it. */
-function remedy(text) {
-  const [, advice, typed] = /^(|.*?: )((?:matriarch|systemctl|journalctl|sysctl|modprobe|chmod|chown|echo|SELECT|ALTER) .*)$/.exec(text) ?? [];
-  return typed && !/[;,] (then|or|and|it) /.test(typed) ? html`${advice}${command(typed)}` : text;
-}
+const remedy = finding => finding.command
+  ? html`${finding.step}${finding.on ? ` (on ${finding.on})` : ''}${command(finding.command)}` : finding.remedy;
 
 export const findings = state => html`
   <section class="card" id="doctor">
     <h2>Doctor <small>what two checks in a row found</small></h2>
     ${state.findings.length ? html`<ul class="rows findings">${state.findings.map(finding => html`
       <li><span class="pill ${SEVERITIES[finding.severity] ?? ''}">${finding.severity}</span>
-        <div><p><b>${finding.id}</b>${finding.member ? ` on ${finding.member}` : ''}: ${sentence(finding.meaning)}</p>${remedy(finding.remedy)}</div></li>`)}</ul>`
+        <div><p><b>${finding.id}</b>${finding.member ? ` on ${finding.member}` : ''}: ${sentence(finding.meaning)}</p>${remedy(finding)}</div></li>`)}</ul>`
     : html`<p>No findings so far. For all checks, now: <code>matriarch doctor</code></p>`}
   </section>`;
 

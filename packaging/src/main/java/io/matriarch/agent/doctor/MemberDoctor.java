@@ -47,6 +47,8 @@ public final class MemberDoctor implements AutoCloseable {
     /** Of the member key. */
     private static final String FIELD = "findings";
     private static final Duration ROUND = Duration.ofMinutes(1);
+    /** The interval while a console page is open, whose verdict must not rest on old findings. */
+    private static final Duration WATCHED_ROUND = Duration.ofSeconds(5);
     private static final Duration PATIENCE = Duration.ofMillis(3500);
     /** Whoever asks within it gets the same answer. */
     private static final Duration SAME = Duration.ofSeconds(1);
@@ -66,6 +68,8 @@ public final class MemberDoctor implements AutoCloseable {
     private Optional<Background.Repetition> rounds = Optional.empty();
     private Map<String, Object> last = Map.of();
     private Optional<Tick> lastAt = Optional.empty();
+    private volatile Optional<Tick> watchedAt = Optional.empty();
+    private Tick nextRound;
 
     /**
      * What it asks.
@@ -76,9 +80,16 @@ public final class MemberDoctor implements AutoCloseable {
      * @param group   the consensus group as the own peer sees it; empty without one
      * @param peers   the way to the REST APIs of the others, for the doctor alone; closed with this
      * @param remarks what the agent knows of its configuration
+     * @param problem why the local PostgreSQL cannot be used
      */
     public record Means(String program, Optional<Path> file, StatusBoard board, Ticker ticker, Supplier<Optional<LocalPostgres>> server,
-                        Supplier<Optional<GroupStatus>> group, PeerProbe peers, Function<AgentConfig, ConfigurationRemarks> remarks) {
+                        Supplier<Optional<GroupStatus>> group, PeerProbe peers, Function<AgentConfig, ConfigurationRemarks> remarks,
+                        Supplier<Optional<String>> problem) {
+
+        public Means(String program, Optional<Path> file, StatusBoard board, Ticker ticker, Supplier<Optional<LocalPostgres>> server,
+                     Supplier<Optional<GroupStatus>> group, PeerProbe peers, Function<AgentConfig, ConfigurationRemarks> remarks) {
+            this(program, file, board, ticker, server, group, peers, remarks, Optional::empty);
+        }
     }
 
     public MemberDoctor(AgentConfig config, Means means) {
@@ -91,7 +102,13 @@ public final class MemberDoctor implements AutoCloseable {
 
     /** Begins with the rounds. */
     public synchronized void start() {
-        rounds = Optional.of(Background.repeat(LOG, "look for findings", ROUND, this::round));
+        nextRound = means.ticker().now().plus(ROUND);
+        rounds = Optional.of(Background.repeat(LOG, "look for findings", WATCHED_ROUND, this::round));
+    }
+
+    /** Notes that a console page is open. */
+    public void watched() {
+        watchedAt = Optional.of(means.ticker().now());
     }
 
     public void reconfigure(AgentConfig read) {
@@ -127,11 +144,17 @@ public final class MemberDoctor implements AutoCloseable {
     }
 
     private void round() {
+        Tick now = means.ticker().now();
+        boolean watched = watchedAt.filter(at -> now.since(at).compareTo(WATCHED_ROUND.multipliedBy(2)) < 0).isPresent();
+        if (!watched && now.isBefore(nextRound)) {
+            return;
+        }
+        nextRound = now.plus(ROUND);
         Optional<NodeStatus> status = means.board().read();
         Optional<ClusterView> view = status.flatMap(s -> s.freshCluster(means.ticker().now()));
         boolean paused = view.filter(ClusterView::isPaused).isPresent();
         pausedSince = paused ? pausedSince.or(() -> Optional.of(means.ticker().now())) : Optional.empty();
-        if (view.isPresent() && pace.isDue(view.get(), means.ticker().now())) {
+        if (view.isPresent() && (watched || pace.isDue(view.get(), now))) {
             MemberName me = status.get().settings().me();
             Map<MemberName, PeerReport> reports = status.get().isLeaderAt(means.ticker().now()) ? reports(view.get()) : Map.of();
             MemberFacts own = PublicFacts.of(facts(false)); // the console of any member shows the findings
@@ -154,8 +177,8 @@ public final class MemberDoctor implements AutoCloseable {
         Optional<NodeStatus> status = means.board().read();
         Optional<LocalPostgres> local = means.server().get();
         Optional<Long> pausedFor = pausedSince.map(since -> means.ticker().now().since(since).toSeconds());
-        Looks.Look<ServerFacts> server = looks.begin("server", () -> local.orElseThrow(() -> new IllegalStateException("PostgreSQL cannot be used"))
-                .facts().server());
+        Looks.Look<ServerFacts> server = looks.begin("server", () -> local.map(postgres -> postgres.facts().server())
+                .or(() -> means.problem().get().map(why -> ServerFacts.without(false, why))).orElseThrow(() -> new IllegalStateException("PostgreSQL cannot be used")));
         Looks.Look<DiskFacts> measured = looks.begin("disks", () -> disks.look(now));
         Looks.Look<String> written = looks.begin("data directory", () -> DiskLook.unwritable(now.postgresql().dataDir(),
                 local.filter(LocalPostgres::isRunning).isPresent()));

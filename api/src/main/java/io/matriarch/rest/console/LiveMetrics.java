@@ -1,0 +1,55 @@
+package io.matriarch.rest.console;
+
+import io.matriarch.explain.Assessment;
+import io.matriarch.ha.Tick;
+import io.matriarch.loop.Ticker;
+import io.matriarch.rest.Measurement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Assesses the cluster for each scrape. If a member or the store is slow, the scrape gets the previous assessment. Threads: any. */
+final class LiveMetrics {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LiveMetrics.class);
+    private static final Duration WAIT = Duration.ofMillis(250);
+    /** Prometheus scrapes once a minute by default. */
+    private static final Duration VALID = Duration.ofSeconds(90);
+
+    private final Supplier<Assessment> assessor;
+    private final Ticker ticker;
+    private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
+    private volatile Optional<Result> last = Optional.empty();
+
+    private record Result(Assessment state, Tick at) {
+    }
+
+    LiveMetrics(Supplier<Assessment> assessor, Ticker ticker) {
+        this.assessor = assessor;
+        this.ticker = ticker;
+    }
+
+    /** Returns no metrics if there is no recent assessment. */
+    List<Measurement> measurements() {
+        refresh().copy().completeOnTimeout(null, WAIT.toMillis(), TimeUnit.MILLISECONDS).join();
+        Optional<Result> known = last;
+        Tick now = ticker.now();
+        return known.filter(result -> now.since(result.at()).compareTo(VALID) < 0)
+                .map(result -> AssessmentMetrics.of(result.state(), now.since(result.at()))).orElse(List.of());
+    }
+
+    private synchronized CompletableFuture<Void> refresh() {
+        if (running.isDone()) {
+            running = CompletableFuture.runAsync(() -> last = Optional.of(new Result(assessor.get(), ticker.now()))).exceptionally(failure -> {
+                LOG.error("cannot assess the cluster for the metrics", failure);
+                return null;
+            });
+        }
+        return running;
+    }
+}

@@ -3,7 +3,7 @@
  *
  * <p>Where things are:
  * <ul>
- * <li>The store (as a process with a peer and one without use it): {@link EmbeddedStore}, {@link RemoteStore}
+ * <li>The store (as a process with a peer and one without use it): {@link EmbeddedStore}, {@link RemoteStore}, {@link SnapshotResult}
  * <li>The peer (put together, and Ratis as it is set up): {@link RatisPeer}, {@link EmbeddedServer}, {@link PeerOptions},
  * {@link RatisSettings}, {@link Threads}, {@link QuietTransport}, {@link FewMetrics}, {@link FinalField},
  * {@link TransportLogging}, {@link Lookout}

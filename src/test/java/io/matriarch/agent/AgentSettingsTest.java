@@ -46,9 +46,9 @@ class AgentSettingsTest {
         assertEquals("node1", settings.settings(Map.of()).me().value());
         assertEquals(List.of("main", "node1", "/service"), List.of(reloaded.get().scope(), reloaded.get().name(), reloaded.get().namespace()));
         assertEquals(true, settings.settings(Map.of()).nofailover(), "the rest is taken");
-        assertEquals(List.of("scope: other counts from the next start of the agent on; until then it is main",
-                "name: node2 counts from the next start of the agent on; until then it is node1",
-                "namespace: /db counts from the next start of the agent on; until then it is /service"), warnings);
+        assertEquals(List.of("scope: other takes effect at the next start of the agent; until then it is main",
+                "name: node2 takes effect at the next start of the agent; until then it is node1",
+                "namespace: /db takes effect at the next start of the agent; until then it is /service"), warnings);
     }
 
     @Test

@@ -58,7 +58,7 @@ class EtcdFlagsTest {
         assertEquals(List.of("stderr", "stdout"), flags.words("log-outputs"));
         assertTrue(flags.isOn("client-cert-auth"));
         assertEquals("p", flags.text("peer-trusted-ca-file"));
-        assertEquals(List.of(file + ": odd is no flag of etcd"), flags.remarks());
+        assertEquals(List.of(file + ": odd is not an etcd flag"), flags.remarks());
     }
 
     @ParameterizedTest

@@ -33,7 +33,7 @@ class FileModesTest {
             assertDoesNotThrow(() -> FileModes.requireSecret(Optional.empty(), adapter));
         } else {
             StartupException e = assertThrows(StartupException.class, () -> FileModes.requireSecret(Optional.empty(), adapter));
-            assertTrue(e.getMessage().startsWith("etcd_adapter.keyfile: everybody on this host can read " + key), e::getMessage);
+            assertTrue(e.getMessage().startsWith("etcd_adapter.keyfile: every user on this host can read " + key), e::getMessage);
         }
     }
 }

@@ -39,7 +39,7 @@ class PreflightIT {
             assertTrue(found.size() == 1 && found.get(0).startsWith("restapi.listen: cannot listen on 127.0.0.1:" + port), found.toString());
             assertEquals(List.of(), Preflight.obstacles(config(port, raft, ""), false));
             assertEquals(List.of(), Preflight.obstacles(config(port + 1, "etcd3: {host: '127.0.0.1:" + port + "'}", ""), false));
-            assertEquals(List.of("nobody listens at any of etcd3.hosts: [127.0.0.1:1]"),
+            assertEquals(List.of("nothing listens at any of etcd3.hosts: [127.0.0.1:1]"),
                     Preflight.obstacles(config(port, "etcd3: {host: '127.0.0.1:1'}", ""), false));
             found = Preflight.obstacles(config(port, raft, ", bin_dir: " + directory), false);
             assertTrue(found.size() == 1 && found.get(0).contains("PostgreSQL server programs not found; looked in " + directory), found.toString());

@@ -88,16 +88,16 @@ class TwinTest {
     void whoAnswersAtTheOwnAddressBeforeThisAgentListensIsAnotherOne() throws Exception {
         Twin twin = listening(port + 1, "127.0.0.1:" + port);
         String namesake = "Can't start; there is already a node named 'a' running at http://127.0.0.1:" + port
-                + "/patroni. Give this one another name and addresses of its own, or stop the other";
+                + "/patroni. Give this node its own name and addresses, or stop the other agent";
         assertEquals(namesake, refusal(twin));
         document = of("main", "a");
         assertEquals(namesake, refusal(twin));
         document = of("main", "b");
         assertEquals("Can't start; restapi.connect_address 127.0.0.1:" + port + " is the address of another agent: node 'b' of the"
-                + " cluster 'main' answers there. Give this one its own address, or stop the other", refusal(twin));
+                + " cluster 'main' answers there. Give this node its own address, or stop the other agent", refusal(twin));
         document = of("other", "a");
         assertEquals("Can't start; restapi.connect_address 127.0.0.1:" + port + " is the address of another agent: node 'a' of the"
-                + " cluster 'other' answers there. Give this one its own address, or stop the other", refusal(twin));
+                + " cluster 'other' answers there. Give this node its own address, or stop the other agent", refusal(twin));
         document = "<html>the port mapping of a container says that nobody is behind it</html>";
         assertDoesNotThrow(twin::requireNoneAtOwnAddress);
         document = of("main", "a");
@@ -128,7 +128,7 @@ class TwinTest {
         Twin twin = listening(port + 1, "db1:1");
         document = of("main", "b");
         assertEquals("Can't start; postgresql.connect_address 127.0.0.1:1 is the address of node 'b', which is running at " + url
-                + ". Give this one its own address, or stop the other", assertThrows(StartupException.class,
+                + ". Give this node its own address, or stop the other agent", assertThrows(StartupException.class,
                 () -> twin.requireNoOther(withServerOf("b", "postgres://127.0.0.1:1/postgres", url))).getMessage());
         assertDoesNotThrow(() -> twin.requireNoOther(withServerOf("b", "postgres://127.0.0.1:2/postgres", url)));
         assertDoesNotThrow(() -> twin.requireNoOther(withServerOf("b", "no address", url)));

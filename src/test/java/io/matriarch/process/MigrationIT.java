@@ -54,7 +54,7 @@ class MigrationIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Pattern ORDER = Pattern.compile("(node\\d): (stopping|starting) (Patroni|the agent)");
-    private static final String SEALED = "Nobody can take the lead by the old store";
+    private static final String SEALED = "No member can become the leader in the old store";
 
     private RealEtcd etcd;
     private HostPort door;
@@ -249,7 +249,7 @@ class MigrationIT {
         String first = migrate("run", SEALED);
         assertTrue(first.contains(primary.name() + ": stopping Patroni"), first);
         String second = migrate("run", "");
-        assertTrue(second.contains("A migration is under way; going on with it."), second);
+        assertTrue(second.contains("A migration is under way; resuming it."), second);
         assertTrue(second.contains("Equal in both stores, byte for byte: ") && second.contains("initialize, of-a-colleague"), second);
         assertTrue(second.contains("Done. Cluster management is resumed."), second);
         assertNobodyNoticed();

@@ -26,7 +26,7 @@ final class StoppedCluster {
         }
         String file = primary.site().configFile().toString();
         String list = Matriarch.run("-c", file, "list");
-        assertTrue(list.contains("| " + primary.name() + " ") && list.contains("No agent answers. This is what the store on this node had last"), list);
+        assertTrue(list.contains("| " + primary.name() + " ") && list.contains("No agent answers. This is the last state of the store on this node"), list);
         assertTrue(Matriarch.run("-c", file, "show-config").contains("loop_wait: 7\n"));
         String scope = list.replaceFirst("(?s).*Cluster: (\\S+) .*", "$1");
         String removed = Matriarch.answer(scope + "\nYes I am aware\n" + primary.name() + "\n", "-c", file, "remove", scope);

@@ -25,8 +25,8 @@ class AbsentVotersTest {
 
     @Test
     void aMachineThatWasReplacedIsStillCounted() {
-        assertEquals(Optional.of("The consensus group counts 10.0.0.14:2380 among its 4 voters, away for more than a minute; no other may fail."
-                + " If another machine has taken its place: matriarch raft remove 10.0.0.14:2380"),
+        assertEquals(Optional.of("The Raft group counts 10.0.0.14:2380 among its 4 voters, unreachable for more than a minute; no other may fail."
+                + " If another machine has replaced it: matriarch raft remove 10.0.0.14:2380"),
                 AbsentVoters.sentence(group(4, Role.UNREACHABLE, Duration.ofHours(2))));
     }
 

@@ -59,7 +59,7 @@ class ConfigDraftTest {
     @Test
     void aServerThatTrustsAnybodyIsNamedAsSuch() {
         String open = draft.with(RunningServer.parse(DEBIAN.replace("local all all peer", "local all all trust")), Optional.empty());
-        assertTrue(open.startsWith("# Of the running server: these lines of pg_hba let anybody"), open);
+        assertTrue(open.startsWith("# These pg_hba lines of the running server let any matching client"), open);
         assertTrue(open.contains("\n#   local all all trust\n\n"), open);
         assertTrue(draft.with(RunningServer.parse(DEBIAN), Optional.empty()).startsWith("# Matriarch on the first"));
     }

@@ -1,6 +1,7 @@
 package io.matriarch.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -385,6 +386,14 @@ class MatriarchCommandTest {
                 "show-config", "edit-config", "raft", "demo", "gameday")) {
             assertTrue(world.out().contains("  " + name + " "), name);
         }
+    }
+
+    @Test
+    void helpGroupsEveryCommandByPurpose() {
+        assertEquals(0, world.run("", "--help"));
+        assertTrue(world.out().contains("\nChange the primary:\n  switchover "), world::out);
+        assertTrue(world.out().contains("\nSet up a cluster:\n  setup "), world::out);
+        assertFalse(world.out().contains("Other commands:"), world::out);
     }
 
     private String refusal(String... arguments) {

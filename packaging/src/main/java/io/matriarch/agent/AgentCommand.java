@@ -28,26 +28,27 @@ import picocli.CommandLine.Parameters;
 final class AgentCommand implements Callable<Integer> {
 
     @Parameters(arity = "0..1", paramLabel = "CONFIG",
-            description = "YAML file, or a directory of them; without it PATRONI_* variables are the configuration.")
+            description = "YAML file, or a directory of them; without it, the configuration is read from PATRONI_* variables.")
     private Path config;
 
-    @Option(names = "--validate-config", description = "Check the configuration and whether it works on this host, say what is wrong, and exit.")
+    @Option(names = "--validate-config", description = "Check the configuration and whether it works on this host, report problems, and exit.")
     private boolean validate;
 
     @Option(names = {"-i", "--ignore-listen-port"}, description = "With --validate-config: ports may be in use.")
     private boolean portsInUse;
 
-    @Option(names = "--generate-sample-config", description = "Write a commented configuration for this host to CONFIG or the screen, and exit.")
+    @Option(names = "--generate-sample-config", description = "Write a commented configuration for this host to CONFIG or standard output, and exit.")
     private boolean sample;
 
-    @Option(names = "--generate-config", description = "As --generate-sample-config, with what the running PostgreSQL has.")
+    @Option(names = "--generate-config", description = "Like --generate-sample-config, with the settings of the running PostgreSQL.")
     private boolean generate;
 
-    @Option(names = "--dsn", paramLabel = "DSN", description = "With --generate-config: where PostgreSQL runs; otherwise PGHOST and its like count.")
+    @Option(names = "--dsn", paramLabel = "DSN", description = "With --generate-config: where PostgreSQL runs; by default PGHOST and the other libpq variables"
+            + " apply.")
     private String dsn;
 
     @Option(names = {"-p", "--print", "--print-config"},
-            description = "Print every value with its origin, secrets left out, and exit.")
+            description = "Print every value with its origin, without secrets, and exit.")
     private boolean print;
 
     @Option(names = "--version", description = "Print the version and exit.")
@@ -99,7 +100,7 @@ final class AgentCommand implements Callable<Integer> {
             }
             return 0;
         } catch (FileAlreadyExistsException e) {
-            System.err.println(config + " is there already and stays as it is");
+            System.err.println(config + " already exists and was not changed");
         } catch (IOException e) {
             System.err.println("No configuration was written: " + e.getMessage());
         }

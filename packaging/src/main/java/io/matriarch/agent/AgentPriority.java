@@ -60,7 +60,7 @@ final class AgentPriority {
                 thread.start();
             }
         } catch (IOException e) {
-            LOG.debug("no limits of this process can be read: its priority stays", e);
+            LOG.debug("the limits of this process cannot be read: its priority is unchanged", e);
         }
     }
 
@@ -87,7 +87,7 @@ final class AgentPriority {
                 Thread.sleep((look < LOOKS_AT_FIRST ? AT_FIRST : LATER).toMillis());
             }
         } catch (IOException e) {
-            LOG.warn("the agent keeps the usual priority, and may lose the leader lock while the processors are saturated: {}", e.getMessage());
+            LOG.warn("the agent keeps the usual priority, and may lose the leader lock while the CPUs are saturated: {}", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -63,7 +63,7 @@ final class AgentSettings implements SettingsSource {
 
     private static void warnOfOther(String key, String running, String read) {
         if (!read.equals(running)) {
-            LOG.warn("{}: {} counts from the next start of the agent on; until then it is {}", key, read, running);
+            LOG.warn("{}: {} takes effect at the next start of the agent; until then it is {}", key, read, running);
         }
     }
 

@@ -31,7 +31,7 @@ final class CipherSuites {
             }
         }
         if (suites.isEmpty() && !names.isEmpty()) {
-            throw new StartupException("--cipher-suites: Java offers none of " + String.join(", ", names) + " any more, since they can be broken");
+            throw new StartupException("--cipher-suites: Java offers none of " + String.join(", ", names) + " any more, because they are insecure");
         }
         return suites;
     }

@@ -58,9 +58,9 @@ final class EtcdCommand {
             return 0;
         }
         if (Stream.of("-h", "--h", "-help", "--help").anyMatch(arguments::contains)) {
-            System.out.print("Usage:\n\n  etcd [flags]\n    Start a member.\n\n  etcd --version\n  etcd --help\n\n  etcd --config-file FILE\n"
-                    + "    Take the flags from a file of YAML, and no others.\n\n"
-                    + "Example: matriarch etcd --data-dir /var/lib/matriarch/etcd\n" + FlagTable.load().usage());
+            System.out.print("Usage:\n\n  etcd [flags]\n    Start a member.\n\n  etcd --version\n  etcd --help\n\n  etcd --config-file FILE\n    Read all"
+                    + " flags from a YAML file and ignore other flags.\n\nExample: matriarch etcd --data-dir /var/lib/matriarch/etcd\n"
+                    + FlagTable.load().usage());
             return 0;
         }
         try {
@@ -109,8 +109,8 @@ final class EtcdCommand {
         EtcdAdapter adapter = EtcdAdapter.start(listening, ports);
         open.push(adapter::close);
         retention.ifPresent(kept -> open.push(AutoCompaction.start(kept, ports)::close));
-        LOG.info("As with etcd, whoever reaches {} may write until authentication is enabled{}", flags.text("listen-client-urls"),
-                secure.filter(x -> x.clients() == ClientCheck.REQUIRED).map(x -> ", if he has a certificate").orElse(""));
+        LOG.info("As with etcd, any client that reaches {} may write until authentication is enabled{}", flags.text("listen-client-urls"),
+                secure.filter(x -> x.clients() == ClientCheck.REQUIRED).map(x -> ", if it has a certificate").orElse(""));
         announce(peer, adapter, plan, ids);
         return peer.ended().join();
     }
@@ -147,7 +147,7 @@ final class EtcdCommand {
     /** Where there is no need, nothing is done: the flag may have been left in a script. */
     private static void goOnAlone(EtcdPlan plan) {
         try (LoneSurvivor survivor = LoneSurvivor.open(plan.raft())) {
-            LOG.warn("--force-new-cluster: this member goes on alone, which may {}", survivor.confirmation());
+            LOG.warn("--force-new-cluster: this member continues as the only voter, which may {}", survivor.confirmation());
             survivor.found();
         } catch (RaftStartException e) {
             LOG.warn("--force-new-cluster has no effect: {}", e.getMessage());

@@ -46,7 +46,7 @@ final class EtcdDoor implements AutoCloseable {
             EtcdAdapter adapter = EtcdAdapter.start(listening,
                     new EtcdPorts(peer.store(), peer.localState(), new PeerGroup(peer, raft.group(), raft.tls().isPresent()), name, config.openWrites()));
             config.rootPassword().ifPresent(adapter::requireUsers);
-            LOG.info("etcd clients find the store at {}", url);
+            LOG.info("The etcd adapter listens on {}", url);
             tell(config);
             return Optional.of(new EtcdDoor(adapter, tls));
         } catch (IOException e) {
@@ -54,7 +54,7 @@ final class EtcdDoor implements AutoCloseable {
             LOG.warn("There is no etcd adapter: {}. Give etcd_adapter.listen another port, or write etcd_adapter: off",
                     e.getMessage());
         } catch (TlsException e) {
-            LOG.warn("There is no etcd adapter: {}. Without TLS it is not opened, since TLS is asked for", e.getMessage());
+            LOG.warn("There is no etcd adapter: {}. TLS is configured, so the port is not opened without it", e.getMessage());
         }
         return Optional.empty();
     }
@@ -67,15 +67,15 @@ final class EtcdDoor implements AutoCloseable {
     /** What an operator should know of who may do what here. */
     private static void tell(EtcdAdapterConfig config) {
         if (config.tls().isEmpty() && !isLoopback(config.listen())) {
-            LOG.warn("etcd_adapter.listen is {}, which other hosts reach, and etcd_adapter has no certfile: what clients send, also"
-                    + " passwords, can be read on the way", config.listen());
+            LOG.warn("etcd_adapter.listen is {}, which other hosts reach, and etcd_adapter has no certfile: client traffic, including passwords, is not"
+                    + " encrypted", config.listen());
         }
         if (config.openWrites()) {
-            LOG.warn("etcd_adapter.open_writes: whoever reaches {} may write until authentication is enabled, and who writes"
-                    + " /config owns the database", config.listen());
+            LOG.warn("etcd_adapter.open_writes: any client that reaches {} may write until authentication is enabled, and writing /config gives full control"
+                    + " of the database", config.listen());
         } else if (config.rootPassword().isEmpty()) {
-            LOG.info("Through the etcd adapter everybody may read; writing needs etcd's authentication (etcd_adapter.root_password"
-                    + " makes its first user), or a client certificate, or etcd_adapter.open_writes: true");
+            LOG.info("Through the etcd adapter any client may read; writing needs etcd's authentication (etcd_adapter.root_password creates its first user),"
+                    + " or a client certificate, or etcd_adapter.open_writes: true");
         }
     }
 

@@ -108,7 +108,7 @@ final class EtcdFlags {
                 String key = entry.getKey().replaceFirst("^client-transport-security/", "").replaceFirst("^peer-transport-security/", "peer-");
                 Optional<Flag> flag = table.find(key).or(() -> table.find("client-" + key));
                 if (flag.isEmpty()) {
-                    remarks.add(file + ": " + entry.getKey() + " is no flag of etcd");
+                    remarks.add(file + ": " + entry.getKey() + " is not an etcd flag");
                     continue;
                 }
                 Optional<String> fault = entry.getValue().isEmpty() ? Optional.empty() : fault(key, flag.get().kind(), entry.getValue());

@@ -114,7 +114,7 @@ final class EtcdServing {
         }
         Optional<Duration> time = number ? Optional.of(Duration.ofHours(Long.parseLong(text))) : duration(text);
         if (revisions && !number || time.isEmpty()) {
-            throw new StartupException("error parsing CompactionRetention: --auto-compaction-retention=" + text + " is no "
+            throw new StartupException("error parsing CompactionRetention: --auto-compaction-retention=" + text + " is not a "
                     + (revisions ? "number of revisions" : "time such as 5m, or number of hours"));
         }
         if (time.get().isZero()) {

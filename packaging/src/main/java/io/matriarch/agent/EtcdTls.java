@@ -90,7 +90,7 @@ final class EtcdTls {
         Optional<Path> authority = flags.file("peer-trusted-ca-file");
         boolean made = flags.file("peer-cert-file").isEmpty();
         if (authority.isEmpty() && !made) {
-            throw new StartupException("--peer-trusted-ca-file is needed: members know each other by certificates of one authority");
+            throw new StartupException("--peer-trusted-ca-file is needed: members authenticate each other with certificates from one CA");
         }
         boolean anyName = !names.isEmpty() || !hosts.isEmpty() || flags.isOn("experimental-peer-skip-client-san-verification")
                 || flags.isOn("peer-skip-client-san-verification");
@@ -128,7 +128,7 @@ final class EtcdTls {
             }
             return files;
         } catch (IOException | TlsException e) {
-            throw new StartupException("no certificate could be made in " + directory + ": " + e.getMessage(), e);
+            throw new StartupException("no certificate could be created in " + directory + ": " + e.getMessage(), e);
         }
     }
 
@@ -136,7 +136,7 @@ final class EtcdTls {
         try (TlsIdentity identity = TlsIdentity.open("etcd", Optional.of(files), Optional.empty())) {
             return identity.end().filter(Instant.now()::isBefore).isPresent();
         } catch (TlsException e) {
-            LOG.warn("A certificate is made anew: {}", e.getMessage());
+            LOG.warn("Creating a new certificate: {}", e.getMessage());
             return false;
         }
     }

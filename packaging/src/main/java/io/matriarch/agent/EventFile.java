@@ -54,12 +54,12 @@ final class EventFile {
             lines = found.size();
             found.forEach(line -> JournalEvent.parse(line).ifPresent(events::add));
             if (events.size() < lines) {
-                LOG.warn("{} of {} lines of {} cannot be read: the journal goes on without them", lines - events.size(), lines, file);
+                LOG.warn("{} of {} lines of {} cannot be read: the journal skips them", lines - events.size(), lines, file);
             }
         } catch (NoSuchFileException e) {
             LOG.debug("no event of this member is known yet");
         } catch (IOException e) {
-            LOG.warn("{} cannot be read, so the journal begins anew: {}", file, e.toString());
+            LOG.warn("{} cannot be read, so the journal starts empty: {}", file, e.toString());
         }
         return events;
     }

@@ -37,17 +37,17 @@ final class FileModes {
 
     private static void requireSecret(String setting, Optional<KeyFiles> files) throws StartupException {
         if (files.isPresent() && isOpen(files.get().key())) {
-            throw new StartupException(setting + ": everybody on this host can read " + files.get().key() + ". Make a new key, and"
-                    + " keep it with: chmod 600 " + files.get().key());
+            throw new StartupException(setting + ": every user on this host can read " + files.get().key()
+                    + ". Create a new key, and protect it with: chmod 600 " + files.get().key());
         }
     }
 
     /** Warns only. */
     static void look(Optional<Path> configuration, RestApiConfig rest) {
         configuration.filter(Files::isRegularFile).filter(FileModes::isOpen).ifPresent(file -> LOG.warn(
-                "everybody on this host can read {} and the passwords in it; close it with: chmod 600 {}", file, file));
+                "every user on this host can read {} and the passwords in it; protect it with: chmod 600 {}", file, file));
         rest.tls().map(tls -> tls.own().key()).filter(FileModes::isOpen).ifPresent(file -> LOG.warn(
-                "restapi.keyfile: everybody on this host can read {}; close it with: chmod 600 {}", file, file));
+                "restapi.keyfile: every user on this host can read {}; protect it with: chmod 600 {}", file, file));
     }
 
     /** Files with secrets that everybody on this host can read. */

@@ -127,7 +127,7 @@ final class FirstRenewal implements LeaseRenewals, AutoCloseable {
             rehearse(config, inHaste, raft.leaderLease());
             rehearse(config, later, raft.leaderLease());
         } catch (TlsException e) {
-            LOG.warn("the first renewal cannot be rehearsed: {}", e.getMessage());
+            LOG.warn("warm-up of the first renewal failed: {}", e.getMessage());
         }
     }
 
@@ -138,7 +138,7 @@ final class FirstRenewal implements LeaseRenewals, AutoCloseable {
                 seen = partners.lock(ANSWER).isPresent();
             }
             WriteResult refused = partners.renewLock(new LeaseId(1), new Lsn(0), lease, ANSWER).join();
-            LOG.info("rehearsed the first renewal: {}, {}", seen, refused);
+            LOG.info("warmed up the first renewal: {}, {}", seen, refused);
         }
     }
 
@@ -226,7 +226,7 @@ final class FirstRenewal implements LeaseRenewals, AutoCloseable {
         deadline = postgres::feed;
         LeaderLock lock = keeper.hold().lock().orElseThrow();
         if (!postgres.isRunning() || !postgres.arm(lock.lease(), lock.epoch())) {
-            LOG.warn("the primary that outlived its agent has ended");
+            LOG.warn("the primary that outlived its agent has exited");
         }
     }
 

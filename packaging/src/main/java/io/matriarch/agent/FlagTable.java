@@ -80,7 +80,7 @@ final class FlagTable {
         try (InputStream in = FlagTable.class.getResourceAsStream(LIST)) {
             return new FlagTable(new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList());
         } catch (IOException e) {
-            throw new UncheckedIOException("the program is incomplete: " + LIST, e);
+            throw new UncheckedIOException("the installation is incomplete: " + LIST, e);
         }
     }
 

@@ -52,11 +52,11 @@ final class LateRemoval {
                 PostgresStatus status = postgres.observe(WRITE);
                 WriteResult result = remove(note.get(), dcs, status.systemIdentifier().filter(id -> status.dataDirectory() == PostgresStatus.DataDirectory.PRESENT));
                 if (result.isApplied()) {
-                    LOG.info("removed what the store had of the cluster {}, as was asked for while no agent ran", note.get().identifier());
+                    LOG.info("removed the keys of cluster {} from the store, as requested while no agent was running", note.get().identifier());
                 } else {
                     LOG.error("the cluster {} was to be removed from the store, and {}", note.get().identifier(),
                             result instanceof WriteResult.Rejected refused ? "stays: " + refused.why()
-                                    : "may still be there, since the store does not answer: look with matriarch list");
+                                    : "may still be there, since the store does not answer: check with matriarch list");
                 }
                 Files.delete(note.get().file()); // it is about this start alone
             }

@@ -56,7 +56,7 @@ final class LivingConfig<T> {
         boolean taken = wanted.equals(log) || AgentLog.reconfigure(wanted);
         log = taken ? wanted : log;
         LOG.info(read.equals(config) ? "No local configuration items changed." : taken ? "Reloaded the configuration."
-                : "Reloaded the configuration but for the section log.");
+                : "Reloaded the configuration except for the log section.");
         config = read;
     }
 }

@@ -63,6 +63,6 @@ final class Preflight {
                 return Optional.empty();
             }
         }
-        return etcd.hosts().isEmpty() ? Optional.empty() : Optional.of("nobody listens at any of " + etcd.section() + ".hosts: " + etcd.hosts());
+        return etcd.hosts().isEmpty() ? Optional.empty() : Optional.of("nothing listens at any of " + etcd.section() + ".hosts: " + etcd.hosts());
     }
 }

@@ -79,7 +79,7 @@ record Resident(Optional<String> scope, Optional<String> name) {
             return document == null || !document.hasNonNull("role") ? Optional.empty()
                     : Optional.of(new Resident(text(document, "scope"), text(document, "name")));
         } catch (SocketTimeoutException e) {
-            LOG.debug("{} is silent", connection.getURL(), e);
+            LOG.debug("{} does not respond", connection.getURL(), e);
             return Optional.of(new Resident(Optional.empty(), Optional.empty()));
         } finally {
             connection.disconnect();

@@ -15,11 +15,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code matriarch router CONFIG}: the router alone, as on the host of an application. */
-@Command(name = "router", description = "Lead connections to the primary, in the foreground.", sortOptions = false,
+@Command(name = "router", description = "Route connections to the primary, in the foreground.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} /etc/matriarch/router.yml")
 final class RouterCommand implements Callable<Integer> {
 
-    @Parameters(arity = "0..1", paramLabel = "CONFIG", description = "YAML file with a section router, or a directory.")
+    @Parameters(arity = "0..1", paramLabel = "CONFIG", description = "YAML file with a router section, or a directory.")
     Path config;
 
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help and exit.")

@@ -74,7 +74,7 @@ final class Routing implements AutoCloseable {
         try {
             configure(wanted);
         } catch (IOException e) {
-            LOG.error("the section router is not taken over: {}", e.getMessage());
+            LOG.error("the router section was not applied: {}", e.getMessage());
         }
     }
 

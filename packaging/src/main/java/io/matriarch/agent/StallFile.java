@@ -61,7 +61,7 @@ final class StallFile {
             Files.writeString(unfinished, text);
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            LOG.warn("{} cannot be written, so the next agent will not know how long this machine stood still: {}", file, e.toString());
+            LOG.warn("{} cannot be written, so the next agent will not know how long this machine stalled: {}", file, e.toString());
         }
     }
 }

@@ -88,7 +88,7 @@ final class StandIn {
             if (CompletableFuture.supplyAsync(this::read).get(patience.toMillis(), TimeUnit.MILLISECONDS).length > 0) {
                 return true;
             }
-            trouble = "the process that would answer them has ended";
+            trouble = "the process that would answer them has exited";
         } catch (ExecutionException | TimeoutException e) {
             trouble = "the process that would answer them is not ready after " + patience.toSeconds() + " s";
         } catch (InterruptedException e) {
@@ -207,7 +207,7 @@ final class StandIn {
             } catch (NoSuchFileException e) {
                 return Optional.empty();
             } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
-                LOG.warn("{} is left alone, it does not say what it should: {}", note, e.getMessage());
+                LOG.warn("{} is ignored because its content is invalid: {}", note, e.getMessage());
                 return Optional.empty();
             }
         }

@@ -95,7 +95,7 @@ final class SystemdNotices {
                 out.close();
             }
         } catch (IOException e) {
-            LOG.warn("systemd could not be told {} at {}: {}", words.lines().findFirst().orElse(""), socket, e.getMessage());
+            LOG.warn("could not send {} to systemd at {}: {}", words.lines().findFirst().orElse(""), socket, e.getMessage());
         }
     }
 }

@@ -50,8 +50,8 @@ final class Twin {
         Optional<Resident> there = Resident.at(url, config.ctl());
         if (there.isPresent()) {
             throw there.get().mayBe(me, config.scope()) ? namesake(url) : new StartupException("Can't start; restapi.connect_address "
-                    + config.restapi().connectAddress() + " is the address of another agent: " + there.get() + " answers there. Give this"
-                    + " one its own address, or stop the other");
+                    + config.restapi().connectAddress() + " is the address of another agent: " + there.get()
+                    + " answers there. Give this node its own address, or stop the other agent");
         }
     }
 
@@ -86,7 +86,7 @@ final class Twin {
             if (url.isPresent()) {
                 throw sameName ? namesake(url.get()) : new StartupException("Can't start; postgresql.connect_address "
                         + config.postgresql().connectAddress() + " is the address of node '" + member.name() + "', which is running at "
-                        + url.get() + ". Give this one its own address, or stop the other");
+                        + url.get() + ". Give this node its own address, or stop the other agent");
             }
         }
     }
@@ -104,7 +104,7 @@ final class Twin {
 
     private StartupException namesake(String url) {
         return new DuplicateNameException("Can't start; there is already a node named '" + me + "' running at " + url
-                + ". Give this one another name and addresses of its own, or stop the other");
+                + ". Give this node its own name and addresses, or stop the other agent");
     }
 
     /** Where the other members reach the REST API of an agent. */

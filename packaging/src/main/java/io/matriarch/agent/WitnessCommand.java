@@ -22,11 +22,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code matriarch witness CONFIG}: a voter of the consensus group without PostgreSQL. */
-@Command(name = "witness", description = "Run a voter without PostgreSQL in the foreground.", sortOptions = false,
+@Command(name = "witness", description = "Run a Raft voter without PostgreSQL in the foreground.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} /etc/matriarch/witness.yml")
 final class WitnessCommand implements Callable<Integer> {
 
-    @Parameters(arity = "0..1", paramLabel = "CONFIG", description = "YAML file with a section raft, or a directory.")
+    @Parameters(arity = "0..1", paramLabel = "CONFIG", description = "YAML file with a raft section, or a directory.")
     private Path config;
 
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help and exit.")

@@ -111,7 +111,7 @@ class RollTest {
     @Test
     void aMemberThatCannotLeadComesFirst() {
         cluster.nodes.get("c").tags.put("nofailover", true);
-        assertHas("While b is away, no member could take over.", plan(POSTGRES));
+        assertHas("While b is down, no member could take over.", plan(POSTGRES));
         assertEquals("command c, restart c, command b, restart b, a to b, command a, restart a", run(POSTGRES));
         assertHas("nothing, since no member runs a version before 17.6", plan(POSTGRES));
     }
@@ -155,10 +155,10 @@ class RollTest {
 
     @Test
     void refusesWithoutAQuorumMargin() {
-        assertRefused(ALL, "the consensus group lacks c:2380", c -> c.voters.put("c:2380", GroupStatus.Role.UNREACHABLE));
-        assertRefused(REBOOT, "a reboot would leave the consensus group of 2", c -> c.voters.remove("c:2380"));
-        assertRefused(REBOOT, "a reboot would leave the consensus group of 3", c -> c.voters.put("a:2381", c.voters.remove("c:2380")));
-        assertRefused(REBOOT, "the consensus group lacks e:1",
+        assertRefused(ALL, "the Raft group lacks c:2380", c -> c.voters.put("c:2380", GroupStatus.Role.UNREACHABLE));
+        assertRefused(REBOOT, "a reboot would leave the Raft group of 2", c -> c.voters.remove("c:2380"));
+        assertRefused(REBOOT, "a reboot would leave the Raft group of 3", c -> c.voters.put("a:2381", c.voters.remove("c:2380")));
+        assertRefused(REBOOT, "the Raft group lacks e:1",
                 c -> c.voters.putAll(Map.of("d:1", GroupStatus.Role.LEADER, "e:1", GroupStatus.Role.UNREACHABLE)));
         assertEquals("restart b, restart c, a to b", run(ALL), "a restart of PostgreSQL takes no vote away");
     }
@@ -166,14 +166,14 @@ class RollTest {
     @Test
     void refusesWhereCommitsLackAStandby() {
         assertRefused(ALL, "a has 1 of 2 synchronous standbys", c -> c.config.putAll(Map.of("synchronous_mode", true, "synchronous_node_count", 2)));
-        assertRefused(ALL, "commits would hang while b is away: synchronous_standby_names",
+        assertRefused(ALL, "commits would hang while b is down: synchronous_standby_names",
                 c -> c.nodes.get("a").status.put("replication", List.of(Map.of("application_name", "b", "sync_state", "sync"))));
-        assertRefused(ALL, "commits would hang while b is away: synchronous_mode_strict", c -> {
+        assertRefused(ALL, "commits would hang while b is down: synchronous_mode_strict", c -> {
             c.config.putAll(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
             c.nodes.get("c").tags.put("nosync", true);
         });
         cluster.config.remove("synchronous_mode_strict");
-        assertHas("While b is away, commits wait for no standby.", plan(ALL));
+        assertHas("While b is down, commits wait for no standby.", plan(ALL));
     }
 
     @Test
@@ -204,8 +204,8 @@ class RollTest {
     void stopsAtACommandThatFailsOrDoesNothing() {
         cluster.command = name -> { };
         cluster.exitCode = 3;
-        assertStops(POSTGRES, "the --command for b ended with exit code 3");
-        assertStops(REBOOT, "the --command for b ended with exit code 3");
+        assertStops(POSTGRES, "the --command for b exited with code 3");
+        assertStops(REBOOT, "the --command for b exited with code 3");
         assertEquals(Optional.empty(), store().progress());
         cluster.exitCode = 0;
         assertStops(REBOOT, "after 60 s (--timeout) b has not gone down");
@@ -223,8 +223,8 @@ class RollTest {
     @Test
     void neverPassesAMemberThatStaysAway() {
         cluster.afterStep = () -> cluster.nodes.get("b").awayUntil = Long.MAX_VALUE;
-        assertStops(ALL, "the agent of b is away");
-        assertStops(ALL, "the agent of b is away");
+        assertStops(ALL, "the agent of b is unreachable");
+        assertStops(ALL, "the agent of b is unreachable");
         assertEquals(List.of("restart b"), cluster.steps);
         cluster.nodes.get("b").awayUntil = 0;
         cluster.nodes.get("b").status.putAll(Map.of("state", "stopped", "postmaster_start_time", ""));

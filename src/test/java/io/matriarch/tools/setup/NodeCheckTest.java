@@ -148,7 +148,7 @@ class NodeCheckTest {
         around.ports.put("10.0.0.11:5432", Machine.Listening.TAKEN);
         around.ports.put("10.0.0.11:2380", Machine.Listening.NOT_OURS);
         assertFound("postgresql.listen: port 5432 is taken; see by whom with: ss -ltnp 'sport = :5432'",
-                "raft.self_addr: 10.0.0.11 is no address of this machine; see its addresses with: ip -brief address");
+                "raft.self_addr: 10.0.0.11 is not an address of this machine; see its addresses with: ip -brief address");
     }
 
     @Test
@@ -163,9 +163,9 @@ class NodeCheckTest {
         around.neighbours.clear();
         around.answers.clear();
         around.names.put("db2", "");
-        assertFound("raft.partner_addrs: nobody here knows the name db2; type, with its address: echo 'ADDRESS db2' >>/etc/hosts");
+        assertFound("raft.partner_addrs: the name db2 cannot be resolved; type, with its address: echo 'ADDRESS db2' >>/etc/hosts");
         around.names.put("db2", "127.0.1.1");
-        assertFound("raft.partner_addrs: db2 leads to this machine itself");
+        assertFound("raft.partner_addrs: db2 resolves to this machine");
     }
 
     @Test
@@ -174,8 +174,8 @@ class NodeCheckTest {
         assertFound(DATA + " holds files that are not PostgreSQL's; type: mv " + DATA + " " + DATA + ".old");
         around.content = new Machine.Content(false, OptionalInt.of(15));
         around.postmaster = OptionalLong.of(7);
-        assertFound("a PostgreSQL runs in " + DATA + " (process 7), and the agent would go on with it; to end it type: runuser -u postgres -- pg_ctl",
-                DATA + " holds data of PostgreSQL 15, and the programs are of 17 (postgresql.bin_dir); type: apt-get install postgresql-15");
+        assertFound("PostgreSQL is running in " + DATA + " (process 7), and the agent would adopt it; to stop it type: runuser -u postgres -- pg_ctl",
+                DATA + " holds data of PostgreSQL 15, and the binaries are version 17 (postgresql.bin_dir); type: apt-get install postgresql-15");
     }
 
     @Test
@@ -185,8 +185,8 @@ class NodeCheckTest {
         around.postgres = OptionalInt.empty();
         around.ofRoot.add(FILE);
         around.missing.add(FILE.resolveSibling("node.key"));
-        assertFound(FILE + " can be read by root alone, and the agent runs as postgres; type: chown -R postgres: /etc/matriarch",
-                "/etc/matriarch/node.key is not there",
+        assertFound(FILE + " can be read only by root, and the agent runs as postgres; type: chown -R postgres: /etc/matriarch",
+                "/etc/matriarch/node.key does not exist",
                 "no PostgreSQL of version 13 or newer is in /usr/lib/postgresql/17/bin (postgresql.bin_dir); type: apt-get install postgresql",
                 "postgresql.data_dir: 100 MiB are left for " + DATA + ", and 1024 are needed", "the clock of this machine is not synchronized");
     }
@@ -210,7 +210,7 @@ class NodeCheckTest {
         Path credential = Path.of("/run/credentials/matriarch-witness.service/raft.key");
         around.ofRoot.add(key);
         around.missing.add(credential);
-        assertEquals(List.of(key + " can be read by root alone, and the agent runs as postgres; type: chown -R postgres: /etc/matriarch"), ofWitness(yaml));
+        assertEquals(List.of(key + " can be read only by root, and the agent runs as postgres; type: chown -R postgres: /etc/matriarch"), ofWitness(yaml));
         assertEquals(List.of(), ofWitness(yaml.replace(key.toString(), credential.toString())));
     }
 

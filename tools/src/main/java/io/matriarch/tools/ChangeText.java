@@ -26,7 +26,7 @@ record ChangeText(ChangeReport report) {
         int voters = footing.voters().size();
         return voters + (voters == 1 ? " voter (" : " voters (") + names(footing.voters()) + "), quorum " + footing.quorum()
                 + ", tolerates the loss of " + Math.max(0, footing.mayFail())
-                + (footing.silent().isEmpty() ? "" : "; silent: " + names(footing.silent()))
+                + (footing.silent().isEmpty() ? "" : "; unreachable: " + names(footing.silent()))
                 + (footing.listeners().isEmpty() ? "" : "; listeners: " + names(footing.listeners()));
     }
 

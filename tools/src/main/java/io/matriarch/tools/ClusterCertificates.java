@@ -38,8 +38,8 @@ final class ClusterCertificates {
         closed(directory);
         try (Stream<Path> files = Files.list(directory)) {
             if (files.findAny().isPresent()) {
-                throw new CtlError(directory + " is not empty, and nothing is overwritten. Name another directory, or make single"
-                        + " certificates anew with: matriarch tls issue");
+                throw new CtlError(directory + " is not empty, and nothing is overwritten. Choose another directory, or reissue individual certificates with:"
+                        + " matriarch tls issue");
             }
         }
         return new ClusterCertificates(directory,
@@ -100,15 +100,14 @@ final class ClusterCertificates {
     /** What to do with the files. */
     static String instructions(String at) {
         String own = "  certfile: " + at + "/node.crt\n  keyfile: " + at + "/node.key\n";
-        return "\nCopy the directory of each node to " + at + " on that node, owned by the user of the agent. Keep ca.key and"
-                + " raft-ca.key\noff the nodes: who has them can make certificates. In the YAML of every node, the same everywhere, add to the\n"
-                + "sections that are there already (a section that stands twice counts once):\n\n"
-                + "raft:\n  certfile: " + at + "/raft.crt\n  keyfile: " + at + "/raft.key\n  cafile: " + at + "/raft-ca.crt\n"
+        return "\nCopy the directory of each node to " + at + " on that node, owned by the user of the agent. Keep ca.key and raft-ca.key\noff the nodes: they"
+                + " can issue certificates. On every node, add these keys to the\nexisting sections of the YAML file (if a section occurs twice, only the last"
+                + " one takes effect):\n\nraft:\n  certfile: " + at + "/raft.crt\n  keyfile: " + at + "/raft.key\n  cafile: " + at + "/raft-ca.crt\n"
                 + "restapi:\n" + own + "  cafile: " + at + "/ca.crt\n  verify_client: optional   # health checks need no certificate, changes do\n"
                 + "ctl:\n" + own + "  cacert: " + at + "/ca.crt\n"
-                + "etcd_adapter:\n" + own + "  cafile: " + at + "/ca.crt\n  verify_client: optional   # reading needs no certificate, writing does\n\n"
-                + "Peers with and without TLS do not understand each other: stop all agents, change the files, start all.\n"
-                + "etcd's clients: etcdctl --cacert users/ca.crt --cert users/root.crt --key users/root.key. Before certificates end, run"
-                + " tls issue\nand replace the files: they are taken without a restart.\n";
+                + "etcd_adapter:\n" + own + "  cafile: " + at + "/ca.crt\n  verify_client: optional   # reading needs no certificate, writing does\n\nPeers"
+                + " with and without TLS cannot communicate: stop all agents, change the files, start all.\netcd's clients: etcdctl --cacert users/ca.crt"
+                + " --cert users/root.crt --key users/root.key. Before certificates expire, run tls issue\nand replace the files: they are reloaded without a"
+                + " restart.\n";
     }
 }

@@ -112,8 +112,8 @@ public final class ConfigDraft {
     private static String trusted(RunningServer server) {
         List<String> open = TrustedLogins.among(lines(server.files().getOrDefault("pg_hba", "")),
                 Set.of(server.user(), server.replicationUser().orElse("replicator")));
-        return open.isEmpty() ? "" : "# Of the running server: these lines of pg_hba let anybody who can connect that way be superuser or a member, without\n"
-                + "# a password. Give the users passwords, then write scram-sha-256 in place of trust, or peer after local.\n#   "
+        return open.isEmpty() ? "" : "# These pg_hba lines of the running server let any matching client connect as the superuser or a member without\n# a"
+                + " password. Give the users passwords, then write scram-sha-256 in place of trust, or peer after local.\n#   "
                 + String.join("\n#   ", open) + "\n\n";
     }
 

@@ -72,7 +72,7 @@ final class CtlSession implements AutoCloseable {
         Map<String, Object> all = new TreeMap<>(facts);
         all.putAll(Map.of("by", operator.user(), "from", operator.host()));
         if (!CommandJournal.append(store.replicated(), keys(), new JournalEvent(root.context().clock().instant(), CommandJournal.NAME, action, text, all))) {
-            warn("The change is made, and may be missing in the journal: the store has not confirmed the event");
+            warn("The change is made, but may be missing from the journal: the store has not confirmed the event");
         }
     }
 

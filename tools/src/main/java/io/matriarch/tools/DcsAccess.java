@@ -22,8 +22,8 @@ final class DcsAccess implements ClusterAccess {
 
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final Duration TO_REMARK = Duration.ofSeconds(1);
-    private static final String ADVICE = "A majority of these agents must run and reach each other: check that they run, that"
-            + " 'raft.self_addr' and 'raft.partner_addrs' are right, and that no firewall is between";
+    private static final String ADVICE = "A majority of these agents must run and reach each other: check that they run, that 'raft.self_addr' and"
+            + " 'raft.partner_addrs' are right, and that no firewall blocks them";
 
     private final ReplicatedStore store;
     private final StoreDcs dcs;

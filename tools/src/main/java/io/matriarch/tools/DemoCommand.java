@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 
 /** {@code demo}: a whole cluster on this machine, its faults, and what a writer went through. */
 @Command(name = "demo", sortOptions = false,
-        description = "Start three agents with real PostgreSQL on this machine and put them through a drill.",
+        description = "Run a three-node cluster on this machine and test its failover.",
         footer = "%nExample: ${COMMAND-FULL-NAME} --keep")
 final class DemoCommand implements Callable<Integer> {
 
@@ -36,10 +36,10 @@ final class DemoCommand implements Callable<Integer> {
     @Option(names = "--keep", description = "Leave the cluster up after the drill, until Ctrl-C.")
     private boolean keep;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Where to put everything; kept afterwards. Default: a temporary directory.")
+    @Option(names = "--dir", paramLabel = "DIR", description = "Directory for the files of the run; kept afterwards. Default: a temporary directory.")
     private Optional<Path> dir = Optional.empty();
 
-    @Option(names = "--bin-dir", paramLabel = "DIR", description = "Where PostgreSQL's programs are. Default: the newest one found.")
+    @Option(names = "--bin-dir", paramLabel = "DIR", description = "Directory of the PostgreSQL binaries. Default: the newest installation.")
     private Optional<Path> binDir = Optional.empty();
 
     @Mixin

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code demote-cluster}: makes a cluster follow another one. */
-@Command(name = "demote-cluster", description = "Make a cluster follow another one.", sortOptions = false,
+@Command(name = "demote-cluster", description = "Convert a cluster to a standby cluster.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} main --host 198.51.100.7 --port 5432")
 final class DemoteClusterCommand implements Callable<Integer> {
 
@@ -20,16 +20,16 @@ final class DemoteClusterCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
 
-    @Option(names = "--host", paramLabel = "HOST", description = "Where the other cluster's primary is; several by commas.")
+    @Option(names = "--host", paramLabel = "HOST", description = "Host of the remote primary; separate several hosts with commas.")
     private Optional<String> host;
 
     @Option(names = "--port", paramLabel = "PORT", description = "Its port.")
     private Optional<Integer> port;
 
-    @Option(names = "--restore-command", paramLabel = "COMMAND", description = "Fetches the log from an archive.")
+    @Option(names = "--restore-command", paramLabel = "COMMAND", description = "Command that restores WAL from an archive.")
     private Optional<String> restoreCommand;
 
-    @Option(names = "--primary-slot-name", paramLabel = "NAME", description = "The slot to use there.")
+    @Option(names = "--primary-slot-name", paramLabel = "NAME", description = "Replication slot to use on the remote primary.")
     private Optional<String> slot;
 
     @Option(names = "--force", description = "Do not ask.")

@@ -12,7 +12,7 @@ import picocli.CommandLine.TypeConversionException;
 final class DrainOption {
 
     @Option(names = "--drain", paramLabel = "SECONDS", converter = Converter.class,
-            description = "How long running transactions may take while routers hold new connections; 2 by default.")
+            description = "Time that open transactions get to finish while routers hold new connections; 2 by default.")
     private Optional<Duration> time = Optional.empty();
 
     Optional<Duration> time() {

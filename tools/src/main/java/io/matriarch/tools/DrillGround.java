@@ -56,7 +56,7 @@ final class DrillGround implements AutoCloseable {
         account.dropTo().ifPresent(user -> narrator.say("PostgreSQL refuses to run as root, so agents and servers run as user "
                 + user));
         Path place = directory(account, dir);
-        narrator.say("Everything of this run is in " + place);
+        narrator.say("The files of this run are in " + place);
         return new DrillGround(narrator, programs, account, place, dir.isPresent());
     }
 
@@ -146,7 +146,7 @@ final class DrillGround implements AutoCloseable {
                 }
                 Files.delete(dir);
             }
-            throw new DrillException("found no directory the servers may use; give one with --dir");
+            throw new DrillException("no directory is accessible to the servers; specify one with --dir");
         } catch (IOException e) {
             throw new DrillException("cannot create a directory: " + e.getMessage(), e);
         }

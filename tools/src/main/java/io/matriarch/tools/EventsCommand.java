@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code events}: what the members decided and operators did. */
-@Command(name = "events", description = "Show what the members decided and what operators did, oldest first.", sortOptions = false,
+@Command(name = "events", description = "Show the decisions of members and the actions of operators, oldest first.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} --follow")
 final class EventsCommand implements Runnable {
 
@@ -32,10 +32,10 @@ final class EventsCommand implements Runnable {
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster = Optional.empty();
 
-    @Option(names = "--follow", description = "Go on with new events until interrupted.")
+    @Option(names = "--follow", description = "Keep printing new events until interrupted.")
     private boolean follow;
 
-    @Option(names = {"-n", "--limit"}, paramLabel = "N", description = "Begin with the last N events alone.")
+    @Option(names = {"-n", "--limit"}, paramLabel = "N", description = "Begin with only the last N events.")
     private Optional<Integer> limit = Optional.empty();
 
     @Option(names = {"--format", "-f"}, paramLabel = "FORMAT", converter = OutputFormat.Converter.class, defaultValue = "pretty",

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code flush}: takes back what was scheduled. */
-@Command(name = "flush", description = "Take back a scheduled restart or switchover.", sortOptions = false,
+@Command(name = "flush", description = "Cancel a scheduled restart or switchover.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} main switchover")
 final class FlushCommand implements Runnable {
 
@@ -22,7 +22,7 @@ final class FlushCommand implements Runnable {
     @Parameters(index = "0", paramLabel = "CLUSTER_NAME")
     private String cluster;
 
-    @Parameters(index = "1..*", arity = "1..*", paramLabel = "{restart|switchover}", description = "What to take back; members may be named before it.")
+    @Parameters(index = "1..*", arity = "1..*", paramLabel = "{restart|switchover}", description = "What to cancel; member names may precede it.")
     private List<String> words;
 
     @Option(names = {"--role", "-r"}, paramLabel = "ROLE", converter = MemberRole.Converter.class, defaultValue = "any",
@@ -94,7 +94,7 @@ final class FlushCommand implements Runnable {
         }
         terminal.line(session.stamp() + " Could not find any accessible member of cluster " + session.cluster());
         if (!session.store().clearFailover(pending.get().modified()).isApplied()) {
-            throw new CtlError("the scheduled switchover was changed by somebody else meanwhile, or the store did not answer");
+            throw new CtlError("the scheduled switchover was changed concurrently, or the store did not answer");
         }
         session.note("cancel switchover", "cancel switchover: removed from the store, since no member answered", Map.of());
     }

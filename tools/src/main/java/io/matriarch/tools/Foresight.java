@@ -49,7 +49,7 @@ final class Foresight implements PlanBench.Predictor {
 
     private static PlanBench.Prediction prediction(List<MemberName> leaders, Optional<Duration> withoutWrites) {
         Set<String> names = leaders.stream().map(MemberName::value).collect(Collectors.toCollection(java.util.TreeSet::new));
-        return new PlanBench.Prediction(names, withoutWrites.orElseThrow(() -> new DrillException("nobody could take over")).toMillis() / 1e3);
+        return new PlanBench.Prediction(names, withoutWrites.orElseThrow(() -> new DrillException("no member could take over")).toMillis() / 1e3);
     }
 
     /** Asks with what the store and the members say now. */

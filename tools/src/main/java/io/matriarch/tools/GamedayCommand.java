@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 
 /** {@code gameday}: the drill again and again, as a benchmark. */
 @Command(name = "gameday", sortOptions = false,
-        description = "Repeat the drill on new clusters; print median and maximum of what is measured.",
+        description = "Measure failover repeatedly on new clusters on this machine.",
         footer = "%nExample: ${COMMAND-FULL-NAME} --rounds 3 --mode sync")
 final class GamedayCommand implements Callable<Integer> {
 
@@ -33,7 +33,7 @@ final class GamedayCommand implements Callable<Integer> {
 
     private final MatriarchCommand root;
 
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "How many times; 5 by default.")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "Number of rounds; 5 by default.")
     private int rounds;
 
     @Option(names = "--mode", paramLabel = "MODE", defaultValue = "QUORUM",
@@ -41,7 +41,7 @@ final class GamedayCommand implements Callable<Integer> {
     private Replication mode;
 
     @Option(names = "--raft-leader-kills", paramLabel = "N", defaultValue = "0",
-            description = "After the rounds: how often the Raft leader dies on one more cluster; 0 by default.")
+            description = "After the rounds: how many times to kill the Raft leader of an additional cluster; 0 by default.")
     private int raftLeaderKills;
 
     @Option(names = "--haproxy", paramLabel = "N", defaultValue = "0",
@@ -53,17 +53,17 @@ final class GamedayCommand implements Callable<Integer> {
     private boolean namespaces;
 
     @Option(names = "--idle", paramLabel = "SECONDS", defaultValue = "20",
-            description = "How long to look at idle agents in each round, 0 for not at all; 20 by default.")
+            description = "Time to measure idle agents in each round, 0 to skip; 20 by default.")
     private int idleSeconds;
 
     @Option(names = "--settle", paramLabel = "SECONDS", defaultValue = "60",
-            description = "How long agents come to rest before that, while Java still compiles what runs often; 60 by default.")
+            description = "Time to wait before that for JIT compilation to finish; 60 by default.")
     private int settleSeconds;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Where to put everything; kept afterwards. Default: a temporary directory.")
+    @Option(names = "--dir", paramLabel = "DIR", description = "Directory for the files of the run; kept afterwards. Default: a temporary directory.")
     private Optional<Path> dir = Optional.empty();
 
-    @Option(names = "--bin-dir", paramLabel = "DIR", description = "Where PostgreSQL's programs are. Default: the newest one found.")
+    @Option(names = "--bin-dir", paramLabel = "DIR", description = "Directory of the PostgreSQL binaries. Default: the newest installation.")
     private Optional<Path> binDir = Optional.empty();
 
     @Mixin

@@ -13,6 +13,6 @@ final class GroupOption {
 
     @Option(names = "--group", paramLabel = "N", hidden = true)
     void group(int number) {
-        throw new ParameterException(spec.commandLine(), "--group " + number + ": clusters of Citus are not supported");
+        throw new ParameterException(spec.commandLine(), "--group " + number + ": Citus clusters are not supported");
     }
 }

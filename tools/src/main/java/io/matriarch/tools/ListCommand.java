@@ -17,7 +17,7 @@ final class ListCommand implements Runnable {
             description = "Clusters; by default the 'scope' of the configuration.")
     private List<String> clusters = List.of();
 
-    @Option(names = {"-e", "--extended"}, description = "Show columns that are empty everywhere, too.")
+    @Option(names = {"-e", "--extended"}, description = "Also show empty columns.")
     private boolean extended;
 
     @Option(names = {"-t", "--timestamp"}, description = "Print the time first.")

@@ -60,7 +60,7 @@ final class LiveRollPorts implements RollPorts {
     /** Adds the consensus group to what the members have said. */
     RollState state(PlanGround ground) {
         return new RollState(ground, session.store().replicated() instanceof RemoteStore peers ? Optional.of(peers.groupStatus(PATIENCE)
-                .orElseThrow(() -> new CtlError("no peer of the consensus group answers. See: matriarch raft status"))) : Optional.empty());
+                .orElseThrow(() -> new CtlError("no peer of the Raft group answers. See: matriarch raft status"))) : Optional.empty());
     }
 
     @Override
@@ -85,7 +85,7 @@ final class LiveRollPorts implements RollPorts {
         try {
             MemberApi.Reply reply = session.api().send("POST", url, path, draining);
             if (reply.status() == BAD_REQUEST && drain.time().isPresent() && reply.text().endsWith(DrainTime.FIELD)) {
-                say("  the agent of " + member.name() + " is too old for --drain, and goes without it");
+                say("  the agent of " + member.name() + " is too old for --drain, so it does not drain");
                 reply = session.api().send("POST", url, path, body);
             }
             if (reply.status() != OK) {
@@ -132,7 +132,7 @@ final class LiveRollPorts implements RollPorts {
         Signals.onInterrupt(() -> {
             stopRequested.set(true);
             Interrupts.abort(session.terminal());
-            session.terminal().warning("\nStopping after the present step. Ctrl-C again leaves at once, while the step goes on.");
+            session.terminal().warning("\nStopping after the current step. Press Ctrl-C again to exit immediately; the step keeps running.");
         });
     }
 

@@ -115,7 +115,7 @@ final class LocalMachine implements Machine {
         try {
             return Files.getFileStore(there).getUsableSpace();
         } catch (IOException e) {
-            throw new CtlError("cannot see how much room there is for " + path + ": " + e.getMessage());
+            throw new CtlError("cannot determine the free space for " + path + ": " + e.getMessage());
         }
     }
 

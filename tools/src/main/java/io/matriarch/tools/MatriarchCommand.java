@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "matriarch", description = "High availability for PostgreSQL with embedded consensus.",
         synopsisSubcommandLabel = "COMMAND", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} list", exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:Success.", "1:Failure, or a question that was not answered with yes.", "2:Wrong usage."})
+        exitCodeList = {"0:Success.", "1:Failure, or a prompt was not confirmed.", "2:Wrong usage."})
 public final class MatriarchCommand implements Runnable {
 
     private static final Map<String, Function<MatriarchCommand, Object>> COMMANDS = commands();
@@ -46,13 +46,13 @@ public final class MatriarchCommand implements Runnable {
     private CommandSpec spec;
 
     @Option(names = {"-c", "--config-file"}, paramLabel = "FILE",
-            description = {"Configuration file: that of an agent, or one with 'scope' and 'raft' alone.",
+            description = {"Configuration file: an agent's file, or a file with only 'scope' and 'raft'.",
                 "Default: $PATRONICTL_CONFIG_FILE, $MATRIARCH_CONFIG_FILE,",
                 "~/.config/patroni/patronictl.yaml, /etc/matriarch/matriarch.yml"})
     private Optional<Path> configFile = Optional.empty();
 
     @Option(names = {"-d", "--dcs", "--dcs-url"}, paramLabel = "URL",
-            description = "etcd3://HOST:PORT[/NAMESPACE]: use this etcd, or this etcd adapter, whatever the configuration says.")
+            description = "etcd3://HOST:PORT[/NAMESPACE]: use this etcd, or etcd adapter instead of the configured store.")
     private Optional<String> dcsUrl = Optional.empty();
 
     @Option(names = {"-k", "--insecure"}, description = "Do not verify the certificates of REST APIs.")
@@ -90,6 +90,7 @@ public final class MatriarchCommand implements Runnable {
         } else if (verb.filter(OF_THE_PROCESS::contains).isEmpty()) {
             COMMANDS.forEach((name, make) -> line.addSubcommand(name, make.apply(root)));
         }
+        CommandGroups.install(line);
         line.setOut(context.terminal().out());
         line.setErr(context.terminal().err());
         line.setExpandAtFiles(false);

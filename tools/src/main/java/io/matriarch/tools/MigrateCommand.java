@@ -37,24 +37,24 @@ import picocli.CommandLine.Spec;
 
 /** {@code migrate}: from Patroni on an external etcd to the embedded group, and back. */
 @Command(name = "migrate", synopsisSubcommandLabel = "COMMAND", sortOptions = false, description = {
-    "Move a live cluster from Patroni (or agents) on etcd to agents with the",
-    "embedded group. PostgreSQL keeps running and takes writes.",
+    "Migrate a running cluster from Patroni and etcd, or back.",
+    "PostgreSQL keeps accepting writes. Agents that use etcd can be migrated too.",
     "",
     "On every host write the new configuration (the old one with 'raft' in place",
     "of 'etcd3') and start a waiting peer with it: matriarch witness FILE, or",
     "systemctl start matriarch-waiting. The peers form the new group; nothing else",
     "changes. Then on one host:",
-    "  matriarch -c NEW migrate plan --from OLD      looks, and changes nothing",
-    "  matriarch -c NEW migrate run --from OLD       does it, or goes on with it",
-    "  matriarch -c NEW migrate rollback --from OLD  goes back, at any step and after",
+    "  matriarch -c NEW migrate plan --from OLD      checks; changes nothing",
+    "  matriarch -c NEW migrate run --from OLD       migrates, or resumes",
+    "  matriarch -c NEW migrate rollback --from OLD  reverts, even after the end",
     "",
     "'run' pauses the cluster and copies the keys. Then for each member, the primary",
     "first: Patroni is stopped, then the waiting peer, and the agent is started on",
-    "the same data directory and adopts the running server. At last the pause ends.",
+    "the same data directory and adopts the running server. Finally it resumes.",
     "'rollback' stops the agent of each member, the primary first, and has Patroni",
-    "and the waiting peer started again. Without commands for that they say what to",
-    "do on which host, and wait until it is done. What was interrupted is gone on",
-    "with by the same command."},
+    "and the waiting peer started again. Without --stop-command and --start-command,",
+    "both print what to do on which host and wait until it is done. To resume after",
+    "an interruption, repeat the command."},
         footer = "%nExample: ${COMMAND-FULL-NAME} plan --from /etc/patroni/config.yml")
 final class MigrateCommand implements Runnable {
 
@@ -82,15 +82,16 @@ final class MigrateCommand implements Runnable {
     static final class FromOption {
 
         @Option(names = "--from", required = true, paramLabel = "FILE",
-                description = "The old configuration of a member: Patroni's, with its section etcd3.")
+                description = "The old configuration of a member: Patroni's, with its etcd3 section.")
         private Path file;
     }
 
     /** How agents are stopped and started. */
     static final class HowOptions {
 
-        @Option(names = "--stop-command", paramLabel = "CMD", description = {"Run by sh to stop the agent of a member: Patroni for"
-            + " 'run', ours for 'rollback'.", "$1 is the name of the member, $2 its host. Example: ssh $2 systemctl stop patroni"})
+        @Option(names = "--stop-command", paramLabel = "CMD",
+                description = {"Run by sh to stop the agent of a member: Patroni for 'run', Matriarch for 'rollback'.",
+                        "$1 is the name of the member, $2 its host. Example: ssh $2 systemctl stop patroni"})
         private Optional<String> stop = Optional.empty();
 
         @Option(names = "--start-command", paramLabel = "CMD", description = {"Run by sh to start the other agent there. Example for 'run':",
@@ -101,19 +102,19 @@ final class MigrateCommand implements Runnable {
         private int patience;
     }
 
-    @Command(name = "plan", description = "Look whether the cluster can be moved; change nothing. Exit code 1 when it cannot.", sortOptions = false,
+    @Command(name = "plan", description = "Check whether the cluster can be migrated; change nothing. Exit code 1 if it cannot.", sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME} --from /etc/patroni/config.yml")
     int plan(@Mixin HelpOption planHelp, @Mixin FromOption from) {
         return with(from, new HowOptions(), session -> {
             List<Check> all = session.checks();
             all.forEach(check -> root.context().terminal().line(check.line()));
             long bad = all.stream().filter(check -> check.verdict() == Check.Verdict.BAD).count();
-            root.context().terminal().line(bad == 0 ? "The cluster can be moved." : "Not yet: " + bad + " of " + all.size() + " checks are bad.");
+            root.context().terminal().line(bad == 0 ? "The cluster can be moved." : "Not yet: " + bad + " of " + all.size() + " checks failed.");
             return bad == 0 ? 0 : 1;
         });
     }
 
-    @Command(name = "run", description = "Move the cluster, or go on with it.", sortOptions = false,
+    @Command(name = "run", description = "Migrate the cluster, or resume an interrupted migration.", sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME} --from /etc/patroni/config.yml")
     int migrate(@Mixin HelpOption runHelp, @Mixin FromOption from, @Mixin HowOptions how) {
         return with(from, how, session -> {
@@ -122,7 +123,7 @@ final class MigrateCommand implements Runnable {
         });
     }
 
-    @Command(name = "rollback", description = "Move the cluster back, from whatever step it has come to.", sortOptions = false,
+    @Command(name = "rollback", description = "Roll back the migration from any step.", sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME} --from /etc/patroni/config.yml")
     int rollback(@Mixin HelpOption backHelp, @Mixin FromOption from, @Mixin HowOptions how) {
         return with(from, how, session -> {
@@ -134,8 +135,8 @@ final class MigrateCommand implements Runnable {
     private int with(FromOption from, HowOptions how, Function<Session, Integer> work) {
         ClientConfig fresh = root.config();
         ClientConfig old = old(from.file);
-        RaftConfig raft = fresh.raft().orElseThrow(() -> new CtlError("the configuration given with -c has no section raft; give the new one"));
-        EtcdConfig etcd = old.etcd().orElseThrow(() -> new CtlError(from.file + " has no section etcd3; give the old configuration"));
+        RaftConfig raft = fresh.raft().orElseThrow(() -> new CtlError("the configuration given with -c has no raft section; specify the new configuration"));
+        EtcdConfig etcd = old.etcd().orElseThrow(() -> new CtlError(from.file + " has no etcd3 section; specify the old configuration"));
         String scope = fresh.scope().orElseThrow(UsageError::noCluster);
         Terminal terminal = root.context().terminal();
         Patience patience = new Patience(Duration.ofSeconds(how.patience), terminal::line, System::nanoTime, MigrateCommand::pause);

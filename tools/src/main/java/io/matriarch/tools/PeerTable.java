@@ -70,7 +70,7 @@ record PeerTable(GroupStatus status) {
                         : answering == quorum ? "none of them may fail" : answering - quorum + " more may fail").append('\n');
         list(out, "Listeners:   ", p -> p.part() == Part.LISTENER);
         list(out, "Expected:    ", PeerTable::isExpected);
-        list(out, "Away:        ", p -> p.role() == Role.UNREACHABLE && !isExpected(p));
+        list(out, "Unreachable: ", p -> p.role() == Role.UNREACHABLE && !isExpected(p));
         list(out, "Outside:     ", p -> p.part() == Part.OUTSIDE);
         if (!status.explanation().isEmpty()) {
             out.append(status.explanation()).append('\n');

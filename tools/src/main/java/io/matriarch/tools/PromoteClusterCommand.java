@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code promote-cluster}: makes a cluster that follows another one stand on its own. */
-@Command(name = "promote-cluster", description = "Make a cluster that follows another one stand on its own.", sortOptions = false,
+@Command(name = "promote-cluster", description = "Promote a standby cluster to a primary cluster.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} main")
 final class PromoteClusterCommand implements Callable<Integer> {
 

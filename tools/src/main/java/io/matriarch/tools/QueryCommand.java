@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code query}: asks the PostgreSQL of a member. */
-@Command(name = "query", description = "Query the PostgreSQL of a member.", sortOptions = false,
+@Command(name = "query", description = "Run a query on a member.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} --command 'SELECT pg_is_in_recovery()'")
 final class QueryCommand implements Runnable {
 
@@ -27,7 +27,7 @@ final class QueryCommand implements Runnable {
     @Option(names = {"-c", "--command"}, paramLabel = "SQL", description = "What to ask.")
     private Optional<String> command;
 
-    @Option(names = {"-f", "--file"}, paramLabel = "FILE", description = "A file with what to ask, - for standard input.")
+    @Option(names = {"-f", "--file"}, paramLabel = "FILE", description = "A file with the query, - for standard input.")
     private Optional<String> file;
 
     @Option(names = {"-d", "--dbname"}, paramLabel = "NAME", description = "The database.")
@@ -36,7 +36,7 @@ final class QueryCommand implements Runnable {
     @Option(names = {"-U", "--username"}, paramLabel = "NAME", description = "The user.")
     private Optional<String> user;
 
-    @Option(names = "--password", description = "Ask for the password.")
+    @Option(names = "--password", description = "Prompt for the password.")
     private boolean password;
 
     @Option(names = {"--role", "-r"}, paramLabel = "ROLE", converter = MemberRole.Converter.class,

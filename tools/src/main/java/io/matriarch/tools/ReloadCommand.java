@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code reload}: has members read their configuration files anew. */
-@Command(name = "reload", description = "Have members read their configuration anew.", sortOptions = false,
+@Command(name = "reload", description = "Reload the configuration of members.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} main")
 final class ReloadCommand implements Runnable {
 

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code remove}: deletes everything that the store knows of a cluster. */
-@Command(name = "remove", description = "Delete everything that the store knows of a cluster.", sortOptions = false,
+@Command(name = "remove", description = "Remove all keys of a cluster from the store.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} main")
 final class RemoveCommand implements Callable<Integer> {
 
@@ -66,7 +66,7 @@ final class RemoveCommand implements Callable<Integer> {
             }
             WriteResult removed = session.store().remove();
             if (!removed.isApplied()) {
-                throw new CtlError("it is not known whether the cluster was removed; look with 'list'");
+                throw new CtlError("it is not known whether the cluster was removed; check with 'list'");
             }
             session.store().remark().filter(next -> !remark.equals(Optional.of(next))).ifPresent(terminal::line);
             return 0;

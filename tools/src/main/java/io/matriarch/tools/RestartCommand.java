@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code restart}: restarts the PostgreSQL of members, now or later. */
-@Command(name = "restart", description = "Restart the PostgreSQL of members.", sortOptions = false,
+@Command(name = "restart", description = "Restart PostgreSQL on members.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} main node2 --pending")
 final class RestartCommand implements Callable<Integer> {
 
@@ -47,19 +47,19 @@ final class RestartCommand implements Callable<Integer> {
             description = "Only members of this role: leader, primary, standby-leader, replica, standby or any.")
     private MemberRole role;
 
-    @Option(names = "--any", description = "A single one of them, whichever.")
+    @Option(names = "--any", description = "Restart only one of them, chosen arbitrarily.")
     private boolean any;
 
     @Option(names = "--scheduled", paramLabel = "TIME", description = "When, for example 2026-11-20T04:00; or now.")
     private Optional<String> scheduled;
 
-    @Option(names = "--pg-version", paramLabel = "VERSION", description = "Only where PostgreSQL is older than this, for example 9.5.2.")
+    @Option(names = "--pg-version", paramLabel = "VERSION", description = "Only if PostgreSQL is older than this, for example 9.5.2.")
     private Optional<String> version;
 
-    @Option(names = "--pending", description = "Only where a parameter waits for a restart.")
+    @Option(names = "--pending", description = "Only members with a pending restart.")
     private boolean pending;
 
-    @Option(names = "--timeout", paramLabel = "TIME", description = "Give up, and fail over if need be, when a start takes longer.")
+    @Option(names = "--timeout", paramLabel = "TIME", description = "Give up, and fail over if necessary, if the start takes longer than this.")
     private Optional<String> timeout;
 
     @Option(names = "--force", description = "Do not ask.")

@@ -16,7 +16,7 @@ final class ResumeCommand implements Runnable {
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
 
-    @Option(names = "--wait", description = "Wait until every member has noticed.")
+    @Option(names = "--wait", description = "Wait until every member has applied the change.")
     private boolean wait;
 
     @Mixin

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
     "Restart, update or reboot all members, one at a time.",
     "",
     "Replicas come first, then one switchover, then the former primary. The cluster",
-    "has to be healthy before each step. Ctrl-C stops after the present step, and",
-    "the same command goes on from there, on any machine."},
+    "has to be healthy before each step. Ctrl-C stops after the current step, and",
+    "the same command resumes from there, on any machine."},
         footer = "%nExample: ${COMMAND-FULL-NAME} restart --plan")
 final class RollCommand implements Runnable {
 
@@ -45,13 +45,13 @@ final class RollCommand implements Runnable {
         private Optional<String> cluster = Optional.empty();
 
         @Option(names = "--timeout", paramLabel = "TIME", defaultValue = "15min",
-                description = "Stop when a member is not back, or the command has not ended, after this time; ${DEFAULT-VALUE} by default.")
+                description = "Stop if a member is not back, or the command has not exited, after this time; ${DEFAULT-VALUE} by default.")
         private String timeout;
 
         @Mixin
         private DrainOption drain;
 
-        @Option(names = "--force", description = "Do not ask. What is unsafe is still refused.")
+        @Option(names = "--force", description = "Do not prompt. Unsafe steps are still refused.")
         private boolean force;
 
         @ArgGroup(exclusive = false)
@@ -71,7 +71,7 @@ final class RollCommand implements Runnable {
         throw new UsageError("Missing command: restart, postgres, reboot or cancel.");
     }
 
-    @Command(name = "restart", description = "Restart PostgreSQL where a parameter waits for it.", sortOptions = false,
+    @Command(name = "restart", description = "Restart PostgreSQL on members with a pending restart.", sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME} --plan")
     int restart(@Option(names = "--all", description = "Also members without a pending restart.") boolean all, @Mixin RollOptions options) {
         return roll(new RollOrder(RollOrder.Kind.RESTART, all, false, 0, options.timeout()), Optional.empty(), options);
@@ -79,7 +79,7 @@ final class RollCommand implements Runnable {
 
     @Command(name = "postgres", description = "Install a minor version of PostgreSQL, and restart with it.", sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME} --pg-version 17.6 --command \\%n  'ssh \"root@$MATRIARCH_ROLL_HOST\" apt-get -y install postgresql-17'")
-    int postgres(@Option(names = "--command", paramLabel = "CMD", description = "Installs the programs; leave it out when they are installed." + SHELL)
+    int postgres(@Option(names = "--command", paramLabel = "CMD", description = "Installs the binaries; omit it if they are already installed." + SHELL)
                  Optional<String> command,
                  @Option(names = "--pg-version", paramLabel = "VERSION",
                          description = "Skip members that run at least this version, and stop when one comes back with an older one.")

@@ -45,7 +45,7 @@ record RunningServer(String user, Optional<String> replicationUser, String binDi
         String said = new String(psql.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         try {
             if (psql.waitFor() != 0) {
-                throw new IOException("the running server cannot be asked, which takes a superuser: " + said);
+                throw new IOException("the running server cannot be queried (this needs a superuser): " + said);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -59,7 +59,7 @@ record RunningServer(String user, Optional<String> replicationUser, String binDi
         try {
             all = (Map<?, ?>) JsonText.read(json);
         } catch (IOException e) {
-            throw new CtlError("the running server tells its settings in no JSON: " + e.getMessage());
+            throw new CtlError("the running server did not return its settings as JSON: " + e.getMessage());
         }
         Map<String, String> files = new TreeMap<>();
         for (String file : List.of("pg_hba", "pg_ident")) {

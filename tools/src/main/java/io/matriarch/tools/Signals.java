@@ -20,10 +20,10 @@ public final class Signals {
     public static void onHangup(Runnable action) {
         try {
             if (!on("HUP", action)) {
-                LOG.warn("SIGHUP does not reload the configuration: whoever started this process had the signal ignored, as nohup does");
+                LOG.warn("SIGHUP does not reload the configuration: the process was started with the signal ignored, for example by nohup");
             }
         } catch (ReflectiveOperationException e) {
-            LOG.warn("This Java runtime offers no signals: SIGHUP ends the agent instead of reloading ({})",
+            LOG.warn("This Java runtime offers no signals: SIGHUP terminates the agent instead of reloading ({})",
                     e.getMessage());
         }
     }
@@ -33,7 +33,7 @@ public final class Signals {
         try {
             on("USR1", action);
         } catch (ReflectiveOperationException e) {
-            LOG.warn("This Java runtime offers no signals: SIGUSR1 ends the agent without a word to anybody ({})", e.getMessage());
+            LOG.warn("This Java runtime offers no signals: SIGUSR1 terminates the agent without an orderly shutdown ({})", e.getMessage());
         }
     }
 
@@ -42,7 +42,7 @@ public final class Signals {
         try {
             on("INT", action);
         } catch (ReflectiveOperationException e) {
-            LOG.debug("Ctrl-C ends the process without a word", e);
+            LOG.debug("Ctrl-C terminates the process without a message", e);
         }
     }
 

@@ -47,7 +47,7 @@ record StoppedCluster(RaftConfig raft, ClusterKeys keys) {
     }
 
     String remark() {
-        return "No agent answers. This is what the store on this node had last (" + raft.dataDir() + ").";
+        return "No agent answers. This is the last state of the store on this node (" + raft.dataDir() + ").";
     }
 
     /** Notes the removal for the next start here, and tells what is still to happen. */
@@ -60,6 +60,6 @@ record StoppedCluster(RaftConfig raft, ClusterKeys keys) {
         } catch (IOException e) {
             throw new CtlError("cannot write to " + raft.dataDir() + ": " + e + ". Run this as its owner");
         }
-        return "No agent runs, so this is noted: the agent of this node removes it when it starts, before it uses its PostgreSQL.";
+        return "No agent runs, so the removal is recorded: the agent of this node removes it when it starts, before it uses its PostgreSQL.";
     }
 }

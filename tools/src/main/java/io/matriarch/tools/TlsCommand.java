@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code tls}: the certificates of a cluster. */
-@Command(name = "tls", description = "Make the certificates of a cluster.", synopsisSubcommandLabel = "COMMAND", sortOptions = false,
+@Command(name = "tls", description = "Create the certificates of a cluster.", synopsisSubcommandLabel = "COMMAND", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} init --dir certificates")
 final class TlsCommand implements Runnable {
 
@@ -39,7 +39,7 @@ final class TlsCommand implements Runnable {
         throw new ParameterException(spec.commandLine(), "Missing command.");
     }
 
-    @Command(name = "init", description = "Make two authorities (peers; clients), a directory for each node, and etcd's user root.",
+    @Command(name = "init", description = "Create two CAs (for peers and for clients), a directory for each node, and etcd's user root.",
             sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME} --dir certificates --node node1=10.0.0.11 --node node2=10.0.0.12")
     void init(@Mixin HelpOption initHelp,
@@ -49,8 +49,8 @@ final class TlsCommand implements Runnable {
                       description = "A node with the hosts or addresses it is reached at; may be repeated. Default: the peers of the"
                               + " configuration file, each under the name of its host.")
               List<String> nodes,
-              @Option(names = "--days", defaultValue = "365", description = "How long certificates are good for. Default: 365; the"
-                      + " authorities: ten years.") int days,
+              @Option(names = "--days", defaultValue = "365",
+                      description = "Validity of the certificates. Default: 365; the CAs are valid for ten years.") int days,
               @Option(names = "--at", defaultValue = DEPLOYED, paramLabel = "DIR", description = "Where the files of a node will be on"
                       + " that node, for the YAML that is printed. Default: " + DEPLOYED) String deployed) {
         Map<String, List<String>> all = nodes == null ? listed() : NodeOption.parse("--node", nodes);
@@ -69,15 +69,15 @@ final class TlsCommand implements Runnable {
         terminal.print(ClusterCertificates.instructions(deployed));
     }
 
-    @Command(name = "issue", description = "Make certificates of one more node or user, or make them anew before they end.",
+    @Command(name = "issue", description = "Issue certificates for a node or user, or renew them before they expire.",
             sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME} --dir certificates --node node4=10.0.0.14")
     void issue(@Mixin HelpOption issueHelp,
-               @Option(names = "--dir", required = true, paramLabel = "DIR", description = "What tls init has made.") Path directory,
+               @Option(names = "--dir", required = true, paramLabel = "DIR", description = "The directory that tls init created.") Path directory,
                @Option(names = "--node", paramLabel = "NAME=ADDRESS[,ADDRESS]", description = "As with tls init.") List<String> nodes,
                @Option(names = "--user", paramLabel = "NAME", description = "A user of the store: the common name of the certificate.")
                List<String> users,
-               @Option(names = "--days", defaultValue = "365", description = "How long they are good for. Default: 365.") int days) {
+               @Option(names = "--days", defaultValue = "365", description = "Validity of the certificates. Default: 365.") int days) {
         if (nodes == null && users == null) {
             throw new UsageError("Missing option '--node' or '--user'.");
         }

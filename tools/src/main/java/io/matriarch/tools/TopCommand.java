@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code top}: the facts of the console, live in a terminal. */
-@Command(name = "top", description = "Show the state of a cluster live, as the console does. Ends with q or Ctrl-C.", sortOptions = false,
+@Command(name = "top", description = "Show the live state of a cluster. Quit with q or Ctrl-C.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} --once")
 final class TopCommand implements Callable<Integer> {
 
@@ -38,7 +38,7 @@ final class TopCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME", description = "Default: the 'scope' of the configuration.")
     private Optional<String> cluster = Optional.empty();
 
-    @Option(names = "--once", description = "Print the state once, as when the output is no terminal.")
+    @Option(names = "--once", description = "Print the state once, as when the output is not a terminal.")
     private boolean once;
 
     @Mixin

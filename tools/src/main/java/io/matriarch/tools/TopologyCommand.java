@@ -6,7 +6,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code topology}: the members of clusters as a tree of who replicates from whom. */
-@Command(name = "topology", description = "Show who replicates from whom.", sortOptions = false,
+@Command(name = "topology", description = "Show the replication topology.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME}")
 final class TopologyCommand implements Runnable {
 

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code version}: of this command, and of the members of a cluster. */
-@Command(name = "version", description = "Print the version of this command, and those of members.", sortOptions = false,
+@Command(name = "version", description = "Print the versions of this command and of members.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} main")
 final class VersionCommand implements Runnable {
 
@@ -61,7 +61,7 @@ final class VersionCommand implements Runnable {
         try {
             String url = member.record().apiUrl().orElseThrow();
             if (!(YamlText.parse(api.send("GET", url, "patroni", Map.of()).text()) instanceof Map<?, ?> status)) {
-                throw new IOException("it does not tell");
+                throw new IOException("it does not report its version");
             }
             Object agent = status.get("patroni") instanceof Map<?, ?> patroni ? patroni.get("version") : "unknown";
             String server = status.get("server_version") instanceof Number n ? " PostgreSQL " + postgres(n.intValue()) : "";

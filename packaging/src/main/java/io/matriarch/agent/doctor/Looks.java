@@ -45,7 +45,7 @@ final class Looks implements AutoCloseable {
             } catch (TimeoutException e) {
                 unknown.put(name, "no answer within " + patience.toMillis() + " ms");
             } catch (ExecutionException e) {
-                LOG.debug("The doctor cannot look at {}", name, e);
+                LOG.debug("The doctor cannot examine {}", name, e);
                 unknown.put(name, String.valueOf(e.getCause().getMessage()));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -46,7 +46,7 @@ public record AgentLaunch(List<String> command) {
         if (account.canRead(home.get().resolve("lib"))) {
             return launcher(launcherOf(home.get()));
         }
-        narration.accept("That user may not read " + home.get() + ", so it gets a copy of the program");
+        narration.accept("That user may not read " + home.get() + ", so it gets a copy of Matriarch");
         return launcher(launcherOf(copy(home.get(), dir.resolve("program"), account)));
     }
 

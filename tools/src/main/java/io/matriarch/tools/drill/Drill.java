@@ -38,7 +38,7 @@ public final class Drill {
         stage.tell("started " + String.join(", ", cluster.agents().stream().map(LocalAgent::name).toList())
                 + "; the Raft group forms");
         LocalAgent primary = cluster.awaitPrimary(PATIENCE);
-        stage.tell(primary.name() + " founded the cluster and accepts writes");
+        stage.tell(primary.name() + " bootstrapped the cluster and accepts writes");
         cluster.awaitStreaming(stage.replicas(), PATIENCE);
         double seconds = (System.nanoTime() - began) / NANOS;
         stage.tell(String.join(" and ", primary.sql().streaming()) + " stream from it");

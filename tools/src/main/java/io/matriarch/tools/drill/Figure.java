@@ -20,7 +20,7 @@ public enum Figure {
     RAFT_LEADER_KILLED("Raft leader killed: no write for", 0.5, 3.0, Unit.MILLISECONDS),
     RAFT_LEADER_DEMOTIONS("primaries demoted by that, of one", 0.0, 0.0, Unit.TIMES),
     AGENT_MEMORY("memory of one agent, idle", 130.0, 130.0, Unit.MEBIBYTES),
-    AGENT_CPU("processor of one agent, idle", 1.0, 1.0, Unit.PERCENT);
+    AGENT_CPU("CPU usage of one agent, idle", 1.0, 1.0, Unit.PERCENT);
 
     /** How a value is written. */
     private enum Unit { SECONDS, MILLISECONDS, MEBIBYTES, PERCENT, TIMES }

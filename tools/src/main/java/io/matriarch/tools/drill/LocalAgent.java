@@ -194,7 +194,7 @@ public final class LocalAgent {
 
     /** The last lines it printed that say something, and those of its PostgreSQL. */
     public String lastWords() {
-        return end(site.log()) + "\nend of the log of PostgreSQL\n" + end(site.serverLog());
+        return end(site.log()) + "\nend of the PostgreSQL log\n" + end(site.serverLog());
     }
 
     private static String end(Path log) {

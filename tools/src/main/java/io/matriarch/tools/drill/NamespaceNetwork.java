@@ -36,7 +36,7 @@ public final class NamespaceNetwork implements LocalNetwork {
         for (String program : List.of("ip", "nft")) {
             if (List.of("/usr/sbin", "/sbin", "/usr/bin", "/bin").stream()
                     .noneMatch(dir -> Files.isExecutable(Path.of(dir, program)))) {
-                throw new DrillException("network namespaces need the program " + program
+                throw new DrillException("network namespaces need " + program
                         + "; on Debian: apt-get install -y iproute2 nftables");
             }
         }

@@ -57,7 +57,7 @@ public final class PostgresInstall {
                 List<String> apt = List.of("env", "DEBIAN_FRONTEND=noninteractive", APT.toString());
                 if (Shell.logged(join(apt, List.of("update")), log, PATIENCE_SECONDS) != 0 || Shell.logged(join(apt,
                         List.of("install", "-y", "--no-install-recommends", "postgresql")), log, PATIENCE_SECONDS) != 0) {
-                    throw new DrillException("apt-get failed; what it said is in " + log);
+                    throw new DrillException("apt-get failed; its output is in " + log);
                 }
             } finally {
                 Files.deleteIfExists(NO_CLUSTER);

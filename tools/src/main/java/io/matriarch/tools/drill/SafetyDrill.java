@@ -61,7 +61,7 @@ public final class SafetyDrill {
     /** Kills the primary's agent alone and starts it again after a second, as a supervisor does. */
     public List<Measurement> killAgent() {
         LocalAgent primary = stage.whole();
-        stage.tell("kill -9 of the agent of " + primary.name() + " alone; started again after "
+        stage.tell("kill -9 of only the agent of " + primary.name() + "; started again after "
                 + SUPERVISOR.toSeconds() + " s");
         Measurement gap = stage.measureCalm(Figure.AGENT_KILLED, () -> {
             primary.kill9();

@@ -25,8 +25,8 @@ public record ServerAccount(Optional<String> dropTo) {
             return new ServerAccount(Optional.empty());
         }
         if (!Files.isExecutable(Path.of("/usr/bin/setpriv"))) {
-            throw new DrillException("PostgreSQL refuses to run as root, and the program setpriv (package util-linux)"
-                    + " that would become another user is missing; run this as an ordinary user");
+            throw new DrillException("PostgreSQL refuses to run as root, and setpriv (package util-linux), which is needed to switch users, is missing; run"
+                    + " this as an ordinary user");
         }
         return CANDIDATES.stream().filter(name -> Shell.succeeds(List.of("id", "-u", name))).findFirst()
                 .map(name -> new ServerAccount(Optional.of(name)))

@@ -66,7 +66,7 @@ public final class Shell {
         try {
             if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new DrillException(command.get(0) + " did not end within " + seconds + " s");
+                throw new DrillException(command.get(0) + " did not exit within " + seconds + " s");
             }
             return process.exitValue();
         } catch (InterruptedException e) {

@@ -48,11 +48,11 @@ public final class CommandOrders implements Orders {
                     .redirectErrorStream(true).redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null"))).start();
             if (!process.waitFor(LONGEST.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroy();
-                throw new MigrationException("the " + option + " for " + member + " does not end");
+                throw new MigrationException("the " + option + " for " + member + " does not exit");
             }
             if (process.exitValue() != 0) {
                 byte[] output = process.getInputStream().readNBytes(Math.min(2000, process.getInputStream().available()));
-                throw new MigrationException("the " + option + " for " + member + " ended with " + process.exitValue() + ": "
+                throw new MigrationException("the " + option + " for " + member + " exited with code " + process.exitValue() + ": "
                         + new String(output, StandardCharsets.UTF_8).strip());
             }
         } catch (IOException e) {

@@ -46,7 +46,7 @@ final class HandOver {
             return;
         }
         if (note.filter(n -> n.isUnderWay(Note.Direction.FORWARD)).isPresent()) {
-            say.accept("A migration is under way; going on with it.");
+            say.accept("A migration is under way; resuming it.");
         } else {
             check.run();
             begin();
@@ -74,7 +74,7 @@ final class HandOver {
             seen.raw().keySet().stream().filter(name -> !name.equals(Picture.NOTE) && !name.equals(Picture.LEADER)).forEach(change::delete);
             return Optional.of(change);
         });
-        say.accept("Begun. Nobody can lead by " + fresh.name() + " yet.");
+        say.accept("Migration started. No member can become the leader in " + fresh.name() + " yet.");
     }
 
     /** Only agents on the old store are asked to notice; those that have moved see the copy. */
@@ -84,15 +84,15 @@ final class HandOver {
         }
         old.settle(Pause::on);
         movers.awaitNoticed(old, true);
-        say.accept("Cluster management is paused; PostgreSQL and its clients go on.");
+        say.accept("Cluster management is paused; PostgreSQL and its clients keep running.");
     }
 
     /** The leader by the new store, else by the old one, alive or sealed. */
     private MemberName primary() {
         Picture seen = fresh.read();
         return seen.leader().or(() -> old.read().holder()).or(() -> Note.required(seen).primary())
-                .orElseThrow(() -> new MigrationException("nobody leads: neither store has a leader key with the name of a member."
-                        + " Roll back, and begin again when there is a leader"));
+                .orElseThrow(() -> new MigrationException("there is no leader: neither store has a leader key with the name of a member. Roll back, and begin"
+                        + " again when there is a leader"));
     }
 
     private void handOver(MemberName primary) {
@@ -105,7 +105,7 @@ final class HandOver {
             movers.prove();
             fresh.settle(seen -> seen.isGated() ? Optional.of(seen.change().delete(Picture.LEADER)
                     .put(Picture.NOTE, Note.required(seen).open().write())) : Optional.empty());
-            say.accept("The gate of " + fresh.name() + " is open for the primary.");
+            say.accept("The primary can now take the leader lock in " + fresh.name() + ".");
         }
         movers.start(primary);
         movers.awaitLead(primary);
@@ -120,8 +120,7 @@ final class HandOver {
                 .orElseThrow(() -> new MigrationException("the new store does not know " + primary));
         old.settle(seen -> {
             if (seen.holder().isPresent() && !seen.holder().get().equals(primary)) {
-                throw new MigrationException(seen.holder().get() + " has taken the lead on the old store meanwhile. Roll back and begin"
-                        + " again");
+                throw new MigrationException(seen.holder().get() + " has become the leader in the old store meanwhile. Roll back and begin again");
             }
             Change change = seen.change();
             if (!seen.isSealed()) {
@@ -132,11 +131,11 @@ final class HandOver {
             }
             if (seen.view().failover().isPresent()) {
                 change.put(Picture.FAILOVER, Bytes.of(ClusterDocuments.NO_FAILOVER));
-                say.accept("A wish for a failover or switchover was in the old store; it is dropped.");
+                say.accept("A failover or switchover request in the old store was discarded.");
             }
             return change.isEmpty() ? Optional.empty() : Optional.of(change.given(Picture.LEADER));
         });
-        say.accept("Nobody can take the lead by " + old.name() + " any more.");
+        say.accept("No member can become the leader in " + old.name() + " any more.");
     }
 
     private Set<MemberName> others(MemberName primary) {

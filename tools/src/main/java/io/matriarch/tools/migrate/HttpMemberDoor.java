@@ -48,7 +48,7 @@ public final class HttpMemberDoor implements MemberDoor {
                     HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
             return new Answer.Document(new ObjectMapper().readValue(response.body(), new TypeReference<Map<String, Object>>() { }));
         } catch (JsonProcessingException e) {
-            return new Answer.Silent("what answers there is no agent");
+            return new Answer.Silent("the service at that address is not an agent");
         } catch (IOException | TlsException | IllegalArgumentException e) {
             return new Answer.Silent(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {

@@ -65,7 +65,7 @@ public final class Migration {
             List<Check> all = checks.get();
             all.stream().map(Check::line).forEach(means.say());
             if (all.stream().anyMatch(check -> check.verdict() == Check.Verdict.BAD)) {
-                throw new MigrationException("not begun, nothing was changed: see what is BAD above");
+                throw new MigrationException("the migration was not started and nothing was changed: see the checks marked BAD above");
             }
         });
     }

@@ -59,7 +59,7 @@ record Movers(Side from, Side to, Orders.Agent old, Means means) {
         }
         means.say().accept(member + ": stopping " + word(old));
         means.orders().stop(member, host(url), old);
-        means.patience().until(word(old) + " at " + member + " has stopped (nobody listens at " + url + ")",
+        means.patience().until(word(old) + " at " + member + " has stopped (nothing listens at " + url + ")",
                 () -> isClosed(url) || isMoved(member));
     }
 
@@ -141,8 +141,8 @@ record Movers(Side from, Side to, Orders.Agent old, Means means) {
         Picture made = to.read();
         List<String> different = KeyCopy.differences(model, made);
         if (!different.isEmpty()) {
-            throw new MigrationException("the keys " + different + " are not the same in both stores; somebody still writes to "
-                    + from.name() + ". Give the same command again");
+            throw new MigrationException("the keys " + different + " are not the same in both stores; a client still writes to "
+                    + from.name() + ". Repeat the command");
         }
         long bytes = KeyCopy.names(made).stream().map(made.raw()::get).map(KeyValue::value).mapToLong(v -> v.size()).sum();
         means.say().accept("Equal in both stores, byte for byte: " + String.join(", ", KeyCopy.names(made)) + " (" + bytes + " bytes).");

@@ -59,7 +59,7 @@ record Note(Direction direction, boolean finished, boolean opened, boolean wasPa
 
     /** The note of a migration that was begun. */
     static Note required(Picture picture) {
-        return of(picture).orElseThrow(() -> new MigrationException("the note of the migration is gone"));
+        return of(picture).orElseThrow(() -> new MigrationException("the migration's progress key is missing"));
     }
 
     /** @throws MigrationException when the key holds something else */

@@ -38,8 +38,8 @@ public final class Patience {
         while (!holds(condition)) {
             long now = nanoTime.getAsLong();
             if (now - began > limit.toNanos()) {
-                throw new MigrationException("waited for " + limit.toSeconds() + " s, in vain: " + what
-                        + ". See to it and give the same command again; it goes on where it was");
+                throw new MigrationException("timed out after " + limit.toSeconds() + " s waiting until " + what
+                        + ". Fix the cause and repeat the command to resume");
             }
             if (now - said > SAID_EVERY.toNanos()) {
                 said = now;

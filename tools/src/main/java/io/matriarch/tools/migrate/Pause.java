@@ -54,7 +54,7 @@ final class Pause {
         try {
             return new ObjectMapper().readValue(text, new TypeReference<Map<String, Object>>() { });
         } catch (JsonProcessingException e) {
-            throw new MigrationException("the note of the migration holds a configuration that is no JSON object");
+            throw new MigrationException("the migration's progress key holds a configuration that is not a JSON object");
         }
     }
 }

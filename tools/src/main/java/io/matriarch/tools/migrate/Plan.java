@@ -60,15 +60,14 @@ final class Plan {
             found.add(Check.bad("keys", "this is a Citus cluster, which cannot be moved: " + groups.get(0)));
         } else if (!unknown.isEmpty()) {
             List<String> leased = unknown.stream().filter(name -> old.raw().get(name).lease() != 0).toList();
-            found.add(Check.notice("keys", "not known to us: " + String.join(", ", unknown) + "; copied as they are"
+            found.add(Check.notice("keys", "unknown keys: " + String.join(", ", unknown) + "; copied as they are"
                     + (leased.isEmpty() ? "" : ", but not what is on a lease: " + String.join(", ", leased))));
         }
     }
 
     private void leader(Picture old) {
         Optional<MemberName> leader = old.leader();
-        add(leader.isPresent(), "leader", leader.map(name -> name + " leads").orElse(""), "nobody leads; a cluster is moved while it"
-                + " works");
+        add(leader.isPresent(), "leader", leader.map(name -> name + " leads").orElse(""), "the cluster has no leader; only a working cluster can be migrated");
         leader.flatMap(name -> old.view().member(name)).filter(member -> member.record().role() != PostgresRole.PRIMARY)
                 .ifPresent(member -> found.add(Check.bad("leader", member.name() + " is a " + member.record().role().wire()
                         + ": a standby cluster cannot be moved")));
@@ -160,15 +159,15 @@ final class Plan {
         Picture seen = movers.to().read();
         Optional<Note> note = Note.of(seen);
         if (note.isPresent()) {
-            found.add(note.get().isUnderWay(Note.Direction.FORWARD) ? Check.notice("new store", "a migration was begun; 'run' goes on with it")
+            found.add(note.get().isUnderWay(Note.Direction.FORWARD) ? Check.notice("new store", "a migration was begun; 'run' resumes it")
                     : note.get().isUnderWay(Note.Direction.BACK) ? Check.bad("new store", "a rollback was begun; finish it with 'rollback'")
                     : note.get().direction() == Note.Direction.BACK ? Check.ok("new store", "holds what a rollback left; it is cleared first")
                     : Check.bad("new store", "the cluster has been moved already"));
             return;
         }
         add(seen.raw().isEmpty(), "new store", "has no keys of this cluster", "is not empty, it has "
-                + String.join(", ", seen.raw().keySet()) + ". Was an agent started on it? Stop it; with a store that nobody uses yet, stop"
-                + " its peers and remove every raft.data_dir");
+                + String.join(", ", seen.raw().keySet()) + ". Was an agent started on it? Stop it; if the store is not in use yet, stop its peers and remove"
+                + " every raft.data_dir");
         Set<MemberName> names = new TreeSet<>(old.view().members().keySet());
         if (names.stream().anyMatch(name -> name.value().equals(Picture.GATE))) {
             found.add(Check.bad("members", "a member has the name " + Picture.GATE + ", which is needed for the migration"));

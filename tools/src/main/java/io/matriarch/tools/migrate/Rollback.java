@@ -31,7 +31,7 @@ final class Rollback {
     void run() {
         Optional<Note> note = Note.of(fresh.read());
         if (note.isEmpty() || note.get().finished() && note.get().direction() == Note.Direction.BACK) {
-            say.accept("No migration is under way and none has ended; nothing was done.");
+            say.accept("No migration is under way and none has completed; nothing was done.");
             return;
         }
         begin();
@@ -44,7 +44,7 @@ final class Rollback {
             movers.awaitLead(primary.get());
         }
         MemberName leader = old.read().leader().or(() -> primary)
-                .orElseThrow(() -> new MigrationException("nobody leads by " + old.name() + "; start Patroni at the primary"));
+                .orElseThrow(() -> new MigrationException(old.name() + " has no leader; start Patroni on the primary"));
         others(leader).forEach(member -> movers.follow(member, leader));
         end();
     }
@@ -63,7 +63,7 @@ final class Rollback {
         }
         fresh.settle(seen -> seen.view().config().isPresent() ? Pause.on(seen) : Optional.empty());
         movers.awaitNoticed(fresh, true);
-        say.accept("Cluster management is paused; PostgreSQL and its clients go on.");
+        say.accept("Cluster management is paused; PostgreSQL and its clients keep running.");
     }
 
     /**
@@ -77,13 +77,13 @@ final class Rollback {
             return old.read().holder().or(() -> noted(before));
         }
         MemberName primary = before.leader().or(() -> noted(before)).or(() -> old.read().holder())
-                .orElseThrow(() -> new MigrationException("neither store tells who is to lead"));
+                .orElseThrow(() -> new MigrationException("neither store names the leader"));
         if (!before.isGated()) {
             movers.stop(primary);
             fresh.settle(seen -> seen.isGated() ? Optional.empty() : Optional.of(seen.change()
                     .put(Picture.LEADER, Bytes.of(Picture.GATE))
                     .put(Picture.NOTE, Note.required(seen).ledBy(primary).write())));
-            say.accept("Nobody can lead by " + fresh.name() + " any more.");
+            say.accept("No member can become the leader in " + fresh.name() + " any more.");
         }
         if (Note.required(before).opened()) {
             movers.copy();
@@ -91,7 +91,7 @@ final class Rollback {
         }
         // the members stay without a lease, so that the primary knows whom its commits wait for before their agents have come
         old.settle(seen -> seen.isSealed() ? Optional.of(seen.change().delete(Picture.LEADER)) : Optional.empty());
-        say.accept(old.name() + " is open for the primary.");
+        say.accept("The primary can now take the leader lock in " + old.name() + ".");
         return Optional.of(primary);
     }
 

@@ -15,7 +15,7 @@ public final class SpokenOrders implements Orders {
     @Override
     public void stop(MemberName member, String host, Agent agent) {
         say.accept("  => on " + host + ": " + (agent == Agent.PATRONI
-                ? "stop Patroni and leave PostgreSQL alone: systemctl stop patroni (its unit needs KillMode=process, as Debian's has)"
+                ? "stop Patroni and leave PostgreSQL running: systemctl stop patroni (its unit needs KillMode=process, as Debian's has)"
                 : "stop the agent: systemctl stop matriarch"));
     }
 

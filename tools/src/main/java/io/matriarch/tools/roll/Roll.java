@@ -112,9 +112,9 @@ public final class Roll {
 
     private void command(RollStep step, RollMember member) {
         int code = ports.command(member);
-        String ended = "the --command for " + member.name() + " ended with exit code " + code;
+        String ended = "the --command for " + member.name() + " exited with code " + code;
         if (step.action() == RollStep.Action.REBOOT && code == DISCONNECTED) {
-            ports.say("  " + ended + ", as ssh does when a reboot ends its connection");
+            ports.say("  " + ended + ", as ssh does when a reboot closes its connection");
         } else if (code != 0) {
             if (code < SIGNALLED) {
                 save(progress.withoutBegun());
@@ -128,7 +128,7 @@ public final class Roll {
         RollState state = await(order.timeout(), seen -> seen.member(name).filter(member -> member.startTime().equals(before.startTime()))
                 .filter(member -> step.action() != RollStep.Action.SWITCHOVER || !seen.mode().standby())
                 .map(member -> name + " has not gone down: its PostgreSQL runs since " + member.startTime())
-                .or(() -> seen.member(name).isEmpty() ? Optional.of("the agent of " + name + " is away") : Optional.empty())
+                .or(() -> seen.member(name).isEmpty() ? Optional.of("the agent of " + name + " is unreachable") : Optional.empty())
                 .or(new RollChecks(order, seen, progress)::unhealthy));
         RollMember after = state.member(name).orElseThrow();
         leader = state.leader().map(RollMember::name);
@@ -202,11 +202,11 @@ public final class Roll {
 
     private Optional<String> otherKind(Optional<RollProgress> stored) {
         return stored.filter(other -> !other.kind().equals(order.kind().word())).map(other -> "the roll " + other.kind() + " of " + other.since()
-                + " is unfinished. Give its command again, or: matriarch roll cancel");
+                + " is unfinished. Repeat its command, or: matriarch roll cancel");
     }
 
     private static RollException unfinished(RollException cause) {
-        return new RollException(cause.getMessage() + "\nThe roll is unfinished. The same command goes on with it; matriarch roll cancel forgets it.");
+        return new RollException(cause.getMessage() + "\nThe roll is unfinished. Repeat the command to resume it, or discard it with matriarch roll cancel.");
     }
 
     private RollPlanner resumed(RollState state, Optional<RollProgress> stored) {

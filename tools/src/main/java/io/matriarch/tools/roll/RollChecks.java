@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Finds what forbids taking a member out of service. The same checks refuse a roll and hold it between its steps. Pure. */
 final class RollChecks {
 
-    static final String PAUSED = "the cluster is paused, so nothing would fail over or start PostgreSQL. End the pause: matriarch resume";
+    static final String PAUSED = "the cluster is paused, so nothing would fail over or start PostgreSQL. Resume it: matriarch resume";
     /** The lag that is always accepted, since the positions of a busy cluster are not read at the same instant. */
     private static final long SEGMENT = 16L << 20;
 
@@ -38,7 +38,7 @@ final class RollChecks {
             return Optional.of("the cluster has no leader. See: matriarch explain");
         }
         RollMember leader = state.leader().get();
-        return progress.members().stream().filter(name -> state.member(name).isEmpty()).findFirst().map(name -> "the agent of " + name + " is away")
+        return progress.members().stream().filter(name -> state.member(name).isEmpty()).findFirst().map(name -> "the agent of " + name + " is unreachable")
                 .or(() -> first(state.members(), RollChecks::notRunning))
                 .or(() -> when(!state.mode().standby() && !"primary".equals(leader.status().get("role")), leader.name() + " is not promoted yet"))
                 .or(() -> first(state.replicas(), replica -> notFollowing(replica, leader)))
@@ -65,7 +65,7 @@ final class RollChecks {
             return Optional.empty();
         }
         if (!replica.streams(leader) || replica.timeline() < leader.timeline()) {
-            return Optional.of(replica.name() + " does not stream the log of " + leader.name());
+            return Optional.of(replica.name() + " does not stream WAL from " + leader.name());
         }
         // A replica that cannot be promoted may delay its replay on purpose.
         long lag = leader.position() - (replica.key().record().nofailover() ? replica.position() : replica.replayed());
@@ -86,10 +86,10 @@ final class RollChecks {
                 .map(peer -> peer.address().toString()).toList();
         long margin = margin(group) - absent.size();
         if (!absent.isEmpty()) {
-            return when(margin < 1, "the consensus group lacks " + String.join(", ", absent) + " of its " + group.voters().size()
-                    + " voters, and could not bear another failure. See: matriarch raft status");
+            return when(margin < 1, "the Raft group lacks " + String.join(", ", absent) + " of its " + group.voters().size()
+                    + " voters, and could not tolerate another failure. See: matriarch raft status");
         }
-        return when(margin < 0, "a reboot would leave the consensus group of " + group.voters().size()
+        return when(margin < 0, "a reboot would leave the Raft group of " + group.voters().size()
                 + " without a majority, which stops the primary. Add a witness on another machine");
     }
 
@@ -128,14 +128,14 @@ final class RollChecks {
     private Optional<String> blockedCommits(List<RollStep> steps) {
         if (state.mode().synchronous()) {
             return onlyStandby(steps).filter(name -> DynamicConfig.isOn(state.view().config().document().get("synchronous_mode_strict")))
-                    .map(name -> "commits would hang while " + name + " is away: synchronous_mode_strict is on, and no other member can be"
-                            + " synchronous. Add a replica, or turn that setting off for the roll");
+                    .map(name -> "commits would hang while " + name + " is down: synchronous_mode_strict is on, and no other member can be synchronous. Add a"
+                            + " replica, or turn that setting off for the roll");
         }
         RollMember leader = state.leader().orElseThrow();
         List<String> needed = leader.standbys("quorum").size() == 1 ? leader.standbys("quorum")
                 : leader.standbys("potential").isEmpty() ? leader.standbys("sync") : List.of();
         return steps.stream().map(RollStep::member).filter(needed::contains).findFirst().map(name -> "commits would hang while " + name
-                + " is away: synchronous_standby_names has no standby to replace it. Name another one there, or use synchronous_mode");
+                + " is down: synchronous_standby_names has no standby to replace it. Name another one there, or use synchronous_mode");
     }
 
     /** A member that one of the steps stops while no other can be a synchronous standby. */

@@ -152,10 +152,10 @@ final class RollPlanner {
         }
         List<String> successors = state.replicas().stream().filter(member -> member.key().record().mayLead()).map(RollMember::name).toList();
         if (successors.size() == 1 && steps.stream().anyMatch(step -> successors.contains(step.member()))) {
-            remarks.add("While " + successors.get(0) + " is away, no member could take over.");
+            remarks.add("While " + successors.get(0) + " is down, no member could take over.");
         }
         if (state.mode().synchronous()) {
-            checks.onlyStandby(steps).ifPresent(name -> remarks.add("While " + name + " is away, commits wait for no standby."));
+            checks.onlyStandby(steps).ifPresent(name -> remarks.add("While " + name + " is down, commits wait for no standby."));
         }
         return remarks;
     }
@@ -166,13 +166,13 @@ final class RollPlanner {
             remarks.add("The store is reached as an etcd, so its majority is not checked.");
         }
         if (state.group().filter(group -> checks.margin(group) == 0).isPresent()) {
-            remarks.add("While a node is down, the consensus group needs all its other voters.");
+            remarks.add("While a node is down, the Raft group needs all its other voters.");
         }
         if (state.group().filter(group -> group.peers().size() > state.members().size()).isPresent()) {
             remarks.add("Witnesses and other peers that are not members of this cluster are not rebooted.");
         }
         state.members().stream().filter(member -> names.contains(member.name())).filter(isLocal).forEach(member ->
-                remarks.add("This machine is " + member.name() + ": its reboot ends this command. Give it again then, here or elsewhere."));
+                remarks.add("This machine is " + member.name() + ": its reboot interrupts this command. Repeat the command afterwards, here or elsewhere."));
         return remarks;
     }
 }

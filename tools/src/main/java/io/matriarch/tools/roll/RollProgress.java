@@ -26,7 +26,7 @@ public record RollProgress(String kind, String since, List<String> members, List
 
         RollStep step() {
             return new RollStep(Arrays.stream(RollStep.Action.values()).filter(known -> known.name().equals(action)).findFirst().orElseThrow(() ->
-                    new RollException("the unfinished roll has the unknown step " + action + ". Go on with the version that began it")), member);
+                    new RollException("the unfinished roll has the unknown step " + action + ". Resume it with the version that began it")), member);
         }
     }
 

@@ -51,14 +51,14 @@ public final class RollStore implements AutoCloseable {
     /** The refusal that names who holds the lock; empty when nobody else does. */
     Optional<String> rival() {
         return read(lockKey).filter(key -> key.lease() != lease).map(key -> "another roll is running (" + key.value().utf8()
-                + "). If that command was killed, its lock ends within " + LEASE.toSeconds() + " s");
+                + "). If that command was killed, its lock expires within " + LEASE.toSeconds() + " s");
     }
 
     /** Takes the lock until this is closed; {@code holder} is what others are told. */
     public void lock(String holder) {
         boolean taken = write(Compare.absent(lockKey), new Op.GrantOp(new Command.LeaseGrant(lease, LEASE.toMillis())), put(lockKey, holder, lease));
         if (!taken && read(lockKey).filter(key -> key.lease() == lease).isEmpty()) {
-            throw new RollException(rival().orElse("another roll has just ended. Give the command again"));
+            throw new RollException(rival().orElse("another roll has just finished. Repeat the command"));
         }
         renewals = Optional.of(Background.repeat(LOG, "renew the lock of the roll", ATTEMPT,
                 () -> store.propose(new Command.LeaseRenew(lease, 0, 0), ATTEMPT).join()));

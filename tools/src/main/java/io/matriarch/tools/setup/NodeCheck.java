@@ -157,9 +157,9 @@ public final class NodeCheck {
     private void readable(Path file) {
         Optional<Boolean> forAgent = machine.isForAgent(file);
         if (forAgent.isEmpty()) {
-            findings.add(file + " is not there; type on the machine where the files were written what matriarch setup printed");
+            findings.add(file + " does not exist; run the commands that matriarch setup printed, on the machine where it wrote the files");
         } else if (!forAgent.get()) {
-            findings.add(file + " can be read by root alone, and the agent runs as postgres; type: chown -R postgres: " + quoted(file.getParent()));
+            findings.add(file + " can be read only by root, and the agent runs as postgres; type: chown -R postgres: " + quoted(file.getParent()));
         }
     }
 
@@ -167,9 +167,9 @@ public final class NodeCheck {
         Listening listening = machine.listen(address);
         if (listening == Listening.TAKEN) {
             findings.add(key + ": port " + address.port() + " is taken; see by whom with: ss -ltnp 'sport = :" + address.port() + "'"
-                    + (key.startsWith("postgresql") ? " (Debian's own server ends with: systemctl disable --now postgresql)" : ""));
+                    + (key.startsWith("postgresql") ? " (stop Debian's default server with: systemctl disable --now postgresql)" : ""));
         } else if (listening == Listening.NOT_OURS) {
-            findings.add(key + ": " + address.host() + " is no address of this machine; see its addresses with: ip -brief address");
+            findings.add(key + ": " + address.host() + " is not an address of this machine; see its addresses with: ip -brief address");
         }
     }
 
@@ -187,13 +187,13 @@ public final class NodeCheck {
         OptionalLong postmaster = machine.postmaster(directory);
         Content content = machine.content(directory);
         if (postmaster.isPresent() && !inService) {
-            findings.add("a PostgreSQL runs in " + directory + " (process " + postmaster.getAsLong() + "), and the agent would go on with it;"
-                    + " to end it type: runuser -u postgres -- pg_ctl -D " + quoted(directory) + " stop");
+            findings.add("PostgreSQL is running in " + directory + " (process " + postmaster.getAsLong()
+                    + "), and the agent would adopt it; to stop it type: runuser -u postgres -- pg_ctl -D " + quoted(directory) + " stop");
         } else if (!content.empty() && content.postgres().isEmpty()) {
             findings.add(directory + " holds files that are not PostgreSQL's; type: mv " + quoted(directory) + " " + quoted(directory.resolveSibling(directory.getFileName() + ".old")));
         }
         if (content.postgres().isPresent() && version.isPresent() && !content.postgres().equals(version)) {
-            findings.add(directory + " holds data of PostgreSQL " + content.postgres().getAsInt() + ", and the programs are of "
+            findings.add(directory + " holds data of PostgreSQL " + content.postgres().getAsInt() + ", and the binaries are version "
                     + version.getAsInt() + " (postgresql.bin_dir); type: apt-get install postgresql-" + content.postgres().getAsInt());
         }
     }
@@ -216,7 +216,7 @@ public final class NodeCheck {
         for (HostPort partner : partners(raft)) {
             for (int port : new int[] {rest, postgres}) {
                 if (machine.reach(new HostPort(partner.host(), port)) == Answer.SILENT) {
-                    closed(new HostPort(partner.host(), port), ". A witness needs it not");
+                    closed(new HostPort(partner.host(), port), ". A witness does not need it");
                 }
             }
             machine.neighbour(new HostPort(partner.host(), rest)).ifPresent(neighbour -> compare(neighbour, version));
@@ -240,10 +240,10 @@ public final class NodeCheck {
         List<HostPort> reached = new ArrayList<>();
         for (HostPort partner : raft.partnerAddrs()) {
             if (machine.addresses(partner.host()).isEmpty()) {
-                findings.add("raft.partner_addrs: nobody here knows the name " + partner.host() + "; type, with its address: echo 'ADDRESS "
+                findings.add("raft.partner_addrs: the name " + partner.host() + " cannot be resolved; type, with its address: echo 'ADDRESS "
                         + partner.host() + "' >>/etc/hosts");
             } else if (!oneMachine && isLoopback(partner.host())) {
-                findings.add("raft.partner_addrs: " + partner.host() + " leads to this machine itself; correct its line with: editor /etc/hosts");
+                findings.add("raft.partner_addrs: " + partner.host() + " resolves to this machine; correct its line with: editor /etc/hosts");
             } else if (machine.reach(partner) == Answer.SILENT) {
                 closed(partner, "");
             } else {

@@ -1,29 +1,29 @@
 # Matriarch on {{name}}. This file holds passwords: only the user of the agent may read it.
 # Check it on that machine with: matriarch agent --validate-config {{at}}/matriarch.yml
 
-# The PostgreSQL cluster. All its members give the same scope, and each a name of its own.
+# The PostgreSQL cluster. All members use the same scope, and each has a unique name.
 scope: {{scope}}
 name: {{name}}
 
-# The consensus group, which takes the place of etcd.
+# The Raft group, which replaces etcd.
 raft:
-  # On a disk that really syncs.
+  # Use a disk that honors fsync.
   data_dir: /var/lib/matriarch/raft
   self_addr: {{raft}}{{bind}}
   partner_addrs:{{partners}}
-  # Peers know each other by these.
+  # Peers authenticate each other with these certificates.
   certfile: {{at}}/raft.crt
   keyfile: {{at}}/raft.key
   cafile: {{at}}/raft-ca.crt
 
-# Health checks for HAProxy, and the door for switchover, restart and the like.
+# Health checks for HAProxy, and the endpoints for switchover, restart and other operations.
 restapi:
   listen: {{restListen}}
   connect_address: {{rest}}
   certfile: {{at}}/node.crt
   keyfile: {{at}}/node.key
   cafile: {{at}}/ca.crt
-  # Health checks need no certificate. Changes need one, and this login.
+  # Health checks need no certificate. Changes need one, and these credentials.
   verify_client: optional
   authentication:
     username: matriarch
@@ -37,8 +37,8 @@ ctl:
   keyfile: {{at}}/node.key
   cacert: {{at}}/ca.crt
 
-# For etcdctl, patronictl, vip-manager and confd, on this machine alone. Writing needs a certificate of the cluster.
-# Nothing of Matriarch needs it: "etcd_adapter: off" in place of the section closes the port.
+# For etcdctl, patronictl, vip-manager and confd, on this machine only. Writing needs a certificate of the cluster.
+# Matriarch itself does not need it: "etcd_adapter: off" in place of the section closes the port.
 etcd_adapter:
   listen: 127.0.0.1:2379
   certfile: {{at}}/node.crt
@@ -61,25 +61,25 @@ postgresql:
     rewind:
       username: rewinder
       password: {{rewindPassword}}
-  # Settings of this node alone.
+  # Settings for this node only.
   parameters:
     ssl: on
     ssl_cert_file: {{at}}/node.crt
     ssl_key_file: {{at}}/node.key
 
-# Used once, when the cluster is founded. Later changes are made for all members at once: matriarch edit-config
+# Used once, when the cluster is bootstrapped. Change these settings later, for all members, with: matriarch edit-config
 bootstrap:
   dcs:
-    # Seconds until a member that says nothing is gone. A primary is replaced long before: raft.leader_lease, 2.5 seconds.
+    # Seconds until the key of an unreachable member expires. A primary is replaced much sooner: raft.leader_lease, 2.5 seconds.
     ttl: 30
-    # off, on or quorum: whether commits wait for a replica. With "off" a failover may lose the last ones.
+    # off, on or quorum: whether commits wait for a replica. With "off" a failover may lose the last commits.
     synchronous_mode: off
     postgresql:
-      # Lets an old primary that diverged rejoin without a full copy.
+      # Lets an old primary that diverged rejoin without a new base backup.
       use_pg_rewind: true
       parameters:
         max_connections: 100
-      # Who may connect: from the machine itself, the members and those who were named, always with a password.
+      # Who may connect: local clients, the members and the listed clients, always with a password.
       pg_hba:
         - local all all peer
         - local replication all peer

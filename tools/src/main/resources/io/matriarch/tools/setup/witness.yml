@@ -1,4 +1,4 @@
-# Matriarch on {{name}}: a voice in the consensus group on a machine without PostgreSQL.
+# Matriarch on {{name}}: a Raft voter on a machine without PostgreSQL.
 
 raft:
   data_dir: /var/lib/matriarch/raft

@@ -294,21 +294,6 @@ class FilesTest {
         assertEquals(Optional.empty(), ControlFile.parse("pg_controldata: error: could not open file"));
     }
 
-    @ParameterizedTest(name = "{0} + {1} = {2}")
-    @CsvSource({"0/1000028, 114, 0/10000A0", "0/1001FF8, 16, 0/1002020", "0/1FFFFF8, 16, 0/2000030", "0/1001FF0, 16, 0/1002000"})
-    void aRecordEndsAfterTheHeadersOfThePagesInIt(String start, long length, String end) {
-        assertEquals(Lsn.parse(end), WalEnd.end(Lsn.parse(start), length, 16 * 1024 * 1024));
-    }
-
-    @Test
-    void theLastRecordOfADumpIsFound() {
-        assertEquals(Optional.of(Lsn.parse("0/10000A0")), WalEnd.lastRecordEnd(
-                "rmgr: Heap        len (rec/tot):     54/    54, tx:        736, lsn: 0/01000000, prev 0/00FFFFC8, desc: INSERT\n"
-                        + "rmgr: XLOG        len (rec/tot):    114/   114, tx:          0, lsn: 0/01000028, prev 0/01000000, desc: CHECKPOINT_SHUTDOWN\n",
-                16 * 1024 * 1024));
-        assertEquals(Optional.empty(), WalEnd.lastRecordEnd("", 16 * 1024 * 1024));
-    }
-
     @Test
     void aDirectoryIsWhatItHolds() throws IOException {
         Path data = directory.resolve("d");

@@ -77,6 +77,8 @@ public final class StatusDocument {
         if (stalls.stalledRecently()) {
             own.put("stalled_recently", true);
         }
+        status.map(NodeStatus::postgres).filter(PostgresStatus::isRunningReplica)
+                .ifPresent(replica -> own.put("logical_slots", replica.handover().slotCopies()));
         return own;
     }
 

@@ -19,19 +19,22 @@ import java.util.Optional;
  * @param unreplayed  bytes of the log that a replica has received and would have to replay before a promotion
  * @param leaderLease how long its leader lock lasts without a renewal; empty when it does not tell, as Patroni does not
  * @param stalls      the state of its data volume, and whether it has stalled recently
+ * @param slotCopies  the logical slots of a replica, and whether each is known to be usable after a promotion; empty if it does not report them
  */
 public record PeerReport(Tick receivedAt, boolean running, PostgresRole role, Lsn position, Timeline timeline,
                          boolean watchdogFailed, Map<String, Object> tags, boolean hasMore, Tick askedAt, Optional<Tick> silentSince,
-                         long unreplayed, Optional<Duration> leaderLease, StallReport stalls) {
+                         long unreplayed, Optional<Duration> leaderLease, StallReport stalls, Optional<Map<String, Boolean>> slotCopies) {
 
     public PeerReport {
         tags = Map.copyOf(tags);
+        slotCopies = slotCopies.map(Map::copyOf);
     }
 
     /** Of a member that does not report stalls. */
     public PeerReport(Tick receivedAt, boolean running, PostgresRole role, Lsn position, Timeline timeline, boolean watchdogFailed,
                       Map<String, Object> tags, boolean hasMore, Tick askedAt, Optional<Tick> silentSince, long unreplayed, Optional<Duration> leaderLease) {
-        this(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, StallReport.UNKNOWN);
+        this(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, StallReport.UNKNOWN,
+                Optional.empty());
     }
 
     /** Of a server that has replayed everything. */
@@ -54,21 +57,30 @@ public record PeerReport(Tick receivedAt, boolean running, PostgresRole role, Ls
 
     /** The same answer to a question that was put at {@code asked}, and whether there was none to a later one. */
     public PeerReport to(Tick asked, Optional<Tick> silent) {
-        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, asked, silent, unreplayed, leaderLease, stalls);
+        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, asked, silent, unreplayed, leaderLease, stalls,
+                slotCopies);
     }
 
     /** The same of a server that has got further. */
     PeerReport at(Lsn other) {
-        return new PeerReport(receivedAt, running, role, other, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, stalls);
+        return new PeerReport(receivedAt, running, role, other, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, stalls,
+                slotCopies);
     }
 
     /** The same with what a failover would have to wait for. */
     public PeerReport waitingFor(long bytes, Optional<Duration> lease) {
-        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, bytes, lease, stalls);
+        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, bytes, lease, stalls, slotCopies);
     }
 
     /** Returns the same answer with what the member reports about stalls. */
     public PeerReport with(StallReport reported) {
-        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, reported);
+        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, reported,
+                slotCopies);
+    }
+
+    /** Returns the same answer with the member's logical slots. */
+    public PeerReport withSlotCopies(Optional<Map<String, Boolean>> copies) {
+        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, stalls,
+                copies);
     }
 }

@@ -54,6 +54,7 @@ public final class PostgresFacts {
     public Revision cutEpoch = Revision.ABSENT;
 
     public Vitals vitals = Vitals.UNKNOWN;
+    public HandoverFacts handover = HandoverFacts.NONE;
 
     PostgresFacts() {
     }
@@ -93,6 +94,7 @@ public final class PostgresFacts {
         standbyNames = known.standbyNames();
         cutEpoch = known.cutEpoch();
         vitals = known.vitals();
+        handover = known.handover();
     }
 
     PostgresStatus done() {
@@ -100,6 +102,6 @@ public final class PostgresFacts {
                 new PostgresStatus.Server(state, role, mayWrite, alive, connectable, refusesAgent, startTime, serverVersion, pendingRestart, closed),
                 new PostgresStatus.Wal(timeline, flushed, received, replayed, replayedTimestamp, replayPaused, restores, replaysOwnLog, awaitsCheckpoint, outgrown),
                 new PostgresStatus.Replication(receiver, following, applicationName, replicas, slots, slotStates),
-                new PostgresStatus.Protection(guard, standbyNames, cutEpoch), vitals);
+                new PostgresStatus.Protection(guard, standbyNames, cutEpoch), vitals, handover);
     }
 }

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** What was seen of the local PostgreSQL, in parts. It is made and changed by the names of its facts. */
-public record PostgresStatus(Data data, Server server, Wal wal, Replication replication, Protection protection, Vitals vitals) {
+public record PostgresStatus(Data data, Server server, Wal wal, Replication replication, Protection protection, Vitals vitals, HandoverFacts handover) {
 
     /** A server whose volume and postmaster were not probed. */
     public PostgresStatus(Data data, Server server, Wal wal, Replication replication, Protection protection) {
-        this(data, server, wal, replication, protection, Vitals.UNKNOWN);
+        this(data, server, wal, replication, protection, Vitals.UNKNOWN, HandoverFacts.NONE);
     }
 
     /** All facts in one list. {@link #of} is safer: it names them. */

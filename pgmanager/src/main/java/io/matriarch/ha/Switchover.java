@@ -111,7 +111,8 @@ final class Switchover {
         }
         List<Note> notes = new ArrayList<>();
         Election.mismatch(f, request).ifPresent(notes::add);
-        List<MemberName> candidates = Candidates.of(f, request.candidate(), Optional.empty(), answers.get(), notes);
+        List<MemberName> candidates = Candidates.of(f, request.candidate(), Optional.empty(), answers.get(), notes).stream()
+                .filter(name -> !request.isSwitchover() || hasSlots(f, name, answers.get().get(name), notes)).toList();
         if (candidates.isEmpty() && brief.isPresent()) {
             return f.ask(Rule.SWITCHOVER_ASKS, asking, Purpose.SWITCHOVER, Optional.empty(), CALM_PATIENCE);
         }
@@ -121,8 +122,16 @@ final class Switchover {
         }
         boolean writable = f.postgres().isRunningPrimary(); // otherwise nothing is gained by waiting for replay
         Optional<MemberName> ready = candidates.stream().filter(name -> !writable || CandidateReplay.isReady(answers.get().get(name))).findFirst();
+        ready.ifPresent(name -> notes.addAll(SlotCopies.warnings(f, name, answers.get().get(name))));
         return Facts.noting(ready.map(name -> stop(f, request, action, name))
                 .orElseGet(() -> awaitReplay(f, request, action, CandidateReplay.checked(f, request, candidates, answers.get()))), notes);
+    }
+
+    private static boolean hasSlots(Facts f, MemberName name, PeerReport report, List<Note> notes) {
+        List<String> missing = SlotCopies.missingOn(f, report);
+        missing.forEach(slot -> notes.add(Note.warning("Member " + name + " has no copy of logical slot " + slot
+                + ". Wait until it has one, or use a failover, after which the consumer of the slot may miss changes")));
+        return missing.isEmpty();
     }
 
     /** If replay has stalled, a switchover is refused and a manual failover proceeds. */

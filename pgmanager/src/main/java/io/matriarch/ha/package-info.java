@@ -12,7 +12,7 @@
  * <li>Settings (the agent's own and the dynamic ones, merged): {@link HaSettings}, {@link HaOptions}, {@link SettingsMerge},
  * {@link SyncSettings}, {@link SlotSettings}, {@link StandbyCluster}
  * <li>What is seen (of PostgreSQL, its guard, the lock and the other members): {@link PostgresStatus}, {@link PostgresFacts},
- * {@link Closed}, {@link ControlData}, {@link LongTaskStatus}, {@link TaskProgress}, {@link GuardState}, {@link LockHold}, {@link PeerReport}
+ * {@link Closed}, {@link ControlData}, {@link HandoverFacts}, {@link LongTaskStatus}, {@link TaskProgress}, {@link GuardState}, {@link LockHold}, {@link PeerReport}
  * <li>Failures in which no process dies (a volume that is full or hangs): {@link Vitals}, {@link VolumeState}, {@link StallReport}
  * <li>Safety (the rules that come before all others): {@link LockSafety}, {@link GuardDuty}, {@link WrongCluster},
  * {@link StoreAway}, {@link FailsafeSlots}, {@link Stalls}
@@ -27,7 +27,7 @@
  * <li>Synchronous replication (the sync key and {@code synchronous_standby_names}, one safe step at a time):
  * {@link SyncReplication}, {@link SyncCandidates}, {@link SyncStep}, {@link PrioritySteps}, {@link QuorumSteps},
  * {@link SyncRelease}, {@link StandbyNames}, {@link StandbyRule}, {@link ApplicationNames}, {@link PrivateName}
- * <li>Replication slots: {@link SlotDuty}, {@link WantedSlots}, {@link SlotStep}, {@link SlotName}, {@link SlotState},
+ * <li>Replication slots: {@link SlotDuty}, {@link SlotCopies}, {@link WantedSlots}, {@link SlotStep}, {@link SlotName}, {@link SlotState},
  * {@link LogicalSlot}
  * <li>Long operations (begun by an effect, observed on later ticks): {@link Operation}, {@link RunningTask}, {@link Founding}
  * <li>Operators (and the end of the agent): {@link OperatorIntent}, {@link OperatorRequests}, {@link DrainProgress}, {@link Drained}, {@link Switchover},

@@ -47,7 +47,14 @@ public final class PeerReports {
         return Optional.of(new PeerReport(receivedAt, position != 0, role, new Lsn(position),
                 new Timeline(root.path("timeline").asInt(0)), root.path("watchdog_failed").asBoolean(false),
                 tags(root.path("tags")), wal.path("replays_own_log").asBoolean(false))
-                .waitingFor(replayed == 0 ? 0 : Math.max(0, received - replayed), leaderLease(root)).with(stalls(root.path("matriarch"))));
+                .waitingFor(replayed == 0 ? 0 : Math.max(0, received - replayed), leaderLease(root)).with(stalls(root.path("matriarch")))
+                .withSlotCopies(slotCopies(root.path("matriarch").path("logical_slots"))));
+    }
+
+    private static Optional<Map<String, Boolean>> slotCopies(JsonNode slots) {
+        Map<String, Boolean> copies = new TreeMap<>();
+        slots.properties().forEach(slot -> copies.put(slot.getKey(), slot.getValue().booleanValue()));
+        return slots.isObject() ? Optional.of(copies) : Optional.empty();
     }
 
     private static StallReport stalls(JsonNode own) {

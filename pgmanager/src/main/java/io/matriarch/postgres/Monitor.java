@@ -28,6 +28,7 @@ final class Monitor {
     private final Heartbeat heartbeat;
     private final PendingRestart pendingRestart;
     private final SlotProofs slotProofs;
+    private final HandoverProbe handover;
     private ProcessTable.Identity current;
     private Heartbeat.Facts known;
     private String refusal = "";
@@ -41,6 +42,7 @@ final class Monitor {
         this.heartbeat = heartbeat;
         this.pendingRestart = pendingRestart;
         this.slotProofs = slotProofs;
+        this.handover = new HandoverProbe(heartbeat);
     }
 
     /** @param shown the state that a running operation shows */
@@ -48,7 +50,8 @@ final class Monitor {
         Optional<ProcessTable.Identity> running = server.postmaster().filter(postmaster -> postmaster.equals(current));
         VolumeProbe volume = heartbeat.volume();
         volume.poll(running);
-        PostgresStatus status = status(timeout, work);
+        PostgresStatus seen = status(timeout, work);
+        PostgresStatus status = seen.with(facts -> facts.handover = handover.of(seen, timeout));
         return status.with(facts -> facts.vitals = Vitals.measured(volume.result(), volume.pending(), Duration.ZERO));
     }
 

@@ -263,7 +263,7 @@ final class Operations {
     private String stop(Work work, Operation.Stop stop) throws OperationFailedException {
         work.show(PostgresState.STOPPING);
         if (stop.checkpointFirst() && stop.mode() != StopMode.IMMEDIATE && parts.server.postmaster().isPresent()) {
-            parts.starter.checkpoint(stop.timeout());
+            new CheckpointProgress(parts.server.all(), stop.timeout()).checkpoint(parts.sql);
         }
         halt(work, stop.mode(), stop.timeout(), stop.drain(), LateWalSenders.of(stop.successors()));
         work.show(PostgresState.STOPPED);
@@ -275,7 +275,7 @@ final class Operations {
         boolean primary = parts.server.postmaster().isPresent() ? !parts.starter.isInRecovery() : !parts.dataDirectory.isMarkedStandby();
         Optional<ConfigurationFiles.Source> source = sourceOnDisk();
         if (parts.server.postmaster().isPresent()) {
-            parts.starter.checkpoint(patience());
+            new CheckpointProgress(parts.server.all(), patience()).checkpoint(parts.sql);
         }
         halt(work, StopMode.FAST, patience(), drain, UnaryOperator.identity()); // one standby gets all WAL, in case the start fails
         work.show(PostgresState.RESTARTING);

@@ -74,8 +74,8 @@ final class Rewind {
         if (kind == null) {
             return Optional.empty();
         }
-        Optional<Lsn> end = WalEnd.after(programs, dataDirectory.path(), data.checkpointTimeline(), data.checkpoint(),
-                contents.walSegmentBytes());
+        Optional<Lsn> end = new WalOnDisk(dataDirectory.path()).find(contents).filter(found -> found.timeline().equals(data.checkpointTimeline()))
+                .map(WalOnDisk.End::position);
         return Optional.of(new Divergence.Local(kind, data.checkpointTimeline(), data.checkpoint(), end,
                 history(data.checkpointTimeline())));
     }

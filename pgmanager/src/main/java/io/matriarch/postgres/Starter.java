@@ -267,15 +267,6 @@ final class Starter {
         thread.start();
     }
 
-    /** Shortens the stop that follows; not vital. */
-    void checkpoint(Duration timeout) {
-        try {
-            sql.execute("CHECKPOINT", timeout);
-        } catch (SQLException e) {
-            LOG.warn("the checkpoint before the stop failed: {}", e.getMessage());
-        }
-    }
-
     boolean isInRecovery() throws OperationFailedException {
         try {
             return "t".equals(sql.ask("SELECT pg_is_in_recovery()", QUESTION).orElse("t"));

@@ -6,19 +6,19 @@
  * <li>The port (and who stands behind it): {@link Postgres}, {@link LocalPostgres}, {@link UnusablePostgres},
  * {@link SurvivingPrimary}, {@link UnledStart}, {@link PostgresSetupException}
  * <li>What is seen (of the server, without a new session for each look): {@link Monitor}, {@link Heartbeat},
- * {@link ControlFile}, {@link ControlLayout}, {@link PendingRestart}, {@link PausedReplay}, {@link ClosedStandby}, {@link ServerLog}
+ * {@link ControlFile}, {@link ControlLayout}, {@link PendingRestart}, {@link PausedReplay}, {@link ClosedStandby}, {@link HandoverProbe}, {@link ServerLog}
  * <li>Failures in which no process dies: {@link VolumeProbe}
  * <li>What the doctor asks (on sessions of its own): {@link PostgresFactFinder}, {@link ServerLook}, {@link BackupTool}
  * <li>Long operations (one at a time, on a thread of their own): {@link OperationRunner}, {@link Work}, {@link Operations},
  * {@link Starter}, {@link Drain}, {@link DrainFlagSession}, {@link ClientSessions}, {@link LateWalSenders},
- * {@link Premises}, {@link RecoverySync}, {@link SlowArchive}, {@link OperationFailedException}
+ * {@link Premises}, {@link RecoverySync}, {@link CheckpointProgress}, {@link SlowArchive}, {@link OperationFailedException}
  * <li>New data (founded, or copied from another server): {@link Founding}, {@link ReplicaCreation}, {@link BaseBackup}, {@link ProgressOutput},
  * {@link CopyRoom}, {@link OuterDirectories}, {@link AbandonedDirectories}, {@link Mounts}, {@link Ruins}, {@link Orphans}
  * <li>Data that has left the history of the leader (is rewound or made anew): {@link Rejoin}, {@link Divergence},
  * {@link CrashRecovery}, {@link Rewind}, {@link ReadyWal}
  * <li>Following (and being cut off from a former leader): {@link FollowedSource}, {@link UpstreamServer}, {@link ReceiverEnd},
  * {@link Cut}, {@link CutFile}
- * <li>The log of the server (in {@code pg_wal}): {@link WalOnDisk}, {@link WalScan}, {@link WalSegments}, {@link WalEnd}, {@link NextLog}
+ * <li>The log of the server (in {@code pg_wal}): {@link WalOnDisk}, {@link WalScan}, {@link WalSegments}, {@link NextLog}
  * <li>WAL that PostgreSQL will not archive (after a change of primary): {@link ArchiveBacklog}, {@link BacklogArchiver},
  * {@link ArchiveCommands}, {@link PredecessorWal}
  * <li>Replication slots: {@link Slots}, {@link SlotProofs}, {@link SlotWal}, {@link LogicalSlotCopies}

@@ -268,7 +268,7 @@ class ElectionTest {
     private static Situation stoppedFor(SyncSettings settings, int quorum, MemberName... voters) {
         return Situation.leading().synchronous(settings, A, quorum, voters).moving(B, Optional.of(NOW.plus(Duration.ofSeconds(1))))
                 .postgres(Situation.stopped(PostgresRole.PRIMARY, "shut down", false)).asked(Purpose.CATCH_UP)
-                .answer(B, replicaAt(6000));
+                .answer(B, replicaAt(6120));
     }
 
     @TestFactory

@@ -36,7 +36,7 @@ class InterruptedDecisionTest {
         beginnings.put("fence", () -> Situation.leading().lockedBy(B));
         beginnings.put("hand over", () -> Situation.leading().failover(Situation.A, B)
                 .moving(B, Optional.of(NOW.plus(Duration.ofSeconds(1)))).postgres(down).asked(Purpose.CATCH_UP)
-                .answer(B, replicaAt(6000)));
+                .answer(B, replicaAt(6120)));
         beginnings.put("promote and clear the request", () -> Situation.leading().postgres(Situation.replica())
                 .failover(B, Situation.A));
         beginnings.put("start in place", () -> Situation.leading().postgres(dead));

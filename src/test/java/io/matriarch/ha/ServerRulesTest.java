@@ -190,19 +190,19 @@ class ServerRulesTest {
                 on("stopped: has the candidate everything", Situation.leading().moving(B, Optional.empty())
                         .ended(STOP, true).postgres(down), Rule.SWITCHOVER_CATCHES_UP, "AskPeers"),
                 on("stopped, the candidate is not there yet", Situation.leading().moving(B, Optional.of(LATER))
-                        .postgres(down).asked(Purpose.CATCH_UP).answer(B, replicaAt(5999)),
+                        .postgres(down).asked(Purpose.CATCH_UP).answer(B, replicaAt(6000)),
                         Rule.SWITCHOVER_CATCHES_UP, "AskPeers"),
                 on("the candidate has everything", Situation.leading().moving(B, Optional.of(LATER)).postgres(down)
-                        .asked(Purpose.CATCH_UP).answer(B, replicaAt(6000)), Rule.HAND_OVER,
+                        .asked(Purpose.CATCH_UP).answer(B, replicaAt(6120)), Rule.HAND_OVER,
                         "HandOverLeaderLock DisarmGuard BeginStartReplica"),
                 on("the candidate vanished: who else", Situation.leading().moving(B, Optional.of(PAST)).postgres(down)
                         .asked(Purpose.CATCH_UP), Rule.SWITCHOVER_ASKS, "AskPeers"),
                 on("the candidate vanished and another has everything", Situation.leading()
                         .moving(B, Optional.of(PAST)).postgres(down).asked(Purpose.SWITCHOVER)
-                        .answer(C, replicaAt(6000)), Rule.HAND_OVER,
+                        .answer(C, replicaAt(6120)), Rule.HAND_OVER,
                         "HandOverLeaderLock DisarmGuard BeginStartReplica"),
                 on("nobody has everything", Situation.leading().moving(B, Optional.of(PAST)).postgres(down)
-                        .asked(Purpose.SWITCHOVER).answer(C, replicaAt(5999)), Rule.SWITCHOVER_ABANDONED,
+                        .asked(Purpose.SWITCHOVER).answer(C, replicaAt(6000)), Rule.SWITCHOVER_ABANDONED,
                         "ArmGuard BeginStartPrimary ClearFailover"),
                 on("it did not stop cleanly", Situation.leading().moving(B, Optional.empty())
                         .postgres(stopped(PostgresRole.PRIMARY, "in production", false)), Rule.SWITCHOVER_ABANDONED,

@@ -27,7 +27,7 @@ final class Candidates {
      * The members that may be promoted, best first.
      *
      * @param named     only this one, when given
-     * @param mustReach a position they must have, when given; otherwise the lag limit rules
+     * @param mustReach the start of a WAL record that they must have, when given; otherwise the lag limit rules
      */
     static List<MemberName> of(Facts f, Optional<MemberName> named, Optional<Lsn> mustReach,
                                Map<MemberName, PeerReport> answers, List<Note> notes) {
@@ -92,7 +92,7 @@ final class Candidates {
 
     private static boolean lags(Facts f, PeerReport report, Optional<Lsn> mustReach) {
         if (mustReach.isPresent()) {
-            return report.position().compareTo(mustReach.get()) < 0;
+            return report.position().compareTo(mustReach.get()) <= 0;
         }
         Lsn optime = f.view().map(ClusterView::status).orElseThrow().optime();
         return optime.value() - report.position().value() > f.settings().maximumLagOnFailover();

@@ -207,8 +207,9 @@ final class Switchover {
                         move.candidate(), f.view().orElseThrow().status())), List.of());
     }
 
+    /** A member whose WAL ends at the position of the shutdown checkpoint still lacks that record. */
     private static boolean reached(PeerReport report, Lsn end) {
-        return report != null && report.running() && report.position().compareTo(end) >= 0
+        return report != null && report.running() && report.position().compareTo(end) > 0
                 && !Tags.nofailover(report.tags());
     }
 

@@ -194,7 +194,7 @@ class AgentLogTest {
         Path file = Files.createFile(directory.resolve("file"));
         LogConfig impossible = config("{level: error, dir: " + file + "/below}");
         StartupException refused = assertThrows(StartupException.class, () -> AgentLog.apply(impossible, context));
-        assertTrue(refused.getMessage().startsWith("log.dir: " + file + "/below cannot take the log: "), refused.getMessage());
+        assertTrue(refused.getMessage().startsWith("log.dir: " + file + "/below cannot be written: "), refused.getMessage());
         log.info("three");
         AgentLog.apply(LogConfig.STANDARD, context);
         log.debug("not this");

@@ -44,7 +44,7 @@ class EtcdFlagsTest {
         assertEquals(List.of(new HostPort("10.0.0.1", 2379), new HostPort("etcd_1", 2379)),
                 flags.urls("listen-client-urls").stream().map(EtcdUrl::address).toList());
         assertEquals(100, flags.number("snapshot-count"));
-        assertEquals(List.of("unrecognized environment variable ETCD_PORT", "--wal-dir has no meaning here: the log lies in --data-dir"), flags.remarks());
+        assertEquals(List.of("unrecognized environment variable ETCD_PORT", "--wal-dir has no meaning here: the Raft log is stored in --data-dir"), flags.remarks());
     }
 
     @Test

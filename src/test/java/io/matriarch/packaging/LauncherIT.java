@@ -167,7 +167,7 @@ class LauncherIT {
         Shell.Outcome outcome = Shell.run(temp, Map.of(), List.of(lonely.toString(), "list"));
         assertEquals(1, outcome.code());
         Path lonelyHome = lonely.getParent().getParent();
-        assertEquals("matriarch: no program beside " + lonely + ": neither " + lonelyHome + "/lib nor " + lonelyHome
+        assertEquals("matriarch: no installation found next to " + lonely + ": neither " + lonelyHome + "/lib nor " + lonelyHome
             + "/packaging exists\n", outcome.output());
     }
 

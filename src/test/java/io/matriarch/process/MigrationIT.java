@@ -264,7 +264,7 @@ class MigrationIT {
         assertTrue(roles(PatroniPrograms.ctl(oldFile(primary), "list", "-f", "json")).isEmpty(), "nobody is left on the old store");
         for (LocalAgent agent : cluster.agents()) {
             assertFalse(agent.rest().object("/patroni").orElseThrow().containsKey("pending_restart"), agent.name());
-            assertTrue(Files.readString(agent.site().log()).contains("it is left alone until the store is read"), agent.name());
+            assertTrue(Files.readString(agent.site().log()).contains("it is not managed until the store is read"), agent.name());
         }
     }
 

@@ -155,7 +155,7 @@ class PlanCommandsTest {
     @Test
     void noEditorIsOpened() {
         assertEquals(2, world.run("", "edit-config", "--plan"));
-        assertTrue(world.err().endsWith("Error: --plan asks nothing: say the change with --set, --pg, --apply or --replace.\n"), world.err());
+        assertTrue(world.err().endsWith("Error: --plan does not open an editor: specify the change with --set, --pg, --apply or --replace.\n"), world.err());
     }
 
     @Test

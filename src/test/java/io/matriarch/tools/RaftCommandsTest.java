@@ -21,7 +21,7 @@ class RaftCommandsTest {
         assertEquals(List.of(), world.requests);
         assertEquals(0, world.run("c:1\n", "raft", "form", "--without", "c:1"));
         assertEquals(List.of("form without [c:1]"), world.requests);
-        assertTrue(world.out().contains("founded by a:1,b:1"), world.out());
+        assertTrue(world.out().contains("formed by a:1,b:1"), world.out());
     }
 
     @Test
@@ -88,7 +88,7 @@ class RaftCommandsTest {
     void aNewClusterIsForcedOnlyWithTheWordsThatNameTheLoss() {
         String words = "lose b:1, c:1 and every write after entry 7";
         assertEquals(1, world.run("yes\n", "raft", "force-new-cluster"));
-        assertTrue(world.out().contains("Given up: b:1,c:1. Before any of them starts again"), world.out());
+        assertTrue(world.out().contains("Given up: b:1,c:1. Move the raft.data_dir of each aside before it starts again"), world.out());
         assertEquals(1, world.run("", "raft", "force-new-cluster", "--confirm", "yes"));
         assertTrue(world.err().contains("--confirm has to be: " + words), world.err());
         assertEquals(List.of("let go", "let go"), world.requests);

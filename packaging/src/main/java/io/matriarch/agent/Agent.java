@@ -128,7 +128,7 @@ final class Agent {
         host.started(Instant.now(), firstRenewal.uptime());
         postgres.onGuardKill(host::killed);
         if (postgres.server().filter(LocalPostgres::isLeftInPause).isPresent()) {
-            LOG.info("PostgreSQL runs, and its cluster was paused when an agent last looked: it is left alone until the store is read");
+            LOG.info("PostgreSQL runs, and its cluster was paused when an agent last checked: it is not managed until the store is read");
             loop.foundPaused();
         }
         driver = new HaDriver(loop, keeper, ticker, ended::complete);
@@ -225,8 +225,8 @@ final class Agent {
         agent.routing.start(config.router());
         agent.doctor.start();
         if (agent.postgres.server().filter(server -> !server.isGuarded()).isPresent()) {
-            LOG.warn("PostgreSQL runs without a guard{}: it outlives an agent that is killed or frozen, and goes on accepting"
-                    + " writes when another member takes over", config.guard() == GuardMode.OFF ? " (guard: off)" : "");
+            LOG.warn("PostgreSQL runs without a guard{}: it outlives an agent that is killed or frozen, and keeps accepting writes when another member"
+                    + " takes over", config.guard() == GuardMode.OFF ? " (guard: off)" : "");
         }
         agent.store.keepRaftLeaderAway(() -> agent.board.read().filter(s -> s.isLeaderAt(Ticker.system().now())).isPresent());
         Rehearsal.whenRecording(config, environment);
@@ -264,7 +264,7 @@ final class Agent {
     }
 
     private void startForReaders(Operation start) {
-        LOG.info("the store does not answer: PostgreSQL is started to be read from, and nobody can write");
+        LOG.info("the store does not answer: PostgreSQL is started read-only");
         postgres.port().disarm();
         postgres.port().begin(start, Ticker.system().now(), () -> false);
     }
@@ -291,7 +291,7 @@ final class Agent {
         Optional<StandIn> standIn = leaves ? StandIn.launch(dataDirectory) : Optional.empty();
         try {
             if (!admitted) {
-                ended.complete(new Effect.Exit(0, "ended before it began"));
+                ended.complete(new Effect.Exit(0, "stopped during startup"));
             }
             if (leaves) {
                 loop.leave();
@@ -301,7 +301,7 @@ final class Agent {
             code = awaitEnd().code();
             standIn.ifPresent(this::leaveTo);
         } catch (TimeoutException e) {
-            LOG.error("the agent could not end in order within {} s, and leaves PostgreSQL as it is", STOPPING.toSeconds());
+            LOG.error("the agent could not shut down cleanly within {} s, and leaves PostgreSQL as it is", STOPPING.toSeconds());
             code = 1;
         } catch (InterruptedException | java.util.concurrent.ExecutionException e) {
             LOG.error("interrupted while stopping", e);

@@ -50,7 +50,7 @@ final class AgentLog {
             }
             return true;
         } catch (StartupException e) {
-            LoggerFactory.getLogger(AgentLog.class).error("The former settings of the log stay in force: {}", e.getMessage());
+            LoggerFactory.getLogger(AgentLog.class).error("The previous log settings stay in force: {}", e.getMessage());
             return false;
         }
     }
@@ -78,7 +78,7 @@ final class AgentLog {
         Appender<ILoggingEvent> before = Objects.requireNonNullElseGet(root.getAppender(PatroniLog.CONFIGURED),
                 () -> root.getAppender(PatroniLog.STANDARD));
         if (before == null) {
-            root.warn("log: the logging library has a configuration file of its own, which counts instead");
+            root.warn("log: the logging library has its own configuration file, which takes precedence");
             return;
         }
         Appender<ILoggingEvent> now = open(config, context);
@@ -105,8 +105,8 @@ final class AgentLog {
         encoder.start();
         out.start();
         if (!out.isStarted()) {
-            throw new StartupException("log.dir: " + config.file().map(LogFile::directory).orElseThrow() + " cannot take the log: " + reason(own)
-                    + ". Give a directory in which the agent's user may write, or leave log.dir out for standard error");
+            throw new StartupException("log.dir: " + config.file().map(LogFile::directory).orElseThrow() + " cannot be written: " + reason(own)
+                    + ". Specify a directory that the agent's user can write to, or omit log.dir to log to standard error");
         }
         Appender<ILoggingEvent> log = out;
         if (config.deduplicateHeartbeatLogs() && config.level().equals("INFO")) {

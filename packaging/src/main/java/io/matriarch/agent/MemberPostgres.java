@@ -95,7 +95,8 @@ final class MemberPostgres implements AutoCloseable {
         }
         problem = why;
         current = new UnusablePostgres();
-        LOG.error("{}. The agent goes on without PostgreSQL, since its vote may be needed, and looks again every {} s", why.getMessage(), LOOK_SECONDS);
+        LOG.error("{}. The agent keeps running without PostgreSQL because its Raft vote may be needed, and checks again every {} s", why.getMessage(),
+                LOOK_SECONDS);
         looking.setDaemon(true);
         looking.start();
     }
@@ -107,7 +108,7 @@ final class MemberPostgres implements AutoCloseable {
                 lookAgain();
             }
         } catch (InterruptedException e) {
-            LOG.debug("the agent ends without PostgreSQL");
+            LOG.debug("the agent stops without PostgreSQL");
         }
     }
 

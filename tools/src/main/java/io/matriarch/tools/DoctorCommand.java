@@ -25,10 +25,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code doctor}: what is wrong in a cluster, or will be, and what to type. */
-@Command(name = "doctor", description = "Look for what is wrong in a cluster, or will be, and say what to type. Changes nothing.",
+@Command(name = "doctor", description = "Check a cluster for problems and suggest fixes. Changes nothing.",
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:nothing above a hint", "1:a warning", "2:a critical finding", "3:unknown: no member, or not every member, could be examined"},
+        exitCodeList = {"0:no finding more severe than a hint", "1:a warning", "2:a critical finding",
+                "3:unknown: no member, or not every member, could be examined"},
         footer = "%nExample: ${COMMAND-FULL-NAME}")
 final class DoctorCommand implements Callable<Integer> {
 
@@ -77,7 +78,7 @@ final class DoctorCommand implements Callable<Integer> {
         Map<MemberName, String> facts = askedFacts.within(FACTS);
         if (!known.current() && !status.isEmpty()) {
             return first ? examined(session, false)
-                    : new DiagnosisText(session.cluster(), Diagnosis.withoutStore("no peer that this command reaches has a majority"), List.of());
+                    : new DiagnosisText(session.cluster(), Diagnosis.withoutStore("no reachable Raft peer has a majority"), List.of());
         }
         Diagnosis ofMembers = Diagnosis.of(session.cluster(), view, status, facts, root.context().clock().instant());
         List<Finding> findings = new ArrayList<>(known.current() ? ofMembers.findings() : List.of());

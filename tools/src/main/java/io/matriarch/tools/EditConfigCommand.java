@@ -31,7 +31,7 @@ final class EditConfigCommand implements Callable<Integer> {
     @Option(names = {"-q", "--quiet"}, description = "Do not show changes.")
     private boolean quiet;
 
-    @Option(names = {"-s", "--set"}, paramLabel = "KEY=VALUE", description = "Set a value; may be given again.")
+    @Option(names = {"-s", "--set"}, paramLabel = "KEY=VALUE", description = "Set a value; may be repeated.")
     private List<String> settings = List.of();
 
     @Option(names = {"-p", "--pg"}, paramLabel = "KEY=VALUE",
@@ -41,7 +41,7 @@ final class EditConfigCommand implements Callable<Integer> {
     @Option(names = "--apply", paramLabel = "FILE", description = "Merge a YAML file, - for standard input.")
     private Optional<String> apply;
 
-    @Option(names = "--replace", paramLabel = "FILE", description = "Replace everything by a YAML file, - for standard input.")
+    @Option(names = "--replace", paramLabel = "FILE", description = "Replace the whole configuration with a YAML file, - for standard input.")
     private Optional<String> replace;
 
     @Option(names = "--force", description = "Do not ask.")
@@ -113,7 +113,7 @@ final class EditConfigCommand implements Callable<Integer> {
         }
         if (result instanceof WriteResult.Unknown unknown) {
             throw new CtlError("it is not known whether the change was stored (" + unknown.why()
-                    + "); look with show-config");
+                    + "); check with show-config");
         }
         session.terminal().line("Configuration changed");
         ConfigChange change = ConfigChange.of(config.document(), changed, true);
@@ -123,7 +123,7 @@ final class EditConfigCommand implements Callable<Integer> {
     private Map<String, Object> changed(Terminal terminal, Map<String, Object> document) {
         if (replace.isEmpty() && apply.isEmpty() && settings.isEmpty() && parameters.isEmpty()) {
             if (plan != null) {
-                throw new UsageError("--plan asks nothing: say the change with --set, --pg, --apply or --replace.");
+                throw new UsageError("--plan does not open an editor: specify the change with --set, --pg, --apply or --replace.");
             }
             return mapping(new Editor(root.context().environment()).edit(YamlText.block(document)), "the edited text");
         }
@@ -145,7 +145,7 @@ final class EditConfigCommand implements Callable<Integer> {
     private static Map<String, Object> mapping(String text, String source) {
         Object parsed = YamlText.parse(text);
         if (!(parsed instanceof Map<?, ?> map)) {
-            throw new CtlError(source + " does not hold a mapping");
+            throw new CtlError(source + " does not contain a mapping");
         }
         return ConfigEdits.map(map);
     }

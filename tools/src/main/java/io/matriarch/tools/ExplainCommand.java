@@ -31,10 +31,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code explain}: whether a cluster works, why, who would lead next, and what to do. */
-@Command(name = "explain", description = "Say whether a cluster works, why, who would lead next, and what to do. Works without a majority, too.",
+@Command(name = "explain", description = "Explain the state of a cluster and what to do. Works without a majority.",
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:all is well", "1:it works, and something is to be done", "2:there is no primary",
+        exitCodeList = {"0:the cluster is healthy", "1:the cluster works but needs attention", "2:there is no primary",
             "3:it is unknown from here whether writes are accepted"},
         footer = "%nExample: ${COMMAND-FULL-NAME} failover")
 final class ExplainCommand implements Callable<Integer> {
@@ -48,8 +48,8 @@ final class ExplainCommand implements Callable<Integer> {
 
     private final MatriarchCommand root;
 
-    @Parameters(arity = "0..2", paramLabel = "WHAT", description = {"failover [N]: the last change of the leader, or the one N - 1 before it.",
-        "NODE: what that member does, and what keeps it from leading.", "CLUSTER_NAME: another cluster than the 'scope' of the configuration."})
+    @Parameters(arity = "0..2", paramLabel = "WHAT", description = {"failover [N]: the last leader change, or the Nth most recent.",
+        "NODE: the state of that member, and what prevents its promotion.", "CLUSTER_NAME: a cluster other than the 'scope' of the configuration."})
     private List<String> about = List.of();
 
     @Option(names = {"--format", "-f"}, paramLabel = "FORMAT", converter = OutputFormat.Converter.class, defaultValue = "pretty",
@@ -124,7 +124,7 @@ final class ExplainCommand implements Callable<Integer> {
 
     private int number(String text) {
         if (!about.get(0).equals(FAILOVER) || !text.matches("[1-9]\\d{0,5}")) {
-            throw new UsageError("Only 'failover' has a second word, which is a number from 1 on: '" + text + "'.");
+            throw new UsageError("Only 'failover' takes a second argument, which must be a positive number: '" + text + "'.");
         }
         return Integer.parseInt(text);
     }

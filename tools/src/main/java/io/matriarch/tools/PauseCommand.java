@@ -19,7 +19,7 @@ final class PauseCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
 
-    @Option(names = "--wait", description = "Wait until every member has noticed.")
+    @Option(names = "--wait", description = "Wait until every member has applied the change.")
     private boolean wait;
 
     @Mixin

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code raft}: the consensus group itself. */
-@Command(name = "raft", description = "Look at the consensus group, found it, and change it while it runs.", synopsisSubcommandLabel = "COMMAND",
+@Command(name = "raft", description = "Inspect, form and change the Raft group.", synopsisSubcommandLabel = "COMMAND",
         sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} status")
 final class RaftCommand implements Runnable {
@@ -47,37 +47,37 @@ final class RaftCommand implements Runnable {
         root.context().terminal().print(new PeerTable(status).render());
     }
 
-    @Command(name = "status", description = "Say what the group stands on and what it survives.", sortOptions = false,
+    @Command(name = "status", description = "Show the quorum of the group and how many failures it tolerates.", sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME}")
     void status(@Mixin HelpOption statusHelp) {
         GroupStatus status = root.context().group().ask(root.config());
         root.context().terminal().print(new PeerTable(status).summary());
     }
 
-    @Command(name = "add", description = "Take in the peer of an agent that was started at ADDRESS.", sortOptions = false,
+    @Command(name = "add", description = "Add the peer of an agent that was started at ADDRESS.", sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME} 10.0.0.14:2380")
     void add(@Mixin HelpOption addHelp, @Mixin PlanOption plan,
-             @Option(names = "--listener", description = "It gets the log but has no vote.") boolean listener,
+             @Option(names = "--listener", description = "The peer receives the Raft log but does not vote.") boolean listener,
              @Parameters(paramLabel = "ADDRESS", description = "Its raft.self_addr.") String address) {
         change(new GroupChange.Add(address(address), listener), plan, "");
     }
 
-    @Command(name = "remove", description = "Go on without a peer. Its storage never takes part again.", sortOptions = false,
+    @Command(name = "remove", description = "Remove a peer. Its storage can never rejoin.", sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME} 10.0.0.13:2380")
     void remove(@Mixin HelpOption removeHelp, @Mixin PlanOption plan, @Mixin ForceOption force,
                 @Parameters(paramLabel = "ADDRESS", description = "Its raft.self_addr.") String address) {
         change(new GroupChange.Remove(address(address)), plan, force.given ? "" : "The peer at " + address
-                + " never takes part again with the storage it has. Go on?");
+                + " can never rejoin with its current storage. Continue?");
     }
 
-    @Command(name = "replace", description = "Take the peer at NEW in and go on without the one at OLD.", sortOptions = false,
+    @Command(name = "replace", description = "Add the peer at NEW and remove the peer at OLD.", sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME} 10.0.0.13:2380 10.0.0.14:2380")
     void replace(@Mixin HelpOption replaceHelp, @Mixin PlanOption plan, @Mixin ForceOption force,
-                 @Parameters(index = "0", paramLabel = "OLD", description = "Address of the peer that goes.") String former,
-                 @Parameters(index = "1", paramLabel = "NEW", description = "Address of the peer that comes; its agent runs.")
+                 @Parameters(index = "0", paramLabel = "OLD", description = "Address of the peer to remove.") String former,
+                 @Parameters(index = "1", paramLabel = "NEW", description = "Address of the peer to add; its agent must be running.")
                  String by) {
         change(new GroupChange.Replace(address(former), address(by)), plan, force.given ? "" : "The peer at " + former
-                + " never takes part again with the storage it has. Go on?");
+                + " can never rejoin with its current storage. Continue?");
     }
 
     @Command(name = "promote", description = "Give a listener a vote.", sortOptions = false,
@@ -87,16 +87,16 @@ final class RaftCommand implements Runnable {
         change(new GroupChange.Promote(address(address)), plan, "");
     }
 
-    @Command(name = "transfer-leader", description = "Hand the Raft leadership (not that of PostgreSQL) to another peer.",
+    @Command(name = "transfer-leader", description = "Transfer the Raft leadership (not the PostgreSQL primary) to another peer.",
             sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME} 10.0.0.12:2380")
     void transfer(@Mixin HelpOption transferHelp, @Mixin PlanOption plan,
-                  @Parameters(paramLabel = "ADDRESS", arity = "0..1", description = "Where to; by default whoever is most up to"
-                          + " date.") Optional<String> address) {
+                  @Parameters(paramLabel = "ADDRESS", arity = "0..1",
+                          description = "The new Raft leader; by default the most up-to-date voter.") Optional<String> address) {
         change(new GroupChange.Transfer(address.map(RaftCommand::address)), plan, "");
     }
 
-    @Command(name = "snapshot", description = "Let peers write a snapshot of the store and drop the log before it.",
+    @Command(name = "snapshot", description = "Make peers write a snapshot of the store and truncate the Raft log.",
             sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME}")
     void snapshot(@Mixin HelpOption snapshotHelp,
@@ -112,21 +112,19 @@ final class RaftCommand implements Runnable {
         }
     }
 
-    @Command(name = "force-new-cluster", description = {"Make the storage of this node's stopped peer a group of one.",
-            "For when the majority of the voters is lost for good."}, sortOptions = false,
+    @Command(name = "force-new-cluster", description = {"Form a single-voter group from the storage of this node's stopped peer.",
+            "Use this if a majority of the voters is permanently lost."}, sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME}")
     void force(@Mixin HelpOption forceHelp,
-               @Option(names = "--confirm", paramLabel = "TEXT", description = "The words that it asks for.")
+               @Option(names = "--confirm", paramLabel = "TEXT", description = "The confirmation text that the command prompts for.")
                Optional<String> confirmed) {
         Terminal terminal = root.context().terminal();
         try (CtlContext.Survivor survivor = root.context().group().survivor(root.config())) {
             String words = survivor.confirmation();
-            terminal.line("The group goes on with the peer of this node alone, and with what it has on disk. Whatever else was"
-                    + " acknowledged by the others is lost.");
+            terminal.line("The group continues with only this node's peer and the state on its disk. Any other write that the group acknowledged is lost.");
             if (!survivor.givenUp().isEmpty()) {
-                terminal.line("Given up: " + names(survivor.givenUp()) + ". Before any of them starts again its raft.data_dir has"
-                        + " to be moved away: a majority of them would go on as a second group, in which another primary can be"
-                        + " elected.");
+                terminal.line("Given up: " + names(survivor.givenUp()) + ". Move the raft.data_dir of each aside before it starts again: a majority of them"
+                        + " would continue as a second group, in which another primary can be elected.");
             }
             terminal.line("PostgreSQL's data directories are not touched.");
             if (!confirmed.orElseGet(() -> terminal.ask("Type: " + words + "\n", "no")).equals(words)) {
@@ -136,8 +134,7 @@ final class RaftCommand implements Runnable {
                 throw new AbortedError();
             }
             survivor.found();
-            terminal.line("Done: start the agent of this node; it is the group. The others join when they start with an empty"
-                    + " raft.data_dir.");
+            terminal.line("Done: start the agent of this node; it is now the only voter. The others join when they start with an empty raft.data_dir.");
         }
     }
 
@@ -177,7 +174,7 @@ final class RaftCommand implements Runnable {
     /** {@code --plan}. */
     static final class PlanOption {
 
-        @Option(names = "--plan", description = "Say what would come of it, and change nothing.")
+        @Option(names = "--plan", description = "Show the predicted result and change nothing.")
         private boolean given;
     }
 
@@ -193,7 +190,7 @@ final class RaftCommand implements Runnable {
             footer = "%nExample: ${COMMAND-FULL-NAME} --without 10.0.0.13:2380")
     void form(@Mixin HelpOption formHelp,
               @Option(names = "--without", required = true, paramLabel = "ADDRESS", split = ",",
-                      description = "Address of raft.partner_addrs that is left out; may be repeated.")
+                      description = "Address in raft.partner_addrs to exclude; may be repeated.")
               List<String> without) {
         CtlContext context = root.context();
         Terminal terminal = context.terminal();
@@ -203,18 +200,18 @@ final class RaftCommand implements Runnable {
         if (!listed.containsAll(out)) {
             throw new CtlError("only addresses of the configuration can be left out: " + names(listed));
         }
-        terminal.line("A new, empty group is founded by " + names(rest) + " as soon as all of them answer.");
+        terminal.line("A new, empty group is formed by " + names(rest) + " as soon as all of them answer.");
         terminal.line("If " + names(out) + " has been in a group before, its state (not that of PostgreSQL) is lost,"
                 + " and two groups exist if it runs where these cannot reach it.");
-        terminal.line("When it comes back with an empty raft.data_dir it is taken in.");
+        terminal.line("When it comes back with an empty raft.data_dir it is added to the group.");
         String typed = names(out);
-        if (!terminal.ask("Type " + typed + " to go on", "no").equals(typed)) {
+        if (!terminal.ask("Type " + typed + " to continue", "no").equals(typed)) {
             throw new AbortedError();
         }
         SortedMap<String, String> answers = context.group().formWithout(root.config(), out);
         answers.forEach((address, text) -> terminal.line(address + ": " + (text.isEmpty() ? "will do" : text)));
         if (answers.values().stream().anyMatch(text -> !text.isEmpty())) {
-            throw new CtlError("not every peer agreed; the group does not form until all of them have heard this command");
+            throw new CtlError("not every peer agreed; the group does not form until all of them have received this command");
         }
     }
 

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code reinit}: has the data directories of replicas made anew. */
-@Command(name = "reinit", description = "Have the data directory of replicas made anew.", sortOptions = false,
+@Command(name = "reinit", description = "Reinitialize the data directory of replicas.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} main node3 --wait")
 final class ReinitCommand implements Callable<Integer> {
 
@@ -29,10 +29,10 @@ final class ReinitCommand implements Callable<Integer> {
     @Parameters(index = "1..*", paramLabel = "MEMBER_NAMES")
     private List<String> names = List.of();
 
-    @Option(names = "--force", description = "Do not ask; end what the member is busy with.")
+    @Option(names = "--force", description = "Do not prompt; cancel the member's current operation.")
     private boolean force;
 
-    @Option(names = "--from-leader", description = "Take the data from the leader.")
+    @Option(names = "--from-leader", description = "Take the base backup from the leader.")
     private boolean fromLeader;
 
     @Option(names = "--wait", description = "Wait until it is done.")

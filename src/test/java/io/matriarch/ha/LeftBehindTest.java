@@ -38,7 +38,7 @@ class LeftBehindTest {
     void itIsMadeAnewWhenNothingElseHasHelped() {
         Decision first = after(0, REMOVED);
         assertEquals(List.of(Decision.Note.warning("the WAL that this replica needs next has been removed from b. Unless another leader has"
-                + " it within 20 s this replica is made anew")), first.notes());
+                + " it within 20 s this replica is reinitialized")), first.notes());
         Decision second = after(10, REMOVED);
         assertEquals(List.of(), second.notes(), "said once");
         assertTrue(second.rule() != Rule.REPLACE_LEFT_BEHIND);
@@ -88,7 +88,7 @@ class LeftBehindTest {
     @Test
     void nothingIsMadeAnewInAPause() {
         s.pausedCluster();
-        assertTrue(after(0, REMOVED).notes().get(0).text().endsWith("this replica is made anew after the pause"));
+        assertTrue(after(0, REMOVED).notes().get(0).text().endsWith("this replica is reinitialized after the pause"));
         assertTrue(after(30, REMOVED).rule() != Rule.REPLACE_LEFT_BEHIND);
     }
 }

@@ -155,7 +155,7 @@ class SlotsTest {
                 .member(new MemberName("b-1"), PostgresRole.REPLICA, Map.of());
         s.settings = s.settings.with(settings ->
                 settings.slots = SlotSettings.of(Map.of("slots", Map.of("c", Map.of("database", "x", "plugin", "y")))));
-        assertEquals(List.of("Permanent logical replication slot 'c' has the name of the slot of member c and is not made",
+        assertEquals(List.of("Permanent logical replication slot 'c' has the name of the slot of member c and is not created",
                 "Following cluster members share a replication slot name: b-1, b.1 map to b_1"),
                 s.decision().notes().stream().map(Decision.Note::text).toList());
     }

@@ -80,7 +80,7 @@ class OuterDirectoriesIT {
         }
         Files.createSymbolicLink(b.config.dataDir().resolve("pg_tblspc/1"), Path.of("/proc"));
         String refused = b.run(new Operation.Reinitialize(a.asUpstream(), true), () -> true).message();
-        assertTrue(refused.startsWith("this member cannot be cloned anew: /proc, which "), refused);
+        assertTrue(refused.startsWith("this member cannot be reinitialized: /proc, which "), refused);
         assertTrue(b.look().isRunningReplica(), "nothing was given up for it");
     }
 

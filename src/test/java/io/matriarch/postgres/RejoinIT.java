@@ -153,7 +153,7 @@ class RejoinIT extends TwoMembers {
             b.mustRun(new Operation.CloneFrom(a.asUpstream(), true));
             b.awaitStreamingFrom(a);
             String refused = b.run(new Operation.Reinitialize(a.asUpstream(), true), () -> true).message();
-            assertTrue(refused.startsWith("this member cannot be cloned anew: a copy beside the present data needs "), refused);
+            assertTrue(refused.startsWith("this member cannot be reinitialized: a base backup next to the current data needs "), refused);
             assertTrue(b.look().isRunningReplica(), "nothing was given up for it");
             b.mustRun(new Operation.Reinitialize(a.asUpstream(), true, false, true));
             b.awaitStreamingFrom(a);

@@ -66,7 +66,7 @@ class ProcessIT {
         first.kill9();
 
         first.edit(text -> text.replace(hook, ""));
-        first.start().awaitWords("the founding of the cluster was cut off; its half-made data is now in " + beside(first, "failed"));
+        first.start().awaitWords("the bootstrap of the cluster was interrupted; its incomplete data is now in " + beside(first, "failed"));
         first.awaitPrimary();
         assertFalse(first.node().postmaster().orElseThrow() == half);
         assertEquals(List.of("replicator", "rewinder"), PatientSql.run(first.node().sql(),

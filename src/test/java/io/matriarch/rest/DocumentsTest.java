@@ -101,7 +101,7 @@ class DocumentsTest {
         n.lease = Duration.ofMillis(5500);
         n.worst = Optional.of(new Stalls.Stall(Instant.parse("2026-03-01T12:00:00.5Z"), Duration.ofMillis(4400), Stalls.Cause.STOOD_STILL));
         assertTrue(status(n).endsWith("\"leader_lease\": 5.5, \"leader_lease_reason\": "
-                + "\"this machine stood still for up to 4.4 s at 2026-03-01T12:00:00Z\"}}"), status(n));
+                + "\"this machine stalled for up to 4.4 s at 2026-03-01T12:00:00Z\"}}"), status(n));
     }
 
     @Test

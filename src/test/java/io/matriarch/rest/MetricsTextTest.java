@@ -111,8 +111,7 @@ class MetricsTextTest {
                 new Measurement(Metric.DECISIONS, Map.of("rule", "LEADING"), 12_000_000_000.0),
                 new Measurement(Metric.DECISIONS, Map.of("rule", "a\"b\\c\nd"), 1));
         String end = text.substring(text.indexOf("# HELP matriarch_"));
-        assertEquals("# HELP matriarch_lease_remaining_seconds How much longer this member holds the leader lock by its last proof, 0"
-                + " without the lock.\n# TYPE matriarch_lease_remaining_seconds gauge\n"
+        assertEquals("# HELP matriarch_lease_remaining_seconds Remaining time of this member's leader lease, 0 without the lock.\n# TYPE matriarch_lease_remaining_seconds gauge\n"
                 + "matriarch_lease_remaining_seconds{scope=\"batman\",name=\"a\"} 1.25\n"
                 + "# HELP matriarch_decisions_total Decisions of the loop by the rule that decided.\n"
                 + "# TYPE matriarch_decisions_total counter\n"

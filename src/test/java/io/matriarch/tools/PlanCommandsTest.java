@@ -97,11 +97,11 @@ class PlanCommandsTest {
     @Test
     void aReplicaMadeAnew() {
         assertEquals("""
-                Would be done: the data of c is made anew
+                Would be done: the data of c is reinitialized
                 a leads afterwards. No write fails. No commit is lost.
                   1. c stops, and copies all data from a
                 If a is lost meanwhile, b leads after about 3 s, provided that the store keeps a majority, which is unknown.
-                The old data is kept aside where the disk has room for both, and removed where it has not.
+                The old data is kept aside if the disk has space for both, and removed otherwise.
                 matriarch reinit batman c
                 """, plan("reinit", "batman", "c", "--plan"));
     }
@@ -139,7 +139,7 @@ class PlanCommandsTest {
                   3. every PostgreSQL needs a restart for: max_connections
                   4. the extension says whether a reload is enough for: pg_stat_statements.max
                 Not taken as written: loop_wait: 0 is below 1; 1 will be used; port: the agent sets it itself.
-                Nothing is restarted by itself. Afterwards: matriarch roll restart batman
+                Nothing is restarted automatically. Afterwards: matriarch roll restart batman
                 The cluster is paused from then on: see pause --plan.
                 matriarch edit-config -p max_connections=200 -p work_mem=8MB -p port=1 -p pg_stat_statements.max=1 -s loop_wait=0 -s pause=true --force
                 """, plan("edit-config", "--plan", "-p", "max_connections=200", "-p", "work_mem=8MB", "-p", "port=1", "-p", "pg_stat_statements.max=1",
@@ -163,9 +163,9 @@ class PlanCommandsTest {
         assertEquals("""
                 Would be done: cluster batman is left alone until 'matriarch resume'
                 a leads afterwards. No write fails. No commit is lost.
-                  1. nobody is promoted, and no PostgreSQL is started, stopped or made anew
+                  1. no member is promoted, and no PostgreSQL is started, stopped or reinitialized
                   2. a PostgreSQL that crashes stays down
-                  3. the guard ends no primary that has lost its lock, and an agent that is stopped leaves PostgreSQL running
+                  3. the guard does not kill a primary that has lost its lock, and an agent that is stopped leaves PostgreSQL running
                 If a is lost meanwhile, writes fail until somebody acts. Without the pause b or c leads after about 3 s, \
                 provided that the store keeps a majority, which is unknown.
                 Still done when you ask for it: switchover and failover to a named member, restart, reinit.
@@ -181,7 +181,7 @@ class PlanCommandsTest {
                 Would be done: the store forgets cluster batman
                 It is open who leads afterwards. No writes for about 0.5 s. What may be lost is not known here.
                   1. these keys go, and all others below /service/batman/: leader, initialize, config, status, members/a, members/b, members/c
-                  2. a has lost its lock with that, and ends PostgreSQL at once
+                  2. a has lost its lock with that, and stops PostgreSQL immediately
                   3. the agents that run write the keys again from memory: a, b and c
                   4. one of them takes the leader lock, and the cluster is back, without its history
                 To be rid of the cluster, stop these agents first: systemctl stop matriarch
@@ -202,7 +202,7 @@ class PlanCommandsTest {
                   2. a starts as a standby of x:5432
                   3. the other members follow a
                 Writes end here until 'matriarch promote-cluster'.
-                Commits that the other cluster does not have are given up: a is rewound, or copied anew.
+                Commits that the other cluster does not have are given up: a is rewound, or reinitialized.
                 matriarch demote-cluster --host x --force
                 """, plan("demote-cluster", "--host", "x", "--plan"));
         assertEquals("Would be refused: Cluster is already in the required state\n", refusalOf("promote-cluster", "--plan"));
@@ -217,7 +217,7 @@ class PlanCommandsTest {
                 a leads afterwards. No writes for about 0.5 s. What may be lost is not known here.
                   1. a stops following the other cluster
                   2. a is promoted, and takes writes
-                The other cluster goes on as it is: unless its writes have ended, both have commits that the other lacks.
+                The other cluster is not changed: unless its writes have stopped, both have commits that the other lacks.
                 What a has not received from there by then is missing here.
                 matriarch promote-cluster --force
                 """, plan("promote-cluster", "--plan"));

@@ -35,7 +35,7 @@ final class ConfigEndpoints {
             WriteResult result = dcs.writeConfig(outcome.document(), Optional.of(config.modified()),
                     ClusterReader.TIMEOUT);
             if (result instanceof WriteResult.Rejected) {
-                return Reply.errorPage(409, "Conflict", "The configuration was changed by somebody else meanwhile");
+                return Reply.errorPage(409, "Conflict", "The configuration was changed concurrently");
             }
             if (result instanceof WriteResult.Unknown && !hasArrived(outcome.document())) {
                 return Reply.text(503, "the store did not confirm the change; it may still take effect");

@@ -106,7 +106,7 @@ public final class ConfigPlan {
             remarks.add("Not taken as written: " + String.join("; ", adjusted) + ".");
         }
         if (changed.containsKey(Taking.RESTART)) {
-            remarks.add("Nothing is restarted by itself. Afterwards: matriarch " + (ground.view().members().size() > 1
+            remarks.add("Nothing is restarted automatically. Afterwards: matriarch " + (ground.view().members().size() > 1
                     ? "roll restart " + ground.cluster() : "restart " + ground.cluster() + " --pending"));
         }
         if (follows) {

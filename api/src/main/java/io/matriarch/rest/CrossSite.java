@@ -46,10 +46,11 @@ final class CrossSite {
         boolean own = headers.site().isPresent() ? OWN.contains(headers.site().get().toLowerCase(Locale.ROOT))
                 : headers.host().filter(host -> isSame(headers.origin().get(), host)).isPresent();
         if (!own) {
-            throw Refusal.text(403, "a page of another site may change nothing here. Behind a proxy, let it pass the header Host on as it is");
+            throw Refusal.text(403, "a page of another site may change nothing here. If there is a proxy, make it forward the Host header unchanged");
         }
         if (!login && headers.host().filter(this::mayBeOfSomebodyElse).isPresent()) {
-            throw Refusal.text(403, "by this name a browser may change nothing while no login is configured: use the address of this machine, or set restapi.authentication");
+            throw Refusal.text(403, "by this name a browser may change nothing while no credentials are configured: use the address of this machine, or set"
+                    + " restapi.authentication");
         }
     }
 

@@ -46,7 +46,7 @@ final class FailoverEndpoints {
         }
         WriteResult result = ports.dcs().clearFailover(pending.get().modified(), ClusterReader.TIMEOUT);
         if (result instanceof WriteResult.Rejected) {
-            return Reply.errorPage(409, "Conflict", "The request was changed by somebody else meanwhile");
+            return Reply.errorPage(409, "Conflict", "The request was changed concurrently");
         }
         return result.isApplied() || cluster.fresh().failover().isEmpty() ? Reply.text(200, "scheduled switchover deleted")
                 : Reply.text(503, "the store did not confirm the deletion; it may still take effect");

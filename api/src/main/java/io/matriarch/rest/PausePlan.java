@@ -27,8 +27,8 @@ public final class PausePlan {
                 remarks.add("The switchover that is scheduled for " + at + " does not happen in a pause."));
         remarks.add("Still done when you ask for it: switchover and failover to a named member, restart, reinit.");
         return new Plan(Optional.empty(), "cluster " + ground.cluster() + " is left alone until 'matriarch resume'", Plan.Outcome.same(ground.leader()), List.of(
-                "nobody is promoted, and no PostgreSQL is started, stopped or made anew",
+                "no member is promoted, and no PostgreSQL is started, stopped or reinitialized",
                 "a PostgreSQL that crashes stays down",
-                "the guard ends no primary that has lost its lock, and an agent that is stopped leaves PostgreSQL running"), remarks);
+                "the guard does not kill a primary that has lost its lock, and an agent that is stopped leaves PostgreSQL running"), remarks);
     }
 }

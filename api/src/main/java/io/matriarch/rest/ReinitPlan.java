@@ -50,7 +50,7 @@ public final class ReinitPlan {
             } else {
                 made.add(name);
                 steps.add(name + " stops, and copies all data from " + source.map(from -> from + size(facts.get(from)))
-                        .orElse("the leader, as soon as nobody counts on " + name + " for the last commits"));
+                        .orElse("the leader, as soon as " + name + " is no longer needed for the last commits"));
             }
         }
         if (steps.isEmpty()) {
@@ -60,11 +60,11 @@ public final class ReinitPlan {
         Assessment.Outlook outlook = Assessor.outlookWithout((facts.isEmpty() ? ground : ground.withFacts(facts)).observations(), made);
         remarks.add(outlook.successors().isEmpty() ? "Until that is done, NOBODY can take over from " + ground.leader().get() + "."
                 : "If " + ground.leader().get() + " is lost meanwhile, " + Messages.successor(outlook) + ".");
-        remarks.add("The old data is kept aside where the disk has room for both, and removed where it has not.");
+        remarks.add("The old data is kept aside if the disk has space for both, and removed otherwise.");
         if (!busy.isEmpty()) {
             remarks.add("Refused by " + Plan.names(busy) + ": " + BUSY + ".");
         }
-        return new Plan(Optional.empty(), "the data of " + Plan.names(made) + " is made anew", Plan.Outcome.same(ground.leader()), steps, remarks);
+        return new Plan(Optional.empty(), "the data of " + Plan.names(made) + " is reinitialized", Plan.Outcome.same(ground.leader()), steps, remarks);
     }
 
     /** How much that is at most: all that is on the disks of the source, since nobody counts the data itself. */

@@ -33,7 +33,7 @@ public final class RemovePlan {
         if (running.isEmpty()) {
             remarks.add("The configuration goes, too. To keep it: matriarch show-config " + ground.cluster() + " > config.yml");
         } else {
-            ground.leader().filter(running::contains).ifPresent(leader -> steps.add(leader + " has lost its lock with that, and ends PostgreSQL at once"));
+            ground.leader().filter(running::contains).ifPresent(leader -> steps.add(leader + " has lost its lock with that, and stops PostgreSQL immediately"));
             steps.add("the agents that run write the keys again from memory: " + Plan.names(running));
             steps.add("one of them takes the leader lock, and the cluster is back, without its history");
             remarks.add("To be rid of the cluster, stop these agents first: systemctl stop matriarch");

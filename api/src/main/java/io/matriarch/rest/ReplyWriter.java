@@ -99,7 +99,7 @@ final class ReplyWriter {
             case "minimal" -> "Patroni/" + version;
             case "original" -> HttpConfiguration.SERVER_VERSION;
             default -> {
-                LOG.warn("restapi.server_tokens: '{}' is none of original, productonly, minimal; original is used",
+                LOG.warn("restapi.server_tokens: '{}' is not one of original, productonly, minimal; original is used",
                         tokens);
                 yield HttpConfiguration.SERVER_VERSION;
             }

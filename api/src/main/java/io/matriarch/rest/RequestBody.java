@@ -93,6 +93,6 @@ final class RequestBody {
     }
 
     private static Refusal tooLarge() {
-        return new Refusal(Reply.errorPage(413, "Content Too Large", "The request body may have " + LIMIT + " bytes"));
+        return new Refusal(Reply.errorPage(413, "Content Too Large", "The request body must not exceed " + LIMIT + " bytes"));
     }
 }

@@ -42,7 +42,7 @@ public final class StandbyPlan {
                 leader + " starts as a standby of " + source,
                 "the other members follow " + leader),
                 List.of("Writes end here until 'matriarch promote-cluster'.",
-                        "Commits that the other cluster does not have are given up: " + leader + " is rewound, or copied anew."));
+                        "Commits that the other cluster does not have are given up: " + leader + " is rewound, or reinitialized."));
     }
 
     /** The state of a cluster that follows another one, whose commits nobody here knows. */
@@ -56,7 +56,7 @@ public final class StandbyPlan {
                 new Plan.Outcome(Optional.of(leader), Optional.of(time), OptionalLong.empty()), List.of(
                 leader + " stops following the other cluster",
                 leader + " is promoted, and takes writes"),
-                List.of("The other cluster goes on as it is: unless its writes have ended, both have commits that the other lacks.",
+                List.of("The other cluster is not changed: unless its writes have stopped, both have commits that the other lacks.",
                         "What " + leader + " has not received from there by then is missing here."));
     }
 }

@@ -45,7 +45,7 @@ final class Listener {
         } catch (IOException | UnresolvedAddressException e) {
             socket.close();
             throw new IOException(key + ": cannot listen on " + address + ": " + Objects.requireNonNullElse(e.getMessage(), "unknown host")
-                    + "; take an address of this machine, and a port that is free", e);
+                    + "; use an address of this machine, and a port that is free", e);
         }
     }
 

@@ -74,7 +74,7 @@ public final class RouteTable {
 
     private Choice primary(RouteReport.Lead lead, Tick now, Duration longestHold) {
         if (lead.leader().isEmpty()) {
-            return Choice.none("nobody holds the leader lock");
+            return Choice.none("no member holds the leader lock");
         }
         String name = lead.leader().get();
         if (lead.hold().isPresent()) {

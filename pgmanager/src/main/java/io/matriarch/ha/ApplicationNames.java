@@ -222,8 +222,8 @@ public final class ApplicationNames {
             String from = rows(name).stream().filter(row -> !row.slot().equals(SlotName.of(member)))
                     .map(row -> row.user() + " at " + row.clientAddress().orElse("the local socket")).findFirst().orElse("somebody");
             notes.add(Note.warning("A standby that is not " + member + " streams under the name " + name + " (" + from
-                    + "): no commit waits for that name any more. Members get private names; one whose agent knows none, of Patroni"
-                    + " or of an older version, cannot be synchronous while its name is taken"));
+                    + "): no commit waits for that name any more. Members get private names; a member whose agent does not support them (Patroni or an older"
+                    + " version) cannot be synchronous while its name is taken"));
         }
         if (seen.lock().lock().isPresent() && now.token().isPresent() && !now.token().equals(before.token())) {
             notes.add(Note.info("Members stream under private names from now on, such as " + PrivateName.of(seen.settings().me(), now.token().get())));

@@ -70,7 +70,7 @@ public final class Decider {
             return Following.decide(f, f.otherLeader().get());
         }
         if (f.leader().isPresent()) {
-            return f.decide(Rule.LOCK_PENDING, "waiting for proof of the leader lock or for its end", Facts.SOON);
+            return f.decide(Rule.LOCK_PENDING, "waiting for proof of the leader lock or for its expiry", Facts.SOON);
         }
         return LeaderRace.decide(f);
     }

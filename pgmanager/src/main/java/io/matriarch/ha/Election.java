@@ -219,7 +219,7 @@ final class Election {
         if (better.isPresent() && !isForced(f)) {
             return Optional.of(mayLead(f, better.get()) ? handOver(f, lock, better.get()) : catchUp(f, better.get()).orElseGet(() ->
                     release(f, lock, Rule.RELEASE_BEHIND_VOTER, "released the leader lock: " + better.get()
-                            + " has more of the log and may not be promoted")));
+                            + " has more WAL and may not be promoted")));
         }
         Optional<Decision> first = better.flatMap(name -> catchUp(f, name));
         return first.isPresent() || enough && better.isEmpty() ? first : force(f, key, better);
@@ -241,7 +241,7 @@ final class Election {
         }
         boolean follows = source.map(Upstreams::address).equals(f.postgres().following());
         Effect[] effects = follows ? new Effect[0] : new Effect[] {new Effect.Begin(new Operation.Follow(source))};
-        return Optional.of(f.decide(Rule.CATCH_UP_WITH_VOTER, "getting from " + better + " what it has more of the log",
+        return Optional.of(f.decide(Rule.CATCH_UP_WITH_VOTER, "fetching the missing WAL from " + better,
                 PREPARING, effects));
     }
 
@@ -260,7 +260,7 @@ final class Election {
     }
 
     private static Decision handOver(Facts f, LeaderLock lock, MemberName better) {
-        return f.decide(Rule.HAND_OVER_TO_VOTER, "leader key handed over to " + better + ", which has more of the log",
+        return f.decide(Rule.HAND_OVER_TO_VOTER, "leader key handed over to " + better + ", which has more WAL",
                 Facts.SOON, f.memory().with(m -> {
                     m.drop(Optional.of(lock.lease()));
                     m.raced = false;

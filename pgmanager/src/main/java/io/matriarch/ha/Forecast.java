@@ -64,7 +64,7 @@ public final class Forecast {
     }
 
     private Move ofCandidate(ClusterView asked, Optional<MemberName> candidate) {
-        Optional<String> limit = candidate.isEmpty() ? Optional.of("nobody holds the leader lock, and no candidate is named")
+        Optional<String> limit = candidate.isEmpty() ? Optional.of("no member holds the leader lock, and no candidate is named")
                 : Candidates.limitation(answers.get(candidate.get())).or(() ->
                         Election.canWin(facts(asked, candidate.get(), PostgresRole.REPLICA), candidate.get(), answers) ? Optional.empty()
                                 : Optional.of("not synchronous")).map(why -> "member " + candidate.get() + " is " + why);

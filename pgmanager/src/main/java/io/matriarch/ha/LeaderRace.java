@@ -88,7 +88,7 @@ final class LeaderRace {
         }
         Optional<Map<MemberName, PeerReport>> answers = f.answers(Purpose.RACE);
         if (answers.isEmpty()) {
-            return f.ask(Rule.RACE_ASKS, "asking the other members how far they are", Purpose.RACE,
+            return f.ask(Rule.RACE_ASKS, "asking the other members for their WAL positions", Purpose.RACE,
                     f.memory().formerLeader(), Liveness.patience(f));
         }
         Facts used = f.note(m -> m.asked = Optional.empty());

@@ -32,14 +32,14 @@ final class LeaveRunning {
         boolean unproven = postgres.mayWrite() && !(held && guarded);
         if (f.running().isPresent() || unproven) {
             return Optional.of(f.decide(Rule.LEAVE_WAITS, f.running().map(task -> "waiting for " + task.operation().label())
-                    .orElse("waiting for the leader lock and the guard") + " before the agent ends", Facts.SOON));
+                    .orElse("waiting for the leader lock and the guard") + " before the agent stops", Facts.SOON));
         }
         List<Effect> effects = new ArrayList<>();
         Duration span = LONGEST.compareTo(f.settings().ttl()) < 0 ? LONGEST : f.settings().ttl();
         if (held && f.settings().leaderLease().compareTo(span) < 0) {
             effects.add(new Effect.ExtendLeaderLock(span));
         }
-        effects.add(new Effect.Exit(0, "PostgreSQL goes on running for the next agent"));
+        effects.add(new Effect.Exit(0, "PostgreSQL keeps running for the next agent"));
         return Optional.of(f.decide(Rule.LEAVE_RUNNING, "leaving PostgreSQL to the next agent", Facts.SOON, effects.toArray(Effect[]::new)));
     }
 }

@@ -57,6 +57,6 @@ final class LeftBehind {
         boolean isNew = f.seen().memory().upkeep().leftBehind().isEmpty();
         return missing(f).filter(found -> isNew).map(found -> Note.warning(found + ". Unless " + (f.postgres().restores()
                 ? "restore_command brings it" : "another leader has it") + " within " + patience(f).toSeconds()
-                + " s this replica is made anew" + (f.paused() ? " after the pause" : ""))).stream().toList();
+                + " s this replica is reinitialized" + (f.paused() ? " after the pause" : ""))).stream().toList();
     }
 }

@@ -74,7 +74,7 @@ final class Shutdown {
     private static Decision atLast(Facts f, Duration going) {
         List<Effect> effects = new ArrayList<>();
         if (f.postgres().alive() || f.postgres().mayWrite()) {
-            return f.decide(Rule.SHUTDOWN_FENCES, "stopping PostgreSQL at once because it did not stop in time",
+            return f.decide(Rule.SHUTDOWN_FENCES, "stopping PostgreSQL immediately because it did not stop in time",
                     Facts.SOON, new Effect.Fence());
         }
         f.running().ifPresent(task -> effects.add(new Effect.CancelOperation()));

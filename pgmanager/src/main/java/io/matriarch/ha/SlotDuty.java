@@ -177,7 +177,7 @@ final class SlotDuty {
         List<Note> notes = new ArrayList<>();
         f.settings().options().slots().permanent().forEach((name, logical) -> logical.filter(l -> members.containsKey(name))
                 .ifPresent(l -> notes.add(Note.warning("Permanent logical replication slot '" + name + "' has the name of the slot of member "
-                        + members.get(name).get(0) + " and is not made"))));
+                        + members.get(name).get(0) + " and is not created"))));
         members.values().removeIf(names -> names.size() == 1);
         if (!members.isEmpty()) {
             notes.add(Note.warning("Following cluster members share a replication slot name: " + members.entrySet().stream()

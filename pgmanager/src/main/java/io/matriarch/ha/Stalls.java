@@ -53,11 +53,11 @@ public record Stalls(List<Stall> worst) {
 
     /** What kept the lock from being renewed. */
     public enum Cause {
-        STOOD_STILL("this machine stood still for up to %.1f s"),
+        STOOD_STILL("this machine stalled for up to %.1f s"),
         LATE_RENEWAL("a renewal took %.1f s"),
         SLOW_START("the agent has just started, so slowly that its first renewals may take %.1f s"),
         /** How long is not known. */
-        STOPPED_CLOCK("a lease ended while the clock of this machine stood still");
+        STOPPED_CLOCK("a lease expired while the clock of this machine was stopped");
 
         private final String words;
 

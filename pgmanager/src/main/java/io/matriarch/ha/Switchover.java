@@ -101,7 +101,7 @@ final class Switchover {
     }
 
     private static Decision choose(Facts f, FailoverRequest request, String action) {
-        String asking = action + ": asking the other members how far they are";
+        String asking = action + ": asking the other members for their WAL positions";
         Optional<Map<MemberName, PeerReport>> brief = f.answers(Purpose.SWITCHOVER_BRIEFLY);
         Optional<Map<MemberName, PeerReport>> answers = f.answers(Purpose.SWITCHOVER).or(() -> brief);
         if (answers.isEmpty()) {
@@ -166,7 +166,7 @@ final class Switchover {
     static Decision finish(Facts f) {
         Move move = f.memory().switchover().orElseThrow();
         if (f.postgres().mayWrite()) {
-            return f.decide(Rule.SWITCHOVER_FENCES, move.label() + ": ending what the stop left behind", Facts.SOON,
+            return f.decide(Rule.SWITCHOVER_FENCES, move.label() + ": killing the processes that the stop left behind", Facts.SOON,
                     new Effect.Fence());
         }
         Optional<Lsn> end = f.shutdownPosition();
@@ -216,7 +216,7 @@ final class Switchover {
     private static Decision another(Facts f, Move move, Lsn end) {
         Optional<Map<MemberName, PeerReport>> answers = f.answers(Purpose.SWITCHOVER);
         if (answers.isEmpty()) {
-            return f.ask(Rule.SWITCHOVER_ASKS, move.label() + ": looking for another member that has everything",
+            return f.ask(Rule.SWITCHOVER_ASKS, move.label() + ": looking for another member that has all WAL",
                     Purpose.SWITCHOVER, Optional.empty());
         }
         List<Note> notes = new ArrayList<>();

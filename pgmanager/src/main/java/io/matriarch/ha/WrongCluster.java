@@ -63,11 +63,11 @@ final class WrongCluster {
     private static Decision makeWay(Facts f) {
         Optional<Member> source = f.otherLeader().flatMap(leader -> Upstreams.cloneSource(f, leader, false));
         if (source.isPresent() && !f.isCutFrom(f.leader()) && f.memory().backoff().isOver(f.now())) {
-            return f.decide(Rule.REPLACE_UNLED, "another member founded the cluster meanwhile; replacing the data founded here, which"
-                    + " never had a leader", Facts.CALM, new Effect.Begin(new Operation.Reinitialize(Upstreams.of(source.get()).orElseThrow(),
+            return f.decide(Rule.REPLACE_UNLED, "another member bootstrapped the cluster meanwhile; replacing the data bootstrapped here, which never had a"
+                    + " leader", Facts.CALM, new Effect.Begin(new Operation.Reinitialize(Upstreams.of(source.get()).orElseThrow(),
                     f.otherLeader().equals(Optional.of(source.get().name())))));
         }
-        String reason = "another member founded the cluster meanwhile; waiting for its leader";
+        String reason = "another member bootstrapped the cluster meanwhile; waiting for its leader";
         return f.postgres().alive() ? f.decide(Rule.REPLACE_UNLED, reason, Facts.CALM,
                 new Effect.Begin(new Operation.Stop(Operation.StopMode.FAST, false, STOP))) : f.decide(Rule.REPLACE_UNLED, reason, Facts.CALM);
     }

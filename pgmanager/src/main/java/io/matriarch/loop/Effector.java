@@ -184,7 +184,7 @@ final class Effector {
     private Optional<Outcome> onPostgres(Effect effect, Observation seen) {
         Postgres postgres = ports.postgres();
         if (effect instanceof Effect.Fence) {
-            return Optional.of(Outcome.of(postgres.fence(FENCE), "some processes could not be ended"));
+            return Optional.of(Outcome.of(postgres.fence(FENCE), "some processes could not be killed"));
         }
         if (effect instanceof Effect.ArmGuard e) {
             return Optional.of(Outcome.of(postgres.arm(e.lease(), e.epoch()), "the guard did not answer"));
@@ -211,7 +211,7 @@ final class Effector {
             return Optional.of(Outcome.of(postgres.unblockReplay(), "the server does not report its recovery conflicts"));
         }
         if (effect instanceof Effect.ResumeReplay) {
-            return Optional.of(Outcome.of(postgres.resumeReplay(), "the server does not go on replaying"));
+            return Optional.of(Outcome.of(postgres.resumeReplay(), "the server does not resume WAL replay"));
         }
         if (effect instanceof Effect.RunCallback e) {
             postgres.call(e.action(), e.role());
@@ -221,7 +221,7 @@ final class Effector {
             return Optional.of(Outcome.of(postgres.changeSlots(e.steps()), "not all slots are as wanted"));
         }
         if (effect instanceof Effect.ApplySettings) {
-            return Optional.of(Outcome.of(postgres.applySettings(config(seen)), "the settings were not taken over"));
+            return Optional.of(Outcome.of(postgres.applySettings(config(seen)), "the settings were not applied"));
         }
         return Optional.empty();
     }

@@ -50,13 +50,13 @@ final class FailsafeRounds {
                 : ports.peers().failsafe(others, question(seen), deadline.of(PATIENCE, true));
         if (promised.keySet().containsAll(others.keySet())) {
             if (!active) {
-                LOG.info("the store is away; all members of the failsafe list have promised not to take the lock: {}", promised.keySet());
+                LOG.info("the store is unreachable; all members of the failsafe list have promised not to take the lock: {}", promised.keySet());
             }
             active = true;
             keeper.promised(hold.lock().orElseThrow(), sent, seen.settings().leaderLease(), promised);
         } else {
             others.keySet().removeAll(promised.keySet());
-            LOG.warn("the store is away and not all members of the failsafe list agree that this one leads: {}", others.keySet());
+            LOG.warn("the store is unreachable and not all members of the failsafe list agree that this member leads: {}", others.keySet());
         }
     }
 

@@ -170,7 +170,7 @@ public final class HttpPeerProbe implements PeerProbe {
                     method.equals("POST") ? postHead(content.getBytes(StandardCharsets.UTF_8).length) : "", content, patience));
         } catch (ConnectException e) {
             heard.gone(name);
-            LOG.debug("nobody listens at {}", url, e);
+            LOG.debug("nothing listens at {}", url, e);
         } catch (IOException | IllegalArgumentException e) {
             LOG.debug("no answer from {}", url, e);
         }

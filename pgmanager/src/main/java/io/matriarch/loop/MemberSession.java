@@ -97,8 +97,8 @@ final class MemberSession {
             return false;
         }
         if (since.filter(passed -> passed.compareTo(known.ttl().multipliedBy(2)) < 0).isPresent()) {
-            LOG.error("the member key of {} is written over again and again, last with api_url {}: if another agent runs under this name,"
-                    + " stop it, or give it another name and addresses of its own", known.me(), key.record().apiUrl().orElse("(none)"));
+            LOG.error("the member key of {} is repeatedly overwritten, last with api_url {}: if another agent runs under this name, stop it, or give it its"
+                    + " own name and addresses", known.me(), key.record().apiUrl().orElse("(none)"));
         }
         overwroteAt = Optional.of(seen.now());
         return true;

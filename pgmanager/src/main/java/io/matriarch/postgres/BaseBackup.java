@@ -79,7 +79,7 @@ final class BaseBackup {
             dataDirectory.adoptStaging();
             abandoned.recordOwnership();
         } catch (IOException e) {
-            throw new OperationFailedException("cannot place the copy: " + e.getMessage(), e);
+            throw new OperationFailedException("cannot move the base backup into place: " + e.getMessage(), e);
         } finally {
             try {
                 dataDirectory.clearStaging();

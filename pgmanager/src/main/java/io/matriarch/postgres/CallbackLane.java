@@ -78,7 +78,7 @@ final class CallbackLane implements AutoCloseable {
             kill(started);
             LOG.warn("Killed {} because it was still running", shown(words));
         } else if (started.exitValue() != 0) {
-            LOG.warn("{} ended with exit code {}", shown(words), started.exitValue());
+            LOG.warn("{} exited with code {}", shown(words), started.exitValue());
         }
     }
 

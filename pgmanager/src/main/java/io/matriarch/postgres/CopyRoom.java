@@ -25,10 +25,10 @@ final class CopyRoom {
         if (Files.getFileStore(replaced).getUsableSpace() > needed) {
             return;
         }
-        dataDirectory.pruneAsides().forEach(removed -> LOG.warn("removed {}: the disk has no room for another copy", removed));
+        dataDirectory.pruneAsides().forEach(removed -> LOG.warn("removed {}: the disk has no space for another base backup", removed));
         if (Files.getFileStore(replaced).getUsableSpace() <= needed) {
             dataDirectory.outer().remove(replaced);
-            LOG.warn("removed {}: the disk has no room for two copies, and the source has all of it", replaced);
+            LOG.warn("removed {}: the disk has no space for two data directories, and the source has all of it", replaced);
         }
     }
 
@@ -42,9 +42,9 @@ final class CopyRoom {
     }
 
     static Optional<String> obstacle(DataDirectory dataDirectory, long needed, long free) {
-        return free > needed ? Optional.empty() : Optional.of("a copy beside the present data needs " + needed / MEGABYTE + " MB, and "
-                + free / MEGABYTE + " MB are free: make room, or stop the agent and remove " + dataDirectory.path()
-                + " or what an earlier copy left under its name with the ending .aside-N");
+        return free > needed ? Optional.empty() : Optional.of("a base backup next to the current data needs " + needed / MEGABYTE + " MB, and "
+                + free / MEGABYTE + " MB are free: free some space, or stop the agent and remove " + dataDirectory.path()
+                + " or an earlier data directory with the suffix .aside-N");
     }
 
     private static long size(Path directory) throws IOException {

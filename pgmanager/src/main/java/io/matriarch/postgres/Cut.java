@@ -68,7 +68,7 @@ final class Cut {
             boolean standby = parts.dataDirectory.isMarkedStandby();
             boolean runs = parts.server.postmaster().isPresent();
             if (runs && !standby) {
-                throw new OperationFailedException("the server is no replica");
+                throw new OperationFailedException("the server is not a replica");
             }
             return Optional.of(perform(epoch, known, new Found(standby, runs), timeout));
         } catch (IOException | OperationFailedException e) {
@@ -110,7 +110,7 @@ final class Cut {
         ControlFile.Contents contents = parts.control.read().orElseThrow(() -> new OperationFailedException(
                 "the control file of " + parts.dataDirectory.path() + " cannot be read"));
         WalOnDisk.End end = new WalOnDisk(parts.dataDirectory.path()).find(contents).orElseThrow(() ->
-                new OperationFailedException("the end of the log on disk cannot be told"));
+                new OperationFailedException("the end of the WAL on disk cannot be determined"));
         return new CutVote(epoch, end.timeline(), end.position());
     }
 
@@ -135,10 +135,10 @@ final class Cut {
                     .newestTimeline(recorded.compareTo(known) > 0 ? recorded : known);
             return Optional.of(new CutVote(epoch, newest, received.max(Lsn.parse(answer[1]))));
         } catch (IOException e) {
-            LOG.warn("the newest timeline in {} cannot be told: {}", parts.dataDirectory.path(), e.toString());
+            LOG.warn("the newest timeline in {} cannot be determined: {}", parts.dataDirectory.path(), e.toString());
             return Optional.empty();
         } catch (SQLException e) {
-            LOG.info("the server does not say how far it is: {}", e.getMessage());
+            LOG.info("the server does not report its WAL position: {}", e.getMessage());
             return Optional.empty();
         }
     }

@@ -247,7 +247,7 @@ final class DataDirectory {
             existing = existing.getParent();
         }
         if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
-            return Optional.of("no permission to write to " + existing + ", where new copies of the data directory " + path
+            return Optional.of("no permission to write to " + existing + ", where new base backups of the data directory " + path
                     + " are prepared: give it to " + System.getProperty("user.name") + ", or set postgresql.data_dir to another place");
         }
         if (Files.isDirectory(real) && (Mounts.isMountPoint(real)

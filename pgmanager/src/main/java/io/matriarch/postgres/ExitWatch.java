@@ -54,7 +54,7 @@ final class ExitWatch implements AutoCloseable {
             try {
                 listener.run();
             } catch (RuntimeException e) {
-                LOG.error("a listener for the end of PostgreSQL failed", e);
+                LOG.error("a listener for the exit of PostgreSQL failed", e);
             }
         }
     }

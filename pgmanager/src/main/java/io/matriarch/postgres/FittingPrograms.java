@@ -39,8 +39,8 @@ final class FittingPrograms {
         PostgresBinaries binaries = PostgresBinaries.find(tools.binDir(), tools.binNames(), version);
         if (version.isPresent() && version.get() != binaries.majorVersion()) {
             throw new PostgresSetupException("the data directory " + dataDirectory.path() + " is of PostgreSQL " + version.get()
-                    + ", but the server programs in " + binaries.directory() + " are of " + binaries.version()
-                    + "; set postgresql.bin_dir to those of PostgreSQL " + version.get());
+                    + ", but the server binaries in " + binaries.directory() + " are of " + binaries.version()
+                    + "; set postgresql.bin_dir to the binaries of PostgreSQL " + version.get());
         }
         return binaries;
     }

@@ -264,10 +264,10 @@ final class Founding {
                 .collect(Collectors.toSet());
         for (BootstrapConfig.BootstrapUser user : bootstrap.users()) {
             if (own.contains(user.name())) {
-                LOG.warn("bootstrap.users.{} is left out: postgresql.authentication has this role, with its password", user.name());
+                LOG.warn("bootstrap.users.{} is ignored: postgresql.authentication has this role, with its password", user.name());
                 continue;
             }
-            LOG.warn("bootstrap.users is a thing of the past: creating role {}; use bootstrap.post_bootstrap instead", user.name());
+            LOG.warn("bootstrap.users is deprecated: creating role {}; use bootstrap.post_bootstrap instead", user.name());
             RoleOptions options = RoleOptions.of(user.options());
             createRole(statement, new Credentials(user.name(), user.password(), Map.of()), String.join(" ", options.attributes()));
             grants.addAll(options.grants(identifier(user.name())));

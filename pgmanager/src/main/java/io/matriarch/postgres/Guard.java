@@ -126,10 +126,10 @@ final class Guard implements AutoCloseable {
         synchronized (ordering) {
             current.channel.send(order.line(current.incarnation) + "\nstatus");
             if (await(a -> a.watchdog().equals("on:" + order.seconds()), ANSWER_MILLIS).isPresent()) {
-                LOG.info("the watchdog device resets the machine after {} s without a sign of life", order.seconds());
+                LOG.info("the watchdog device resets the machine after {} s without a keepalive", order.seconds());
             } else {
-                LOG.warn("the watchdog device {} did not take over its new timeout of {} s; it keeps the former one, under a guard of"
-                        + " an earlier version until PostgreSQL is started again", order.device(), order.seconds());
+                LOG.warn("the watchdog device {} did not apply its new timeout of {} s; it keeps the previous timeout, under a guard of an earlier version"
+                        + " until PostgreSQL is started again", order.device(), order.seconds());
             }
         }
     }

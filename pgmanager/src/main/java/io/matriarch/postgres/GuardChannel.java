@@ -119,7 +119,7 @@ final class GuardChannel implements AutoCloseable {
                 feed.write(bytes);
             }
         } catch (ClosedChannelException | InterruptedException e) {
-            LOG.debug("the guard is fed no more");
+            LOG.debug("the guard's input is closed");
         } catch (IOException e) {
             LOG.error("cannot feed the guard", e);
         }
@@ -139,9 +139,9 @@ final class GuardChannel implements AutoCloseable {
                 }
             }
         } catch (ClosedChannelException e) {
-            LOG.debug("the guard is heard no more");
+            LOG.debug("the guard's output is closed");
         } catch (IOException e) {
-            LOG.error("cannot hear the guard", e);
+            LOG.error("cannot read from the guard", e);
         }
     }
 

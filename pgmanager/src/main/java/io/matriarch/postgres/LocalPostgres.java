@@ -266,7 +266,7 @@ public final class LocalPostgres implements Postgres {
         try {
             boolean resumed = sql.resumeReplay(QUESTION);
             if (!resumed) {
-                LOG.warn("the replica stands still with a recovery target; restart it to have it follow");
+                LOG.warn("the replica is paused at a recovery target; restart it to resume replication");
             }
             return resumed;
         } catch (SQLException e) {

@@ -33,7 +33,7 @@ record NextLog(Path dataDir, Lsn position, int bytes) {
             Optional<NextLog> next = of(sql, dataDir);
             return next.isPresent() && next.get().isRemovedFrom(source);
         } catch (SQLException | IOException | OperationFailedException e) {
-            LOG.info("it cannot be told whether {} still has the WAL that this replica needs: {}", source, e.getMessage());
+            LOG.info("cannot determine whether {} still has the WAL that this replica needs: {}", source, e.getMessage());
             return false;
         }
     }

@@ -98,7 +98,7 @@ final class OperationRunner {
         current.thread.interrupt();
         try {
             if (!current.over.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("{} did not end within {} ms of its cancellation", current.work.operation().label(), timeout.toMillis());
+                LOG.warn("{} did not stop within {} ms of its cancellation", current.work.operation().label(), timeout.toMillis());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

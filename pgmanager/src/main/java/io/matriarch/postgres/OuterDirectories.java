@@ -43,10 +43,10 @@ final class OuterDirectories {
             }
             boolean mount = parent == null || !Files.getAttribute(place, "unix:dev").equals(Files.getAttribute(parent, "unix:dev"));
             if (mount || !Files.isWritable(parent)) {
-                return Optional.of(place + ", which " + link + " leads to, cannot be renamed to make room for a new copy: "
+                return Optional.of(place + ", which " + link + " points to, cannot be renamed for a new base backup: "
                         + (mount ? "it is a mount point. Stop" : "there is no permission to write to " + parent + ". Give it to "
                         + System.getProperty("user.name") + ", or stop") + " the agent and PostgreSQL, move " + data + " and the content of "
-                        + place + " to other places, and start the agent, which then clones anew");
+                        + place + " to other places, and start the agent, which then takes a new base backup");
             }
         }
         return Optional.empty();
@@ -94,7 +94,7 @@ final class OuterDirectories {
                 }
             }
         } catch (IOException e) {
-            LOG.warn("cannot rename what the links of {} lead to; a new copy may find its place taken: {}", moved, e.toString());
+            LOG.warn("cannot rename the targets of the links in {}; a new base backup may find them in use: {}", moved, e.toString());
         }
     }
 

@@ -25,7 +25,7 @@ final class PausedReplay {
             return !lower.isEmpty() && heartbeat.ask(open -> LocalSql.ask(open, "SELECT 1 WHERE " + lower), QUESTION)
                     .isPresent();
         } catch (SQLException e) {
-            LOG.info("cannot tell why the replay is paused: {}", e.getMessage());
+            LOG.info("cannot determine why the replay is paused: {}", e.getMessage());
             return false;
         }
     }

@@ -63,7 +63,7 @@ final class PendingRestart {
                 judged = now;
                 judgedRun = run;
             } catch (SQLException e) {
-                LOG.info("cannot tell which parameters wait for a restart: {}", e.getMessage());
+                LOG.info("cannot determine which parameters wait for a restart: {}", e.getMessage());
                 result = judgedRun.startsWith(facts.startTime() + "|") ? result : Map.of(); // it was about the server before this one
             }
         }

@@ -178,6 +178,6 @@ final class PortCheck {
             return Optional.empty();
         }
         return Optional.of("the port " + port + " of postgresql.listen is taken: " + lock + " is " + owner
-                + ". Stop that server for good (Debian: systemctl disable --now postgresql), or set postgresql.listen to another port");
+                + ". Stop that server permanently (Debian: systemctl disable --now postgresql), or set postgresql.listen to another port");
     }
 }

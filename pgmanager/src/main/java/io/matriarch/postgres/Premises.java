@@ -54,10 +54,10 @@ final class Premises {
                 return Optional.of("the data directory " + directory + " is open to others, and PostgreSQL refuses that: chmod 0700 "
                         + directory + " (or 0750)");
             }
-            dataDirectory.asideObstacle(config.tools().basebackupOptions()).ifPresent(why -> LOG.warn("this data could not be cloned anew: {}", why));
+            dataDirectory.asideObstacle(config.tools().basebackupOptions()).ifPresent(why -> LOG.warn("this data could not be reinitialized: {}", why));
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of("the data directory " + directory + " cannot be looked at: " + e);
+            return Optional.of("the data directory " + directory + " cannot be examined: " + e);
         }
     }
 }

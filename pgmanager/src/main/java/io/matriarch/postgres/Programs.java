@@ -148,7 +148,7 @@ final class Programs {
         Drain err = Drain.of(process.getErrorStream(), name, errors);
         try {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new OperationFailedException(name + " did not end within " + timeout.toSeconds() + " s");
+                throw new OperationFailedException(name + " did not exit within " + timeout.toSeconds() + " s");
             }
             out.thread.join(1000);
             err.thread.join(1000);

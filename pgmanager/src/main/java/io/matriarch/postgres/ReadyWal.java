@@ -87,8 +87,8 @@ final class ReadyWal {
             return;
         }
         if (programs.binaries().majorVersion() >= HAS_LIBRARIES && !setting("archive_library").isEmpty()) {
-            LOG.warn("{} files of WAL stay unarchived: archive_library works in a running server alone. With archive_mode: always the replicas"
-                    + " archive what they receive", ready.size());
+            LOG.warn("{} WAL files stay unarchived: archive_library works only in a running server. With archive_mode: always the replicas archive what they"
+                    + " receive", ready.size());
             return;
         }
         String command = setting("archive_command");

@@ -39,7 +39,7 @@ final class ReceiverEnd {
         server.signal(startup, "HUP"); // by itself: through the postmaster it comes later
         endReceivers();
         while (!before.hasGoneOn(progress(startup))) {
-            pause(deadline, "the startup process stands still");
+            pause(deadline, "the startup process is stalled");
             endReceivers();
         }
         // What the startup process asked for before it was told, it has asked for by now. The postmaster serves it before
@@ -49,7 +49,7 @@ final class ReceiverEnd {
             endReceivers();
         }
         for (int clean = 0; clean < CLEAN_SCANS; clean = endReceivers() ? clean + 1 : 0) {
-            pause(deadline, "the WAL receiver does not end");
+            pause(deadline, "the WAL receiver does not exit");
         }
     }
 
@@ -64,7 +64,7 @@ final class ReceiverEnd {
     }
 
     private static ProcessTable.Progress progress(ProcessTable.Identity process) throws OperationFailedException {
-        return ProcessTable.progress(process).orElseThrow(() -> new OperationFailedException("the startup process ended"));
+        return ProcessTable.progress(process).orElseThrow(() -> new OperationFailedException("the startup process exited"));
     }
 
     /** Tells every receiver to end; true when there was none, and no process that might still become one. */

@@ -49,7 +49,7 @@ final class Rejoin {
                 "the control file of " + parts.dataDirectory().path() + " cannot be read"));
         ControlData data = contents.data();
         if (parts.dataDirectory().isHalfRewound()) {
-            LOG.warn("an earlier rewind was cut off; cloning anew");
+            LOG.warn("an earlier rewind was interrupted; reinitializing");
             replaceData(work, source, settings.get());
             return;
         }
@@ -75,7 +75,7 @@ final class Rejoin {
         if (verdict == Divergence.Verdict.NEED) {
             bringBack(work, upstream, source, data);
         } else if (verdict == Divergence.Verdict.TWIN) {
-            LOG.warn("timeline {} of {} is another one than the local one of the same number; cloning anew",
+            LOG.warn("timeline {} of {} differs from the local timeline with the same number; reinitializing",
                     other.timeline(), upstream.name());
             replaceData(work, source, settings.get());
         }
@@ -87,7 +87,7 @@ final class Rejoin {
         UpstreamServer.Identity identity = upstream.identify();
         while (identity.inRecovery() && !takeReplicaToo) {
             if (System.nanoTime() - deadline > 0) {
-                throw new OperationFailedException(upstream + " is still in recovery; it cannot be told yet whether this data fits");
+                throw new OperationFailedException(upstream + " is still in recovery; cannot determine yet whether the local data has diverged");
             }
             work.pause(POLL);
             identity = upstream.identify();
@@ -129,10 +129,10 @@ final class Rejoin {
             Optional<String> place = parts.dataDirectory().asideObstacle(settings.get().tools().basebackupOptions());
             Optional<String> obstacle = place.isPresent() || !beside ? place : CopyRoom.obstacle(parts.dataDirectory());
             if (obstacle.isPresent()) {
-                throw new OperationFailedException("this member cannot be cloned anew: " + obstacle.get());
+                throw new OperationFailedException("this member cannot be reinitialized: " + obstacle.get());
             }
         } catch (IOException e) {
-            throw new OperationFailedException("cannot look at " + parts.dataDirectory().path() + ": " + e, e);
+            throw new OperationFailedException("cannot examine " + parts.dataDirectory().path() + ": " + e, e);
         }
     }
 

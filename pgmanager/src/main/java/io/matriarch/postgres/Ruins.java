@@ -26,7 +26,7 @@ final class Ruins {
     void clear() {
         try {
             if (!orphans.end(PATIENCE)) {
-                throw new PostgresSetupException("programs of an earlier agent still work on " + dataDirectory.path()
+                throw new PostgresSetupException("processes of an earlier agent still work on " + dataDirectory.path()
                         + " and cannot be killed");
             }
             if (dataDirectory.kind() != PostgresStatus.DataDirectory.EMPTY) {
@@ -42,9 +42,9 @@ final class Ruins {
             if (!server.killAll(PATIENCE)) {
                 throw new PostgresSetupException("some processes of " + dataDirectory.path() + " cannot be killed");
             }
-            LOG.warn("the founding of the cluster was cut off; its half-made data is now in {}", dataDirectory.moveToFailed());
+            LOG.warn("the bootstrap of the cluster was interrupted; its incomplete data is now in {}", dataDirectory.moveToFailed());
         } catch (IOException e) {
-            throw new PostgresSetupException("cannot clear away the half-made cluster in " + dataDirectory.path() + ": " + e);
+            throw new PostgresSetupException("cannot remove the incomplete cluster in " + dataDirectory.path() + ": " + e);
         }
     }
 }

@@ -54,7 +54,7 @@ final class Slots implements AutoCloseable {
         } catch (TimeoutException e) {
             return true; // under way; what comes of it is seen
         } catch (ExecutionException e) {
-            LOG.warn("cannot care for the replication slots", e.getCause());
+            LOG.warn("cannot maintain the replication slots", e.getCause());
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -70,7 +70,7 @@ final class Slots implements AutoCloseable {
             }
             return complete;
         } catch (SQLException e) {
-            LOG.warn("cannot care for the replication slots: {}", e.getMessage());
+            LOG.warn("cannot maintain the replication slots: {}", e.getMessage());
             return false;
         }
     }
@@ -84,7 +84,7 @@ final class Slots implements AutoCloseable {
                 create(s.name(), s.logical());
             } else if (step instanceof SlotStep.Drop s) {
                 call(connection, "SELECT pg_drop_replication_slot(?)", s.name());
-                LOG.info(s.unknown() ? "Dropped unknown replication slot '{}'" : "dropped replication slot '{}', to be made anew", s.name());
+                LOG.info(s.unknown() ? "Dropped unknown replication slot '{}'" : "dropped replication slot '{}', to be recreated", s.name());
             } else if (step instanceof SlotStep.Advance s) {
                 advance(connection, s);
             } else if (step instanceof SlotStep.Prove s) {

@@ -42,7 +42,7 @@ final class SlowArchive {
             return false;
         }
         if (told == 0) {
-            LOG.info("the archive is slow; what it does not have yet it gets with the next start");
+            LOG.info("the archive is slow; the remaining WAL is archived after the next start");
             told = now;
             endAfterSegment(archiver.get());
         }
@@ -53,7 +53,7 @@ final class SlowArchive {
         try {
             server.signal(archiver, "TERM");
         } catch (OperationFailedException e) {
-            LOG.warn("the archiver goes on: {}", e.getMessage());
+            LOG.warn("the archiver keeps running: {}", e.getMessage());
         }
     }
 

@@ -193,7 +193,7 @@ final class Starter {
                     before = stage;
                     moved = System.nanoTime();
                 } else if (System.nanoTime() - moved > timeout.toNanos()) {
-                    throw new OperationFailedException("the promotion has made no headway for " + timeout.toMillis() + " ms");
+                    throw new OperationFailedException("the promotion has made no progress for " + timeout.toMillis() + " ms");
                 } else if (System.nanoTime() - resolved > CONFLICT_POLL.toNanos()) {
                     RecoveryConflicts.resolve(sql, server);
                     resolved = System.nanoTime();
@@ -220,7 +220,7 @@ final class Starter {
                     .orElse("");
         } catch (SQLException e) {
             if (server.postmaster().isEmpty()) {
-                throw new OperationFailedException("promotion failed, the server ended: " + e.getMessage(), e);
+                throw new OperationFailedException("promotion failed, the server exited: " + e.getMessage(), e);
             }
             return control.read().filter(c -> c.data().clusterState().equals("in production")).map(c -> PROMOTED).orElse("");
         }
@@ -230,7 +230,7 @@ final class Starter {
         try {
             server.reload();
         } catch (OperationFailedException e) {
-            LOG.error("PostgreSQL was promoted and cannot be told the settings of a primary: {}", e.getMessage());
+            LOG.error("PostgreSQL was promoted and the settings of a primary cannot be applied: {}", e.getMessage());
         }
     }
 
@@ -278,7 +278,7 @@ final class Starter {
     private void refuseHalfRewound() throws OperationFailedException {
         if (dataDirectory.isHalfRewound()) {
             throw new OperationFailedException("a rewind of " + dataDirectory.path()
-                    + " was cut off; the data cannot be used until it is cloned anew from another member");
+                    + " was interrupted; the data cannot be used until it is reinitialized from another member");
         }
     }
 

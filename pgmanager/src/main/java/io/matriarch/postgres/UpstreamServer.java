@@ -125,8 +125,8 @@ final class UpstreamServer {
                 }
             }
         } catch (SQLException e) {
-            LOG.info("{} does not tell where its tablespaces are, so that what a copy leaves there when it is broken off has to be"
-                    + " removed by hand: {}", this, e.getMessage());
+            LOG.info("{} does not report its tablespace locations, so files that an interrupted base backup leaves there must be removed manually: {}", this,
+                    e.getMessage());
         }
         return places;
     }

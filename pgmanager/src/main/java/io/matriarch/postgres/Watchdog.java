@@ -123,7 +123,7 @@ final class Watchdog {
     /** The trouble that a cause makes, with the way out. */
     String unusable(String cause) {
         return "Watchdog device is not usable: " + config.device() + ": " + cause + (isRequired()
-                ? "; this member cannot be primary until that is mended, or watchdog.mode is automatic" : "; PostgreSQL runs without it");
+                ? "; this member cannot be primary until this is fixed, or watchdog.mode is automatic" : "; PostgreSQL runs without it");
     }
 
     /** Why the device cannot be used, as far as files tell. */
@@ -131,13 +131,13 @@ final class Watchdog {
         Path device = Path.of(config.device());
         try {
             if (!Files.exists(device)) {
-                return Optional.of("there is no such device; a driver makes it, for example that of modprobe softdog");
+                return Optional.of("there is no such device; load a driver, for example with modprobe softdog");
             }
             if (!Files.isWritable(device)) {
                 return Optional.of("no permission to write to it; give it to the user " + System.getProperty("user.name"));
             }
             if ((((Number) Files.getAttribute(device, "unix:mode")).intValue() & KIND) != CHARACTER_DEVICE) {
-                return isRequired() ? Optional.of("it is a file and no device") : Optional.empty(); // a test has one in its place
+                return isRequired() ? Optional.of("it is a file and not a device") : Optional.empty(); // a test has one in its place
             }
             return isKnownAsOther(((Number) Files.getAttribute(device, "unix:rdev")).longValue())
                     ? Optional.of("it is not a watchdog device") : Optional.empty();

@@ -136,6 +136,8 @@ class DrainIT extends TwoMembers {
         try (Connection dump = connect(a, "pg_dump"); Connection busy = connect(a, "busy")) {
             assertEquals(DONE, run(dump, "BEGIN"));
             CompletableFuture<String> failed = inThread(() -> firstFailure(busy, "BEGIN", "SELECT pg_sleep(0.2)", "SELECT pg_sleep(0.01)", "COMMIT"));
+            TestMember.await("the facts for a plan name it", () -> a.postgres.facts().server().transactions().orElseThrow().stream()
+                    .anyMatch(open -> open.application().equals("pg_dump")));
             Drained drained = restart(Duration.ofSeconds(8)).join();
             assertEquals("BEGIN", failed.join());
             assertEquals(1, drained.aborted());
@@ -213,7 +215,7 @@ class DrainIT extends TwoMembers {
                 boolean autocommit = i % 2 == 0;
                 clients.add(inThread(() -> write(connection, name, autocommit)));
             }
-            restart(Duration.ofSeconds(2)).join();
+            System.out.println("DrainIT: " + restart(Duration.ofSeconds(2)).join().text());
             awaitAnswer("sync", "SELECT sync_state FROM pg_stat_replication");
             try (Connection connection = connect(a, "count")) {
                 for (Failure failure : clients.stream().map(CompletableFuture::join).toList()) {

@@ -23,6 +23,7 @@ class LeaderPlanTest {
     @BeforeEach
     void allAnswer() {
         world.allAnswer();
+        world.replies.put("a/doctor", new MemberApi.Reply(200, "{\"facts\": {\"server\": {\"transactions\": []}}}"));
     }
 
     private String refusal(String... arguments) {

@@ -1,5 +1,6 @@
 package io.matriarch.doctor;
 
+import io.matriarch.cluster.OpenTransaction;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,17 +21,19 @@ import java.util.Optional;
  * @param clients       sessions of clients
  * @param remoteClients those from other machines
  * @param backlog       WAL of an earlier primary that this member could not archive; absent if there is none
+ * @param transactions  the transactions of clients that have been open for a second or longer; absent if unknown
  */
 public record ServerFacts(boolean running, String silence, long version, String programs, boolean replica, Map<String, String> settings,
                           List<Slot> slots, Optional<Archiver> archiver, List<Database> databases, Map<String, String> collations,
-                          List<Standby> standbys, long unreplayed, long clients, long remoteClients, Optional<ArchiveFacts> backlog) {
+                          List<Standby> standbys, long unreplayed, long clients, long remoteClients, Optional<ArchiveFacts> backlog,
+                          Optional<List<OpenTransaction>> transactions) {
 
-    /** Creates the facts of a server without a backlog. */
+    /** Creates the facts of a server without a backlog, whose transactions are unknown. */
     public ServerFacts(boolean running, String silence, long version, String programs, boolean replica, Map<String, String> settings,
             List<Slot> slots, Optional<Archiver> archiver, List<Database> databases, Map<String, String> collations,
             List<Standby> standbys, long unreplayed, long clients, long remoteClients) {
         this(running, silence, version, programs, replica, settings, slots, archiver, databases, collations, standbys, unreplayed, clients,
-                remoteClients, Optional.empty());
+                remoteClients, Optional.empty(), Optional.empty());
     }
 
     /** Returns the facts of a server that cannot be queried. */
@@ -46,7 +49,7 @@ public record ServerFacts(boolean running, String silence, long version, String 
     /** Returns these facts with the given backlog. */
     public ServerFacts withBacklog(Optional<ArchiveFacts> found) {
         return new ServerFacts(running, silence, version, programs, replica, settings, slots, archiver, databases, collations, standbys, unreplayed,
-                clients, remoteClients, found);
+                clients, remoteClients, found, transactions);
     }
 
     /**

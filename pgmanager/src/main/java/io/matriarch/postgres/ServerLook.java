@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The facts of a running server, by one query on a new connection: whether the server lets anybody in is a fact, too, and the lasting
- * connection belongs to the loop. The query reads what PostgreSQL has in memory and small catalogs, nothing that grows with the data.
+ * The facts of a running server, by queries on a new connection: whether the server lets anybody in is a fact, too, and the lasting
+ * connection belongs to the loop. They read what PostgreSQL has in memory and small catalogs, nothing that grows with the data.
  */
 final class ServerLook {
 
@@ -61,6 +61,7 @@ final class ServerLook {
                     modern ? "pg_database_collation_actual_version(oid)" : "NULL"));
             Map<String, Object> facts = JSON.readerForMapOf(Object.class).readValue(answer.orElse("{}"));
             facts.put("programs", onDisk(programs));
+            facts.put("transactions", ClientSessions.transactions(connection).stream().filter(open -> open.seconds() > 0).map(FactsDocument::write).toList());
             return FactsDocument.read(ServerFacts.class, facts);
         } catch (JsonProcessingException | SQLException e) {
             throw new IllegalStateException("PostgreSQL accepts sessions, but the query failed: " + String.valueOf(e.getMessage()).lines().findFirst().orElse(""), e);

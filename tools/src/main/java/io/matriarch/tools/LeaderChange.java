@@ -50,11 +50,14 @@ final class LeaderChange {
 
     /** What {@link #switchover} would come to, without a question. */
     Plan switchoverPlan(PlanGround ground, Optional<String> leader, Optional<String> candidate, Optional<String> scheduled) {
-        return LeaderPlan.of(ground, "switchover", switchoverOf(ground.view(), leader, candidate, scheduled).body(), events(ground.view()));
+        return plan(ground, switchoverOf(ground.view(), leader, candidate, scheduled));
     }
 
-    private List<JournalEvent> events(ClusterView view) {
-        return EventsOfMembers.read(session, view, session.api(), Optional.empty());
+    private Plan plan(PlanGround ground, Request request) {
+        List<JournalEvent> events = EventsOfMembers.read(session, ground.view(), session.api(), Optional.empty());
+        Plan plan = LeaderPlan.of(ground, request.action(), request.body(), events);
+        boolean stopsPrimaryNow = request.at().isEmpty() && !ClusterMode.of(ground.view()).standby();
+        return stopsPrimaryNow ? new CutSessions(session, ground.view()).addTo(plan) : plan;
     }
 
     private Request switchoverOf(ClusterView view, Optional<String> leader, Optional<String> candidate, Optional<String> scheduled) {
@@ -87,7 +90,7 @@ final class LeaderChange {
 
     /** What {@link #failover} would come to, without a question. */
     Plan failoverPlan(PlanGround ground, Optional<String> candidate) {
-        return LeaderPlan.of(ground, "failover", failoverOf(ground.view(), candidate).body(), events(ground.view()));
+        return plan(ground, failoverOf(ground.view(), candidate));
     }
 
     private Request failoverOf(ClusterView view, Optional<String> candidate) {
@@ -181,6 +184,9 @@ final class LeaderChange {
                 return;
             }
             session.terminal().line(session.stamp() + " " + reply.text());
+            if (reply.status() == 200) {
+                new CutSessions(session, view).report();
+            }
             session.printMembers(session.store().read());
         } catch (IOException e) {
             session.warn(e.getMessage());

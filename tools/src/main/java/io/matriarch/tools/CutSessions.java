@@ -1,0 +1,71 @@
+package io.matriarch.tools;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.LeaderLock;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.OpenTransaction;
+import io.matriarch.doctor.FactsDocument;
+import io.matriarch.doctor.MemberFacts;
+import io.matriarch.doctor.ServerFacts;
+import io.matriarch.explain.SwitchoverDrain;
+import io.matriarch.rest.JsonText;
+import io.matriarch.rest.Plan;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Names the transactions that the stop of the primary would abort, or has aborted. */
+final class CutSessions {
+
+    private static final Duration EVENTS_TIMEOUT = Duration.ofSeconds(2);
+
+    private final CtlSession session;
+    private final ClusterView view;
+
+    /** @param view from before the primary is stopped */
+    CutSessions(CtlSession session, ClusterView view) {
+        this.session = session;
+        this.view = view;
+    }
+
+    /** Returns the plan with a remark on the primary's long transactions, if it has any or if they are unknown. */
+    Plan addTo(Plan plan) {
+        if (plan.isRefused() || view.leader().isEmpty()) {
+            return plan;
+        }
+        MemberName primary = view.leader().get().holder();
+        Optional<List<OpenTransaction>> open = ask(primary, "doctor", DoctorCommand.FACTS).flatMap(CutSessions::transactions);
+        List<String> remarks = new ArrayList<>(plan.remarks());
+        if (open.isEmpty()) {
+            remarks.add("The open transactions of " + primary + " are unknown: its agent does not report them.");
+        } else if (!open.get().isEmpty()) {
+            remarks.add("These transactions on " + primary + " are aborted unless they finish within the drain: "
+                    + OpenTransaction.describe(open.get()) + ". Wait for them, or give them more time with --drain.");
+        }
+        return new Plan(plan.refusal(), plan.summary(), plan.outcome(), plan.steps(), remarks);
+    }
+
+    private static Optional<List<OpenTransaction>> transactions(String answer) {
+        try {
+            return JsonText.read(answer) instanceof Map<?, ?> document && document.get("facts") instanceof Map<?, ?> facts
+                    ? FactsDocument.read(MemberFacts.class, facts).server().flatMap(ServerFacts::transactions) : Optional.empty();
+        } catch (IOException notJson) {
+            return Optional.empty();
+        }
+    }
+
+    /** Warns if the drain of the switchover that has just finished left transactions open. */
+    void report() {
+        view.leader().map(LeaderLock::holder).ifPresent(primary -> ask(primary, "events", EVENTS_TIMEOUT)
+                .flatMap(answer -> SwitchoverDrain.withAbortedTransactions(JournalEvent.parseAll(answer), primary))
+                .ifPresent(drain -> session.warn(primary + ": " + drain.text())));
+    }
+
+    private Optional<String> ask(MemberName member, String path, Duration timeout) {
+        return new MemberAnswers(view, session.api(), path).of(member, timeout);
+    }
+}

@@ -30,6 +30,7 @@ public enum Program {
     OPENSSL("openssl", "openssl"),
     PATRONI("patroni", "patroni python3-etcd python3-psycopg2"),
     PATRONICTL("patronictl", "patroni python3-etcd python3-psycopg2"),
+    PGBOUNCER("pgbouncer", "pgbouncer"),
     PG_LSCLUSTERS("pg_lsclusters", "postgresql-common"),
     PROMETHEUS("prometheus", "prometheus"),
     PROMTOOL("promtool", "prometheus"),

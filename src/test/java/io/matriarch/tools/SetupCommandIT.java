@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.ConfigLoader;
+import io.matriarch.config.Network;
+import io.matriarch.config.RouterConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
 import io.matriarch.tls.TestCertificates;
@@ -79,6 +81,25 @@ class SetupCommandIT {
         AgentConfig fourth = read(made.resolve("node4/matriarch.yml"));
         assertEquals("other " + secret, fourth.scope() + " " + fourth.postgresql().authentication().superuser().password().orElseThrow().reveal());
         assertEquals(authority, Files.readString(made.resolve("ca.crt")));
+    }
+
+    @Test
+    void writesRoutersAndTheirPgBouncerOnRequest() throws Exception {
+        Path made = directory.resolve("pooled");
+        List<String> setup = List.of("setup", "--dir", made.toString(), "--pgbouncer", "--node", "a=10.0.0.11", "--node", "b=2001:db8::1", "--node", "c=localhost");
+        for (List<String> clients : List.of(List.<String>of(), List.of("--client", "app.example.org"))) {
+            FakeWorld refusing = new FakeWorld();
+            assertEquals(2, refusing.run("", Stream.concat(setup.stream(), clients.stream()).toArray(String[]::new)));
+            assertTrue(refusing.err().contains("--pgbouncer needs --client"), refusing::err);
+            assertFalse(Files.exists(made));
+        }
+        assertEquals(0, world.run("", Stream.concat(setup.stream(), Stream.of("--client", "10.0.1.0/24", "--client", "fd00::7")).toArray(String[]::new)), world::err);
+        RouterConfig router = read(made.resolve("b/matriarch.yml")).router().orElseThrow();
+        assertEquals("[2001:db8::1]:5000", router.listen().toString());
+        assertEquals(Stream.of("10.0.1.0/24", "fd00::7").map(text -> Network.parse(text).orElseThrow()).toList(), router.allow());
+        List<String> lines = Files.readAllLines(made.resolve("pgbouncer.ini"));
+        assertTrue(lines.containsAll(List.of("* = host=10.0.0.11,2001:db8::1,localhost port=5000", "server_tls_sslmode = verify-ca",
+                "server_connect_timeout = " + router.hold().plusSeconds(3).toSeconds())), lines::toString);
     }
 
     /** With a program in place of ssh that keeps what it gets, and fails for one of the machines. */

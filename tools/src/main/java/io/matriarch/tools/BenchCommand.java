@@ -1,5 +1,6 @@
 package io.matriarch.tools;
 
+import io.matriarch.config.HostPort;
 import io.matriarch.tools.bench.BenchException;
 import io.matriarch.tools.bench.ClientsBench;
 import io.matriarch.tools.bench.ConsoleBench;
@@ -8,6 +9,7 @@ import io.matriarch.tools.bench.LoadBench;
 import io.matriarch.tools.bench.PatroniCluster;
 import io.matriarch.tools.bench.PatroniPrograms;
 import io.matriarch.tools.bench.PlanBench;
+import io.matriarch.tools.bench.PoolsBench;
 import io.matriarch.tools.bench.ProbeBench;
 import io.matriarch.tools.bench.RouterBench;
 import io.matriarch.tools.bench.StoreBench;
@@ -76,8 +78,12 @@ final class BenchCommand implements Callable<Integer> {
     private int switchovers;
 
     @Option(names = "--think-time", paramLabel = "MS", defaultValue = "100",
-            description = "clients: milliseconds between two connections of a client; 100 by default.")
+            description = "clients: milliseconds between two connections of a client, or two transactions with --pools; 100 by default.")
     private int thinkTime;
+
+    @Option(names = "--pools", paramLabel = "DIR", description = {"clients: measure HikariCP, SQLAlchemy, node-postgres and PgBouncer instead, with the recipes",
+        "of dsn and with their defaults. DIR contains HikariCP's jar and node_modules/pg."})
+    private Optional<Path> pools = Optional.empty();
 
     @Option(names = "--kills", paramLabel = "N", description = {"store: how often a Raft leader is killed; 20 by default.",
         "load: how often the primary's node is killed at the end, when nothing else goes on; 0 by default."})
@@ -178,11 +184,31 @@ final class BenchCommand implements Callable<Integer> {
         if (switchovers < 1 || thinkTime < 0) {
             throw new UsageError("--switchovers is at least 1, --think-time at least 0.");
         }
+        if (pools.isPresent()) {
+            return pools(narrator, pools.get());
+        }
         return onGround(narrator, ground -> {
             ClientsBench bench = new ClientsBench(home(), ground.place(), switchovers, Duration.ofMillis(thinkTime), narrator::step);
             report(narrator, () -> Stream.of(false, true).forEach(tls -> bench.run(ground.cluster(ClientsBench.MEMBERS,
                     NamespaceNetwork.create(ClientsBench.MEMBERS), mode, plan -> RoutedCluster.create(plan, tls)), tls)), bench::table);
         });
+    }
+
+    private int pools(Narrator narrator, Path libraries) {
+        PoolsBench bench;
+        try {
+            bench = new PoolsBench(home(), libraries, switchovers, Duration.ofMillis(thinkTime), narrator::step);
+        } catch (BenchException e) {
+            return narrator.failed(e);
+        }
+        return onGround(narrator, ground -> report(narrator, () -> bench.run(ground.cluster(ClientsBench.MEMBERS,
+                NamespaceNetwork.create(ClientsBench.MEMBERS), mode, plan -> RoutedCluster.create(plan, true)), ground.place(), BenchCommand::recipe), bench::table));
+    }
+
+    private static String recipe(String pool, List<String> routers, String database) {
+        return Stream.of(PoolRecipe.values()).filter(recipe -> recipe.toString().equals(pool)).findFirst().orElseThrow().text(
+                ClientTargets.routersWithDefaultHold(routers.stream().map(router -> HostPort.parse(router, -1)).toList()), database,
+                new ClientTls(ClientTls.Mode.REQUIRE, Optional.empty()));
     }
 
     /** Prints the table also of a run that fails half-way. */

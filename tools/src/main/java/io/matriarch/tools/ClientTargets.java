@@ -18,6 +18,7 @@ import java.util.Map;
 record ClientTargets(List<HostPort> addresses, Server server, long hold) {
 
     private static final int CONNECT_SECONDS = 3;
+    private static final int DEFAULT_HOLD_SECONDS = 10;
 
     /** The server that the driver has to look for, with libpq's word for it. */
     enum Server {
@@ -65,9 +66,14 @@ record ClientTargets(List<HostPort> addresses, Server server, long hold) {
         }
         if (addresses.isEmpty()) {
             throw new CtlError("no member publishes " + (writes ? "router.listen" : "router.replicas")
-                    + ". Set it to an address that other machines can reach, or leave out --router");
+                    + ". Set it to an address that other machines can reach; --router and --recipe need it");
         }
         return new ClientTargets(addresses, writes ? Server.PRIMARY : Server.ANY, hold);
+    }
+
+    /** Returns the primary ports of routers whose configuration does not set {@code router.hold}. */
+    static ClientTargets routersWithDefaultHold(List<HostPort> addresses) {
+        return new ClientTargets(addresses, Server.PRIMARY, DEFAULT_HOLD_SECONDS);
     }
 
     private static HostPort published(Member member, String address) {

@@ -34,8 +34,18 @@ final class DsnCommand implements Runnable {
     @Option(names = "--router", description = "A connection string with the routers of the members; for libpq unless --driver names another.")
     private boolean router;
 
+    @Option(names = "--recipe", paramLabel = "POOL", description = "A file that configures this connection pool for the members' routers, so that"
+            + " switchovers and restarts cause no errors: hikaricp, sqlalchemy, node-postgres or pgbouncer.")
+    private Optional<PoolRecipe> recipe;
+
+    @Option(names = "--sslmode", paramLabel = "MODE", description = "With --recipe: disable, require, verify-ca or verify-full; require by default.")
+    private Optional<ClientTls.Mode> sslMode;
+
+    @Option(names = "--sslrootcert", paramLabel = "FILE", description = "With --sslmode verify-ca or verify-full: the CA's certificate on the client's host.")
+    private Optional<String> rootCertificate;
+
     @Option(names = {"-d", "--dbname"}, paramLabel = "DBNAME", defaultValue = "postgres",
-            description = "With --driver or --router: the database; ${DEFAULT-VALUE} by default.")
+            description = "With --driver, --router or --recipe: the database; ${DEFAULT-VALUE} by default.")
     private String database;
 
     @Mixin
@@ -57,10 +67,21 @@ final class DsnCommand implements Runnable {
         if (router && member.isPresent()) {
             throw new CtlError("--router and --member are mutually exclusive options");
         }
+        if (recipe.isPresent() && (driver.isPresent() || member.isPresent())) {
+            throw new CtlError("--recipe and " + (driver.isPresent() ? "--driver" : "--member") + " are mutually exclusive options");
+        }
+        if (recipe.isEmpty() && (sslMode.isPresent() || rootCertificate.isPresent())) {
+            throw new UsageError("--sslmode and --sslrootcert need --recipe.");
+        }
+        ClientTls tls = new ClientTls(sslMode.orElse(ClientTls.Mode.REQUIRE), rootCertificate);
+        boolean writes = role.filter(DsnCommand::reads).isEmpty();
         try (CtlSession session = CtlSession.open(root, cluster)) {
+            if (recipe.isPresent()) {
+                session.terminal().print(recipe.get().text(ClientTargets.routers(session.store().read(), writes), database, tls));
+                return;
+            }
             if (driver.isPresent() || router) {
                 ClusterView view = session.store().read();
-                boolean writes = role.filter(DsnCommand::reads).isEmpty();
                 ClientTargets targets = router ? ClientTargets.routers(view, writes) : ClientTargets.members(view, writes);
                 session.terminal().line(driver.orElse(ClientDriver.LIBPQ).text(targets, database));
                 return;

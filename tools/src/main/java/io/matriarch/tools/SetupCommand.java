@@ -46,6 +46,9 @@ final class SetupCommand implements Callable<Integer> {
             description = "Who may connect to PostgreSQL beside the nodes, as 10.0.0.0/24; HAProxy's machine, too. May be repeated.")
     private List<String> clients = new ArrayList<>();
 
+    @Option(names = "--pgbouncer", description = "Start a router on each node, and write a pgbouncer.ini for the machines named by --client.")
+    private boolean pgbouncer;
+
     @Option(names = "--scope", paramLabel = "NAME", description = "Name of the PostgreSQL cluster. Default: main")
     private Optional<String> scope = Optional.empty();
 
@@ -81,6 +84,10 @@ final class SetupCommand implements Callable<Integer> {
             ask(root.context().terminal());
         }
         clients.forEach(SetupCommand::requireClient);
+        if (pgbouncer && (clients.isEmpty() || clients.stream().anyMatch(client -> Network.parse(client).isEmpty()))) {
+            throw new UsageError("--pgbouncer needs --client with the addresses of PgBouncer's machines, as in 10.0.0.0/24. Routers cannot admit"
+                    + " clients by host name.");
+        }
         ClusterPlan plan = new ClusterPlan(scope.orElse("main"), nodes.stream().map(typed -> node("--node", typed)).toList(),
                 witnesses.stream().map(typed -> node("--witness", typed)).toList(), clients,
                 PostgresPrograms.newest(root.context().environment().getOrDefault("PATH", ""))
@@ -88,13 +95,17 @@ final class SetupCommand implements Callable<Integer> {
         requireDistinct(plan.voters());
         Terminal terminal = root.context().terminal();
         SetupSteps steps = new SetupSteps(directory, plan);
-        terminal.print(steps.written(new SetupFiles(directory, force).write(plan)));
+        terminal.print(steps.written(new SetupFiles(directory, force, pgbouncer).write(plan)));
         if (send) {
             new SetupSending(steps, terminal).send(plan);
         } else {
             terminal.print(steps.toSend());
         }
         terminal.print(steps.toStart());
+        if (pgbouncer) {
+            terminal.line("On each application's machine, copy pgbouncer.ini and ca.crt to /etc/pgbouncer, and list its roles in userlist.txt there.");
+            terminal.line("The routers use port 5000, as haproxy.cfg does, so do not run HAProxy on a node.");
+        }
         return 0;
     }
 

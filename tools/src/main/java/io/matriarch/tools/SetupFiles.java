@@ -6,6 +6,7 @@ import io.matriarch.tls.TlsException;
 import io.matriarch.tools.setup.ClusterFiles;
 import io.matriarch.tools.setup.ClusterPlan;
 import io.matriarch.tools.setup.ClusterPlan.Node;
+import io.matriarch.tools.setup.NodeRouters;
 import io.matriarch.tools.setup.Passwords;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,10 +37,13 @@ final class SetupFiles {
 
     private final Path directory;
     private final boolean force;
+    private final boolean pgbouncer;
 
-    SetupFiles(Path directory, boolean force) {
+    /** @param pgbouncer whether the nodes run routers, with PgBouncer in front of them */
+    SetupFiles(Path directory, boolean force, boolean pgbouncer) {
         this.directory = directory;
         this.force = force;
+        this.pgbouncer = pgbouncer;
     }
 
     /** Writes the files, and tells whether the passwords are those of before. */
@@ -87,9 +91,10 @@ final class SetupFiles {
     }
 
     private Map<Path, String> texts(ClusterPlan plan, ClusterFiles files) throws IOException {
+        NodeRouters routers = new NodeRouters(plan);
         Map<Path, String> texts = new LinkedHashMap<>();
         for (Node node : plan.nodes()) {
-            texts.put(directory.resolve(node.name()).resolve(CONFIGURATION), files.ofNode(node));
+            texts.put(directory.resolve(node.name()).resolve(CONFIGURATION), files.ofNode(node) + (pgbouncer ? routers.section(node) : ""));
         }
         for (String text : texts.values()) {
             try {
@@ -103,6 +108,12 @@ final class SetupFiles {
         }
         Path shipped = Path.of(System.getProperty("matriarch.home", "."), "etc", HAPROXY);
         texts.put(directory.resolve(HAPROXY), files.ofHaproxy(Files.readString(shipped)));
+        if (pgbouncer) {
+            // A node's certificate does not name the other nodes, whose routers lead to it, so the host name cannot be verified.
+            texts.put(directory.resolve(PoolRecipe.PGBOUNCER.file()), PoolRecipe.PGBOUNCER.text(
+                    ClientTargets.routersWithDefaultHold(routers.addresses()), "postgres",
+                    new ClientTls(ClientTls.Mode.VERIFY_CA, Optional.of("/etc/pgbouncer/ca.crt"))));
+        }
         return texts;
     }
 

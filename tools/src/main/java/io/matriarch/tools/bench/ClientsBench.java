@@ -86,8 +86,8 @@ public final class ClientsBench {
 
     private void all(Way way) {
         measure(way, "switchover", switchovers, () -> switchOver(way.cluster));
-        measure(way, "roll restart", 1, () -> roll(way.cluster, "restart", "--all"));
-        measure(way, "roll postgres", 1, () -> roll(way.cluster, "postgres", "--command", "true"));
+        measure(way, "roll restart", 1, () -> roll(home, dir, way.cluster, "restart", "--all"));
+        measure(way, "roll postgres", 1, () -> roll(home, dir, way.cluster, "postgres", "--command", "true"));
     }
 
     private void haproxy(LocalCluster cluster) {
@@ -161,7 +161,7 @@ public final class ClientsBench {
     }
 
     /** In a session of its own, as an operator's is: the scheduler shares processors among sessions. */
-    private void roll(LocalCluster cluster, String... words) {
+    static void roll(Path home, Path dir, LocalCluster cluster, String... words) {
         List<String> command = new ArrayList<>(List.of("setsid", "--wait", home.resolve("bin/matriarch").toString(), "-c",
                 cluster.agent(0).site().configFile().toString(), "roll"));
         command.addAll(List.of(words));

@@ -2,10 +2,6 @@ package io.matriarch.tools.setup;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.tools.setup.ClusterPlan.Node;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +16,6 @@ public final class ClusterFiles {
     /** Where the files of a node will be on that node. */
     public static final String PLACE = "/etc/matriarch";
 
-    private static final Pattern BLANK = Pattern.compile("\\{\\{(\\w+)\\}\\}");
     private static final Pattern SERVERS = Pattern.compile("(?m)(?:^    server .*\\n)+");
 
     private final ClusterPlan plan;
@@ -51,12 +46,12 @@ public final class ClusterFiles {
         values.put("bin", plan.postgres().map(programs -> "# PostgreSQL " + programs.version() + "\n  bin_dir: " + YamlScalar.of(programs.directory()))
                 .orElse("# Where initdb and postgres are. Without it: the search path, then the usual places.\n  # bin_dir: /usr/lib/postgresql/17/bin"));
         values.put("hba", loginRules.stream().map(line -> "\n        - " + line).collect(Collectors.joining()));
-        return filled("matriarch.yml", values);
+        return Template.filled(ClusterFiles.class, "matriarch.yml", values);
     }
 
     /** {@code witness.yml} of a machine without PostgreSQL. */
     public String ofWitness(Node witness) {
-        return filled("witness.yml", ofPeer(witness));
+        return Template.filled(ClusterFiles.class, "witness.yml", ofPeer(witness));
     }
 
     private Map<String, String> ofPeer(Node node) {
@@ -83,18 +78,5 @@ public final class ClusterFiles {
 
     private static String address(HostPort address) {
         return YamlScalar.of(address.toString());
-    }
-
-    /** One pass, so that what is put in stays as it is. */
-    private static String filled(String template, Map<String, String> values) {
-        return BLANK.matcher(template(template)).replaceAll(blank -> Matcher.quoteReplacement(values.get(blank.group(1))));
-    }
-
-    private static String template(String name) {
-        try (InputStream in = ClusterFiles.class.getResourceAsStream(name)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

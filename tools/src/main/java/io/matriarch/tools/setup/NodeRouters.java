@@ -1,0 +1,24 @@
+package io.matriarch.tools.setup;
+
+import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
+import io.matriarch.tools.setup.ClusterPlan.Node;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** A router on each node of a plan, open to the plan's clients, which must be addresses or networks. */
+@Internal
+public record NodeRouters(ClusterPlan plan) {
+
+    private static final int PORT = 5000;
+
+    /** Returns the section to append to a node's {@code matriarch.yml}. */
+    public String section(Node node) {
+        return "\n# Routes connections to the primary, and holds them during a switchover.\nrouter:\n  listen: " + YamlScalar.of(node.listen(PORT).toString())
+                + "\n  allow:" + plan.clients().stream().map(client -> "\n    - " + YamlScalar.of(client)).collect(Collectors.joining()) + "\n";
+    }
+
+    public List<HostPort> addresses() {
+        return plan.nodes().stream().map(node -> node.at(PORT)).toList();
+    }
+}

@@ -3,6 +3,7 @@ package io.matriarch.tools.bench;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Needs;
@@ -61,7 +62,7 @@ class PoolRecipesIT {
 
     @BeforeAll
     void start(@TempDir Path dir, @TempDir Path work, @TempDir Path libraries) throws Exception {
-        Program.require(ServerAccount.isRoot(), "root, for network namespaces,", "sudo");
+        assumeTrue(ServerAccount.isRoot(), "network namespaces need root");
         Program.require(Shell.output(List.of("env", PYTHON, "-c", "import sqlalchemy, psycopg2")).isEmpty(), "SQLAlchemy", "python3-sqlalchemy python3-psycopg2");
         Shell.must(List.of(Program.NPM.command(), "install", "--prefix", libraries.toString(), "--prefer-offline", "--no-package-lock", "--no-audit",
                 "--no-fund", "--ignore-scripts", "pg@8.23.1"));

@@ -37,7 +37,7 @@ final class AssessmentTrial {
     private static final long STEP = 50 * Options.MILLI;
     private static final long FAULTS_END = 140 * SECOND;
     private static final long HEALED = FAULTS_END + 40 * SECOND;
-    private static final long END = HEALED + 90 * SECOND;
+    private static final long END = HEALED + 120 * SECOND;
     /** A status document describes the last cycle of the HA loop, so a statement may be true of a moment this long ago. */
     private static final long STALENESS = 3 * SECOND;
     /** Covers the clocks' drift and the time that the first commit after an outage takes. */
@@ -83,7 +83,11 @@ final class AssessmentTrial {
             world.loop().at(20 * SECOND, () -> holder().ifPresent(this::isolate));
             world.loop().at(35 * SECOND, nemesis::start);
             world.loop().at(STEP, this::watch);
-            world.loop().at(FAULTS_END, nemesis::healAll);
+            world.loop().at(FAULTS_END, () -> {
+                // healAll() would reset the clock of a machine whose agent alone is dead, although its guard still has a deadline on that clock
+                world.hosts().stream().filter(host -> host.machine().isOn()).forEach(world::startAgent);
+                nemesis.healAll();
+            });
             world.loop().at(HEALED, this::loseAnotherNode);
             world.start();
             world.runUntil(END);
@@ -127,6 +131,7 @@ final class AssessmentTrial {
             lost = world.lostCommits();
             tally.count("failovers that lost commits", 1);
             losses.add(new Period(world.now() - STEP, world.now()));
+            world.loop().after(2 * SECOND, () -> world.databases().forEach(this::assess));
         }
     }
 
@@ -135,10 +140,16 @@ final class AssessmentTrial {
         if (state.writes().value() == Truth.YES && world.now() - acceptedAt.getOrDefault(state.leader().orElseThrow(), 0L) > STALENESS) {
             breach(Claim.WRITES_WORK, said);
         }
-        if (state.writes().value() == Truth.NO && world.now() - Math.max(unwritableAt, world.writers().lastAt() + SECOND < world.now() ? world.now() : 0) > STALENESS) {
+        if (state.writes().value() == Truth.NO && world.now() - unwritableAt > STALENESS && areCommitsAcknowledged(state)) {
             breach(Claim.NO_PRIMARY, said);
         }
         state.lastChange().ifPresent(change -> checkHistory(said, change));
+    }
+
+    /** A former primary that has lost its synchronous standbys accepts commits and acknowledges none, unlike a holder that has just been stopped. */
+    private boolean areCommitsAcknowledged(Assessment state) {
+        long holderStopped = state.leader().map(acceptedAt::get).filter(at -> at + 2 * STEP < world.now()).map(at -> at + STEP).orElse(0L);
+        return world.writers().lastAt() > Math.max(world.now() - SECOND, holderStopped);
     }
 
     private void checkHistory(Statements said, LeaderChange change) {
@@ -171,7 +182,7 @@ final class AssessmentTrial {
         if (chance.happens(0.5)) {
             world.crash(chance.oneOf(world.hosts().stream().filter(host -> !holder().equals(Optional.of(host))).toList()));
         }
-        world.loop().after(chance.between(SECOND, 45 * SECOND), () -> holder().ifPresent(this::testPrediction));
+        world.loop().after(chance.between(SECOND, 45 * SECOND), () -> holder().ifPresentOrElse(this::testPrediction, world.loop()::stop));
     }
 
     private void testPrediction(Host primary) {
@@ -180,7 +191,7 @@ final class AssessmentTrial {
                 .filter(said -> said.state().situation().hasPrimary() && said.state().leader().equals(Optional.of(primary.name()))
                         && said.state().outlook().majority() == Truth.YES && !said.state().outlook().successors().isEmpty()).toList();
         world.crash(primary);
-        awaitSuccessor(predictions, world.now() + 40 * SECOND);
+        awaitSuccessor(predictions, world.now() + (long) ((30 + world.options().settings().longestLease()) * SECOND));
     }
 
     /** Ends the simulation as soon as a member accepts writes. */

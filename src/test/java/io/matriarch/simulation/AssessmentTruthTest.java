@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag(Part.SIMULATION)
 class AssessmentTruthTest {
 
-    private static final int SEEDS = Integer.getInteger("matriarch.truth.seeds", 10);
+    private static final int SEEDS = Integer.getInteger("matriarch.truth.seeds", 20);
     private static final long FIRST = Long.getLong("matriarch.truth.first", 1);
     private static final UnaryOperator<Assessment> REAL = UnaryOperator.identity();
     private static final Tally TALLY = new Tally();

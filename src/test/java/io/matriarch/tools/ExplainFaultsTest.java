@@ -227,6 +227,15 @@ class ExplainFaultsTest {
     }
 
     @Test
+    void aPrimaryThatMissedTheEndOfAPauseMayStillAcceptWrites() {
+        world.leader = Optional.empty();
+        unreachable("a");
+        event(900, "a", "LEADING", Map.of());
+        event(30, "b", "RACE_AWAITS_RESUME", renewed(40));
+        assertExplains(3, List.of("may still be a primary"), "Writes fail");
+    }
+
+    @Test
     void aPrimaryThatWasCutOffIsNamedAsSuch() {
         event(900, "b", "LEADING", Map.of());
         event(61, "b", "FENCE_STORE_UNREACHABLE", Map.of("store", "silent"));

@@ -81,7 +81,13 @@ final class Advisor {
                 }
             }
             case VOTER_DOWN, NO_MAJORITY -> steps.add(CHECK_RAFT);
-            case NOT_RUNNING, NOT_STREAMING -> member.ifPresent(this::investigate);
+            case NOT_RUNNING -> member.ifPresent(this::investigate);
+            case NOT_STREAMING -> {
+                if (seen.survey().observer().isPresent()) { // an agent does not test logins and ports
+                    steps.add(Advice.of(Kind.RUN_DOCTOR, "matriarch doctor"));
+                }
+                member.ifPresent(this::investigate);
+            }
             case UNCHECKED -> steps.add(Advice.of(Kind.RUN_DOCTOR, "matriarch doctor"));
             case REPLAY_PAUSED -> member.ifPresent(name -> steps.add(Advice.about(Kind.RESUME_REPLAY, name,
                     "matriarch query " + cluster + " --member " + Words.shell(name.value()) + " --command 'SELECT pg_wal_replay_resume()'", Optional.empty())));

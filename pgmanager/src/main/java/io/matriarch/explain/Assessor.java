@@ -2,6 +2,7 @@ package io.matriarch.explain;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.FailoverRequest;
+import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
@@ -13,6 +14,7 @@ import io.matriarch.explain.Assessment.Outlook;
 import io.matriarch.explain.Assessment.Situation;
 import io.matriarch.explain.Assessment.Statement;
 import io.matriarch.ha.PeerReport;
+import io.matriarch.ha.Rule;
 import io.matriarch.ha.Succession;
 import io.matriarch.ha.Tick;
 import java.time.Duration;
@@ -100,10 +102,33 @@ public final class Assessor {
         }
         if (seen.holder().isPresent()) {
             PeerReport holder = seen.reports().get(seen.holder().get());
+            if (holder != null && mayFormerLeaderRun()) {
+                return Situation.UNFENCED;
+            }
             return holder == null ? Situation.HOLDER_UNREACHABLE : holder.running() ? Situation.PROMOTING : Situation.HOLDER_NOT_READY;
         }
-        boolean unfenced = seen.view().isPaused() || seen.survey().statuses().values().stream().anyMatch(MemberStatus::failsafe) || isLapse();
+        boolean unfenced = seen.view().isPaused() || seen.survey().statuses().values().stream().anyMatch(MemberStatus::failsafe) || isLapse()
+                || isRaceHeldBack();
         return unfenced && !seen.unreachable().isEmpty() ? Situation.UNFENCED : Situation.NO_LEADER;
+    }
+
+    /** Returns whether the members wait for a former primary that may have missed the end of a pause, or from which WAL still arrives. */
+    private boolean isRaceHeldBack() {
+        List<JournalEvent> events = seen.events().subList(seen.lastLeader().map(seen.events()::lastIndexOf).orElse(-1) + 1, seen.events().size());
+        Map<MemberName, JournalEvent> latest = new TreeMap<>();
+        events.forEach(event -> latest.put(event.member(), event));
+        return isFormerLeaderUnreachable() && (events.stream().anyMatch(event -> LeaderChanges.is(event, Rule.RACE_AWAITS_RESUME))
+                || latest.values().stream().anyMatch(event -> LeaderChanges.is(event, Rule.RACE_AWAITS_PRIMARY)));
+    }
+
+    /** Returns whether the former primary may accept writes although another member has taken the lock: in a pause, or until its standbys are cut. */
+    private boolean mayFormerLeaderRun() {
+        return isFormerLeaderUnreachable() && (seen.view().isPaused() || isRaceHeldBack() || (seen.view().sync().isPresent()
+                && LeaderChanges.outageStart(seen.events()).filter(seen.now().minus(LONGEST_LAPSE)::isBefore).isPresent()));
+    }
+
+    private boolean isFormerLeaderUnreachable() {
+        return seen.lastLeader().map(JournalEvent::member).filter(seen.unreachable()::contains).isPresent();
     }
 
     /** Returns whether a synchronous primary may have outlived its lock. It commits while a standby streams, until its guard kills it. */

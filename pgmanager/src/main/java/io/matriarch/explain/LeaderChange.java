@@ -27,6 +27,11 @@ import java.util.stream.Stream;
 public record LeaderChange(Optional<MemberName> from, MemberName to, Instant began, Instant ended, List<JournalEvent> events, boolean lowerBound,
                            List<JournalEvent> later) {
 
+    /** An agent uses its last view of the store for a few seconds. */
+    private static final Duration AFTER_FENCE = Duration.ofSeconds(10);
+    /** Less than an agent needs to restart, after which it has no store at first. */
+    private static final Duration AFTER_GUARD = Duration.ofSeconds(1);
+
     /** Why the former leader stopped leading. */
     public enum Cause {
         SWITCHOVER,
@@ -96,13 +101,13 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
     }
 
     /**
-     * Returns whether the agent of the former leader found the store unreachable during the outage. An agent that was frozen or dead records
-     * nothing in that time, and one that was restarted says nothing about the cause.
+     * Returns whether the former leader was fenced, and its agent found the store unreachable at that time. An agent that was frozen or dead
+     * records nothing until later.
      */
     private boolean lostMajority() {
-        return decision().filter(event -> !LeaderChanges.isFence(event)).isEmpty() && later.stream().filter(event -> !event.at().isBefore(began))
-                .takeWhile(event -> !event.name().equals(Reboot.EVENT) && !LeaderChanges.is(event, Rule.ADOPT_LOCK, Rule.ACQUIRE, Rule.START_PRIMARY))
-                .anyMatch(event -> !event.at().isAfter(ended) && LeaderChanges.is(event, Rule.FENCE_STORE_UNREACHABLE));
+        return decision().filter(LeaderChanges::isFence).filter(fence -> later.stream().anyMatch(event ->
+                LeaderChanges.is(event, Rule.FENCE_STORE_UNREACHABLE, Rule.STORE_UNREACHABLE) && !event.at().isBefore(began)
+                && event.at().isBefore(fence.at().plus(fence.name().equals(GuardKill.EVENT) ? AFTER_GUARD : AFTER_FENCE)))).isPresent();
     }
 
     /** Returns the first event of the outage in which the former leader stopped or fenced PostgreSQL, unless PostgreSQL had exited before. */

@@ -60,7 +60,8 @@ public final class Messages {
             case HOLDER_UNREACHABLE -> unknown + observer() + " cannot reach " + leader + ", which holds the leader lock.";
             case PRIMARY_WITHOUT_LOCK -> unknown + leader + " reports that it is the primary, but its leader lock cannot be confirmed from here.";
             case MINORITY -> unknown + observer() + " cannot reach " + unreachable() + ", and has no majority.";
-            case UNFENCED -> unknown + "No member holds the leader lock, but an unreachable member may still be a primary.";
+            case UNFENCED -> unknown + (leader.isEmpty() ? "No member holds the leader lock" : leader + " has taken the leader lock")
+                    + ", but an unreachable member may still be a primary.";
             case NOTHING_KNOWN -> unknown + observer() + " cannot read the store, and knows no member.";
             case NO_MEMBERS -> "The store knows no member of cluster " + state.cluster() + ". Is the name right, and does any agent run?";
             case NO_MAJORITY, PROMOTING, HOLDER_NOT_READY, NO_LEADER -> cluster + " has NO PRIMARY" + outage + ". Writes fail.";

@@ -12,6 +12,7 @@ import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.Internal;
 import io.matriarch.doctor.Finding;
 import io.matriarch.ha.PeerReport;
+import io.matriarch.ha.Rule;
 import io.matriarch.ha.SlotName;
 import io.matriarch.ha.StandbyCluster;
 import java.time.Instant;
@@ -66,6 +67,11 @@ public record Observations(String cluster, ClusterView view, boolean current, Ma
         }
         return events.stream().map(JournalEvent::member).distinct()
                 .filter(name -> view.member(name).isEmpty() && hasSlot(view, name)).sorted().toList();
+    }
+
+    /** Returns the last event in which a member began to lead. */
+    Optional<JournalEvent> lastLeader() {
+        return events.stream().filter(event -> LeaderChanges.is(event, Rule.LEADING, Rule.LEADING_STANDBY)).reduce((first, second) -> second);
     }
 
     /** Returns all members that did not answer, with or without a key. */

@@ -118,7 +118,8 @@ final class TopScreen {
                 : optional("", state.at("/group/answer"), " of " + text("/group/voters") + " voters up, " + text("/group/may_fail") + " more may fail"));
         state.path("left_behind").forEach(left -> add(Style.PLAIN, "Left", left.asText()));
         JsonNode gap = state.at("/outages/0");
-        add(Style.PLAIN, "Last gap", optional(seconds(gap.path("seconds")) + " s without writes at ", gap.path("began"), ". " + gap.path("loss").asText()));
+        add(Style.PLAIN, "Last gap", optional((gap.path("lower_bound").asBoolean() ? "at least " : "") + seconds(gap.path("seconds")) + " s without writes at ",
+                gap.path("began"), ". " + gap.path("loss").asText()));
         for (JsonNode finding : state.path("findings")) {
             add(Style.PLAIN, finding.path("severity").asText(), optional("", finding.path("member"), ": ") + finding.path("meaning").asText());
             add(Style.BOLD, " ", finding.path("remedy").asText());

@@ -26,6 +26,9 @@ final class Verdict {
         } else {
             lines.addAll(messages.reasons());
             state.faults().stream().map(messages::fault).distinct().forEach(lines::add);
+            if (lines.isEmpty() && state.situation().hasPrimary() && state.outlook().successors().isEmpty() && state.pause().isEmpty()) {
+                lines.add(messages.outlook());
+            }
         }
         return StateDocument.map("level", level(state), "writes", state.writes().value().word(), "sentence", messages.headline(false),
                 "since", since.map(Instant::toString).orElse(null), "lines", lines, "to_do", advice.stream().map(step -> StateDocument.map(

@@ -71,7 +71,7 @@ export const quorum = ({group, view}) => html`
     <h2>How many nodes may still fail</h2>
     ${group ? html`
       <p class="figure ${group.may_fail === 0 || !view.quorum ? 'alarm' : ''}">${view.quorum ? ['None', 'One', 'Two', 'Three'][group.may_fail] ?? group.may_fail ?? 'Not known' : 'No majority'}
-        <small>${group.answer === null ? `${group.voters} voters` : `${group.answer} of ${group.voters} voters up`},
+        <small>${group.answer === null ? `${group.voters} voters` : `${group.answer} of ${group.voters} voters ${view.quorum ? 'up' : 'reachable from here'}`},
           ${!view.quorum && group.answer > group.voters / 2 ? 'but not connected' : `${Math.floor(group.voters / 2) + 1} needed`}</small></p>
       <p class="pills">${group.peers.map(peer => mark(peer.name + (peer.leader ? ' · Raft leader' : ''), peer.answers))}</p>`
     : html`<p>Not known here: this agent has no vote in the store.</p>`}

@@ -1,4 +1,4 @@
-// Drives Chromium for ConsoleIT: node browser.js CHROMIUM PICTURES HOST,HOST BOTH. Reads a command a line, as a JSON array, and answers a line.
+// Drives Chromium for ConsoleIT and ExplainIT: node browser.js CHROMIUM PICTURES HOST,HOST BOTH. Reads a command a line, as a JSON array, and answers a line.
 // Buttons and fields are worked by keyboard alone. Unless BOTH is true, the two screens take turns.
 const assert = require('node:assert/strict');
 const {once} = require('node:events');
@@ -62,6 +62,15 @@ const commands = {
         .map(violation => `${violation.impact} ${violation.id}: ${violation.nodes[0].html} ${violation.nodes[0].failureSummary}`));
       assert.deepEqual(found, []);
     }
+  },
+
+  /** Opens a page for one picture on the wide screen, and leaves it. */
+  async screenshot(url, name) {
+    await page.setViewportSize(SCREENS[1][1]);
+    await page.goto(url);
+    await page.locator('#doctor').waitFor();
+    await page.screenshot({path: `${pictures}/${name}.png`, fullPage: true, caret: 'initial'});
+    await page.goto('about:blank');
   },
 
   async press(name) {

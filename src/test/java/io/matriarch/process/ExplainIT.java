@@ -1,6 +1,7 @@
 package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,20 +11,23 @@ import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.PatientSql;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -33,183 +37,267 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What somebody reads who types one word while a cluster is in trouble: the cause, the loss and what to do. The steps build on each other. */
-@Needs({Program.IP, Program.NFT})
+/**
+ * Causes failures on real processes. Every surviving node is asked about each, and the printed advice has to heal the cluster. Screenshots of the
+ * console go to {@code target/explain}.
+ */
+@Needs({Program.IP, Program.NFT, Program.CHROMIUM, Program.NPM})
 @Tag(Part.CLUSTERS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ExplainIT {
 
     private static final int MORE_THAN_ALLOWED = 3_000_000;
-    private static final String NEEDS_ROOT = "needs root";
+    private static final String START = "systemctl start matriarch";
 
     private final NodeDisks disks = new NodeDisks();
-    private LocalNetwork network;
+    private NamespaceNetwork network;
     private RunningCluster running;
+    private Browser browser;
+    private OnCallOperator operator;
+    private List<LocalAgent> all;
 
     @BeforeAll
-    void start(@TempDir Path temp) throws IOException {
+    void start(@TempDir Path temp) throws IOException, InterruptedException {
+        assumeTrue(ServerAccount.isRoot(), "network namespaces need root");
         Path dir = temp.toRealPath();
-        network = ServerAccount.isRoot() ? NamespaceNetwork.create(3) : LocalNetwork.loopback();
+        network = NamespaceNetwork.create(3);
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
         running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }), network,
-                Replication.ASYNC, ""), network.canCut() ? disks::mount : agent -> { });
+                Replication.ASYNC, ""), disks::mount);
         running.writeSlowly();
+        all = running.cluster().agents();
+        browser = new Browser(dir.resolve("browser"), Path.of("target/explain"), List.of(network.host(0), network.host(1), network.host(2)));
+        operator = new OnCallOperator(running, network, browser);
+    }
+
+    @AfterEach
+    void theClusterHasHealed() {
+        operator.awaitHealthy();
     }
 
     @AfterAll
-    void stop() {
-        try (disks) {
-            if (running != null) {
-                running.close();
+    void stop() throws Exception {
+        for (AutoCloseable part : Arrays.asList(browser, running, network, disks)) {
+            if (part != null) {
+                part.close();
             }
         }
     }
 
-    /** Asks on the node of one agent until the answer has all these words. */
-    private String awaitWords(LocalAgent asked, int exitCode, String... words) {
-        String[] last = new String[1];
-        try {
-            running.await("explain", () -> {
-                last[0] = explain(asked);
-                return last[0].startsWith(exitCode + "\n") && Arrays.stream(words).allMatch(last[0]::contains);
-            });
-        } catch (AssertionError e) {
-            throw new AssertionError("expected " + exitCode + " and " + Arrays.toString(words) + ", was " + last[0], e);
-        }
-        if (Boolean.getBoolean("matriarch.test.long")) {
-            System.out.println(last[0]);
-        }
-        return last[0];
+    private List<LocalAgent> allBut(LocalAgent... these) {
+        return all.stream().filter(agent -> !List.of(these).contains(agent)).toList();
     }
 
-    private static String explain(LocalAgent asked, String... more) {
-        try {
-            List<String> command = new java.util.ArrayList<>(List.of(Path.of(System.getProperty("matriarch.home"), "bin", "matriarch").toString(),
-                    "-c", asked.site().configFile().toString(), "explain"));
-            command.addAll(List.of(more));
-            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-            process.getOutputStream().close();
-            String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return process.waitFor() + "\n" + text;
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private List<LocalAgent> replicas() {
-        LocalAgent primary = running.primary();
-        return running.cluster().agents().stream().filter(agent -> agent != primary).toList();
+    private static void edit(LocalAgent agent, UnaryOperator<String> change) throws IOException {
+        Files.writeString(agent.site().configFile(), change.apply(Files.readString(agent.site().configFile())));
     }
 
     @Test
     @Order(1)
-    void aPausedClusterAndOneWithoutASuccessor() throws IOException, InterruptedException {
-        LocalAgent primary = running.primary();
-        Matriarch.run("-c", primary.site().configFile().toString(), "edit-config", "--set", "pause=true", "--force");
-        awaitWords(primary, 1, "management is paused since ", " by " + System.getenv().getOrDefault("SUDO_USER", System.getProperty("user.name")) + " from ",
-                "no automatic failover", "matriarch resume");
-        running.changeConfig(Map.of("pause", false));
-        awaitWords(primary, 0, "Cluster demo works. " + primary.name() + " is the primary");
-        for (LocalAgent replica : replicas()) {
-            Path file = replica.site().configFile();
-            Files.writeString(file, Files.readString(file) + "tags: {nofailover: true}\n");
-            replica.rest().post("/reload", Map.of());
-        }
-        awaitWords(primary, 1, "no member can take over", "tag nofailover", "matriarch reload demo ");
-        for (LocalAgent replica : replicas()) {
-            Path file = replica.site().configFile();
-            Files.writeString(file, Files.readString(file).replace("tags: {nofailover: true}\n", ""));
-            replica.rest().post("/reload", Map.of());
-        }
-        awaitWords(primary, 0, "leads after about 10 s. ");
+    void aForgottenPause() throws IOException {
+        operator.run(running.primary(), "matriarch edit-config --set pause=true --force");
+        operator.seeConsole("pause", all, "management is paused");
+        operator.follow(operator.explain(all, 1, "management is paused since ", " by " + System.getenv().getOrDefault("SUDO_USER", System.getProperty("user.name"))
+                + " from ", "no automatic failover"), "matriarch resume");
     }
 
     @Test
     @Order(2)
-    void aPostmasterThatCrashedAndAWrongPassword() {
+    void noReplicaMayBePromoted() throws IOException {
         LocalAgent primary = running.primary();
-        primary.killPostmaster();
-        awaitWords(primary, 0, "PostgreSQL on " + primary.name() + " exited while its agent held the leader lock", "no write was acknowledged for about");
-        running.awaitWhole();
-        String secret = PatientSql.run(primary.sql(), "select rolpassword from pg_authid where rolname = 'replicator'").get(0);
-        alter(primary, "another");
-        PatientSql.run(primary.sql(), "select count(pg_terminate_backend(pid)) from pg_stat_replication");
-        String told = awaitWords(primary, 1, "needs attention", "rejects the password of the replication user", "postgresql.authentication");
-        assertEquals(-1, told.indexOf("matriarch reinit"), told);
-        alter(primary, secret);
-        running.awaitWhole();
-    }
-
-    private static void alter(LocalAgent primary, String password) {
-        PatientSql.run(primary.sql(), "alter role replicator password '" + password + "'");
+        for (LocalAgent replica : allBut(primary)) {
+            edit(replica, yaml -> yaml + "tags: {nofailover: true}\n");
+            replica.rest().post("/reload", Map.of());
+        }
+        operator.seeConsole("nofailover", all, "take nofailover out of the tags");
+        String printed = operator.explain(all, 1, "no member can take over", "tag nofailover");
+        for (LocalAgent replica : allBut(primary)) {
+            edit(replica, yaml -> yaml.replace("tags: {nofailover: true}\n", ""));
+        }
+        operator.follow(printed, "matriarch reload");
+        operator.explain(List.of(primary), 0, "Cluster demo works. " + primary.name() + " is the primary", "leads after about 10 s. ");
     }
 
     @Test
     @Order(3)
-    void aLostNodeAndALostMajority() {
-        LocalAgent lost = running.primary();
-        LocalAgent asked = running.replica();
-        lost.killNode();
-        running.awaitWrites();
-        awaitWords(asked, 1, "until then it was " + lost.name(), "stopped renewing the leader lock", "replication is asynchronous",
-                "start " + lost.name() + " if it is down", "no majority of the Raft voters would be left");
-        LocalAgent other = running.primary();
-        LocalAgent alone = replicas().stream().filter(agent -> agent != lost).findFirst().orElseThrow();
-        other.killNode();
-        awaitWords(alone, 3, "It is UNKNOWN", "no majority", "start " + lost.name(), "start " + other.name(), "force-new-cluster --help");
-        lost.start();
-        other.start();
-        running.awaitWhole();
+    void aCrashedPostmasterNeedsNoAdvice() throws IOException {
+        LocalAgent primary = running.primary();
+        primary.killPostmaster();
+        operator.explain(all, 0, "PostgreSQL on " + primary.name() + " exited while its agent held the leader lock", "no write was acknowledged for");
+        operator.seeConsole("crash", all, "Cluster demo works");
     }
 
     @Test
     @Order(4)
-    void replicasThatAreTooFarBehind() {
+    void theReplicationPasswordWasChanged() throws IOException {
         LocalAgent primary = running.primary();
-        List<LocalAgent> replicas = replicas();
-        List<String> receivers = replicas.stream().map(replica -> PatientSql.run(replica.sql(), "select pid from pg_stat_wal_receiver").get(0)).toList();
-        receivers.forEach(receiver -> signal("STOP", receiver));
-        PatientSql.run(primary.sql(), "select count(pg_logical_emit_message(false, 'test', repeat('x', " + MORE_THAN_ALLOWED + ")))");
-        PatientSql.run(primary.sql(), "select pg_switch_wal()");
-        running.awaitWrites();
-        running.await("the store knows how far the primary is", () -> primary.rest().get("/cluster")
-                .filter(reply -> reply.text().matches("(?s)(.*\"lag\": \\d{7,}){2}.*")).isPresent());
-        primary.killNode();
-        String told = awaitWords(replicas.get(0), 2, "has NO PRIMARY", "maximum_lag_on_failover is 1048576", "start " + primary.name() + " if it is down");
-        assertEquals(-1, told.indexOf("wait a few seconds"), told);
-        primary.start();
-        running.awaitWrites();
-        receivers.forEach(receiver -> signal("CONT", receiver));
-        running.awaitWhole();
-        running.assertNothingLost();
+        PatientSql.run(primary.sql(), "alter role replicator password 'another'");
+        PatientSql.run(primary.sql(), "select count(pg_terminate_backend(pid)) from pg_stat_replication");
+        operator.seeConsole("password", all, "does not stream WAL");
+        String printed = operator.explain(all, 1, "needs attention", "rejects the password of the replication user", "postgresql.authentication.replication.password");
+        assertFalse(printed.contains("matriarch reinit"), printed);
+        for (LocalAgent agent : all) {
+            edit(agent, yaml -> yaml.replaceFirst("(username: replicator,?\\s+password: )[^\\s}]+", "$1another"));
+        }
+        operator.follow(printed, "matriarch reload");
     }
 
     @Test
     @Order(5)
-    void oneLinkIsCut() {
-        assumeTrue(network instanceof NamespaceNetwork, NEEDS_ROOT);
-        LocalAgent primary = running.primary();
-        LocalAgent third = running.raftLeaderAmongReplicas();
-        LocalAgent cut = replicas().stream().filter(agent -> !agent.equals(third)).findFirst().orElseThrow();
-        NamespaceNetwork links = (NamespaceNetwork) network;
-        links.block(running.cluster().agents().indexOf(primary), running.cluster().agents().indexOf(cut));
-        try {
-            awaitWords(third, 1, "Cluster demo accepts writes, but needs attention.", cut.name() + ": It cannot reach the REST API, the Raft port and PostgreSQL of "
-                    + primary.name() + ", which others reach", "matriarch setup --check");
-        } finally {
-            links.unblock();
-        }
-        running.awaitWhole();
+    void replayIsPaused() throws IOException {
+        LocalAgent replica = running.replica();
+        PatientSql.run(replica.sql(), "select pg_wal_replay_pause()");
+        PatientSql.run(running.primary().sql(), "select count(pg_logical_emit_message(true, 'test', repeat('x', 20 << 20)))");
+        operator.seeConsole("replay-paused", all, "its replay is paused; it is 20 MB behind");
+        operator.follow(operator.explain(all, 1, replica.name() + "  streaming, replay paused, 20 MB behind"), "matriarch query");
     }
 
-    /** The pause keeps the agent from copying the replica anew by itself, which it does after twenty seconds. */
     @Test
     @Order(6)
-    void aReplicaThatCannotFollow() throws IOException, InterruptedException {
+    void postgresCannotStart() throws IOException {
+        LocalAgent replica = running.replica();
+        Path file = replica.site().dataDir().resolve("postgresql.auto.conf");
+        String settings = Files.readString(file);
+        Files.writeString(file, settings + "shared_preload_libraries = 'no_such_library'\n");
+        replica.killPostmaster();
+        operator.seeConsole("cannot-start", all, "PostgreSQL on " + replica.name() + " is not ready");
+        String printed = operator.explain(all, 1, "FATAL:  could not access file \"no_such_library\"", "Its agent is running", "correct that error on " + replica.name());
+        assertFalse(printed.contains(START), printed);
+        assertTrue(operator.follow(printed, "journalctl").contains("no_such_library"));
+        assertNoOpenRouteQuotes(replica, "no_such_library");
+        Files.writeString(file, settings);
+    }
+
+    @Test
+    @Order(7)
+    void theDataDirectoryHasTheWrongMode() throws IOException {
+        LocalAgent replica = running.replica();
+        replica.killNode();
+        Files.setPosixFilePermissions(replica.site().dataDir(), PosixFilePermissions.fromString("rwxrwxrwx"));
+        replica.start();
+        operator.seeConsole("wrong-mode", all, "PostgreSQL could not be run");
+        String command = "chmod 0700 " + replica.site().dataDir();
+        operator.explain(all, 1, "is open to others", command);
+        assertNoOpenRouteQuotes(replica, "is open to others");
+        operator.run(replica, command);
+    }
+
+    private static void assertNoOpenRouteQuotes(LocalAgent agent, String error) {
+        for (String route : List.of("/patroni", "/cluster", "/metrics", "/console/state")) {
+            String text = agent.rest().get(route).orElseThrow().text();
+            assertFalse(text.contains(error), route + ": " + text);
+        }
+    }
+
+    @Test
+    @Order(8)
+    void aReplicaIsGoneUntilItsKeyExpires() throws IOException {
+        LocalAgent lost = running.replica();
+        lost.killNode();
+        operator.seeConsole("replica-gone", allBut(lost), lost.name() + " is down or cut off: its member key has expired");
+        String printed = operator.explain(allBut(lost), 1, lost.name() + "  unreachable", "no majority of the Raft voters would be left");
+        LocalAgent primary = running.primary();
+        running.await("the metrics have the same assessment", () -> primary.rest().get("/metrics").filter(reply -> Stream.of(
+                "matriarch_cluster_writes\\{.*value=\"yes\".*} 1", "matriarch_cluster_successors\\{.*} 0", "matriarch_cluster_fault\\{.*kind=\"unreachable\".*} 1")
+                .allMatch(line -> Pattern.compile(line).matcher(reply.text()).find())).isPresent());
+        assertTrue(operator.run(primary, "matriarch pause --plan").contains("no majority of the Raft voters would be left"));
+        operator.follow(printed, START);
+    }
+
+    @Test
+    @Order(9)
+    void theAgentOfThePrimaryIsKilled() throws IOException {
+        LocalAgent lost = running.primary();
+        lost.kill9();
+        running.await("the guard fences the primary", () -> lost.postmaster().isEmpty());
+        operator.seeConsole("agent-killed", allBut(lost), "accepts writes, but needs attention");
+        operator.follow(operator.explain(allBut(lost), 1, "until then it was " + lost.name(), "replication is asynchronous"), START);
+        operator.awaitHealthy();
+        operator.explain(List.of(lost), 0, "the guard on " + lost.name() + " fenced PostgreSQL");
+    }
+
+    @Test
+    @Order(10)
+    void theMajorityIsLost() throws IOException {
+        LocalAgent alone = running.replica();
+        allBut(alone).forEach(LocalAgent::killNode);
+        operator.seeConsole("majority-lost", List.of(alone), "has no majority");
+        operator.follow(operator.explain(List.of(alone), 3, "It is UNKNOWN", "no majority", "force-new-cluster --help"), START);
+    }
+
+    @Test
+    @Order(11)
+    void thePrimaryIsLostWhileTheReplicasAreTooFarBehind() throws IOException {
+        LocalAgent primary = running.primary();
+        List<LocalAgent> replicas = allBut(primary);
+        List<String> receivers = replicas.stream().map(replica -> PatientSql.run(replica.sql(), "select pid from pg_stat_wal_receiver").get(0)).toList();
+        long lostBefore = running.lostOn(primary);
+        receivers.forEach(receiver -> signal("STOP", receiver));
+        try {
+            PatientSql.run(primary.sql(), "select count(pg_logical_emit_message(false, 'test', repeat('x', " + MORE_THAN_ALLOWED + ")))");
+            PatientSql.run(primary.sql(), "select pg_switch_wal()");
+            running.awaitWrites();
+            running.await("the store knows how far the primary is", () -> primary.rest().get("/cluster")
+                    .filter(reply -> reply.text().matches("(?s)(.*\"lag\": \\d{7,}){2}.*")).isPresent());
+            primary.killNode();
+            operator.seeConsole("too-far-behind", replicas, "has NO PRIMARY");
+            String printed = operator.explain(replicas, 2, "has NO PRIMARY", "maximum_lag_on_failover is 1048576");
+            assertFalse(printed.contains("wait a few seconds"), printed);
+            operator.follow(printed, START);
+            running.awaitWrites();
+        } finally {
+            receivers.forEach(receiver -> signal("CONT", receiver));
+        }
+        running.awaitWhole();
+        assertEquals(lostBefore, running.lostOn(running.primary()));
+    }
+
+    @Test
+    @Order(12)
+    void oneLinkIsCut() throws IOException {
+        LocalAgent primary = running.primary();
+        LocalAgent third = running.raftLeaderAmongReplicas();
+        LocalAgent cut = allBut(primary, third).get(0);
+        network.block(all.indexOf(primary), all.indexOf(cut));
+        String printed;
+        try {
+            operator.seeConsole("link-cut", List.of(third), cut.name() + " does not reach " + primary.name());
+            operator.seeConsole("link-cut-from-its-end", List.of(cut), "It is UNKNOWN");
+            printed = operator.explain(List.of(third), 1, "Cluster demo accepts writes, but needs attention.", cut.name()
+                    + ": It cannot reach the REST API, the Raft port and PostgreSQL of " + primary.name() + ", which others reach", "Repair the link");
+            operator.explain(List.of(primary), 1, cut.name() + " is up, and " + third.name() + " reaches it", "Repair the link");
+            operator.explain(List.of(cut), 3, "It is UNKNOWN", primary.name() + " is up, and " + third.name() + " reaches it");
+        } finally {
+            network.unblock();
+        }
+        operator.follow(printed, "matriarch setup --check");
+    }
+
+    @Test
+    @Order(13)
+    void thePrimaryIsCutOff() throws IOException {
+        LocalAgent cut = running.primary();
+        allBut(cut).forEach(other -> network.block(all.indexOf(cut), all.indexOf(other)));
+        String printed;
+        try {
+            running.await("another member takes over", () -> running.cluster().primary().filter(primary -> !primary.equals(cut)).isPresent());
+            operator.seeConsole("cut-off", List.of(cut), "has no majority");
+            operator.explain(allBut(cut), 1, "until then it was " + cut.name(), "no majority of the Raft voters would be left");
+            printed = operator.explain(List.of(cut), 3, "It is UNKNOWN", "check the network");
+            assertFalse(printed.contains("NO PRIMARY"), printed);
+        } finally {
+            network.unblock();
+        }
+        operator.follow(printed, "matriarch raft status");
+        operator.awaitHealthy();
+        operator.explain(List.of(cut), 0, cut.name() + " was running, but could not reach a majority of the store");
+    }
+
+    /** The pause keeps the agent from reinitializing the replica automatically, which it does after twenty seconds. */
+    @Test
+    @Order(14)
+    void theWalThatAReplicaNeedsIsGone() throws IOException {
         LocalAgent primary = running.primary();
         LocalAgent replica = running.replica();
         running.changeConfig(Map.of("pause", true, "postgresql", Map.of("parameters", Map.of("max_slot_wal_keep_size", "32MB", "wal_keep_size", "16MB"))));
@@ -226,31 +314,58 @@ class ExplainIT {
             return primary.sql().ask("select slot_name from pg_replication_slots where wal_status = 'lost'").equals(Optional.of(List.of(replica.name())));
         });
         signal("CONT", startup);
-        awaitWords(primary, 1, primary.name() + " has removed the WAL that follows: it cannot catch up",
-                replica.name() + ": Reinitialize it: matriarch reinit demo " + replica.name());
-        running.changeConfig(Map.of("pause", false, "postgresql", Map.of("parameters", Map.of("max_slot_wal_keep_size", "-1", "wal_keep_size", "128MB"))));
-        Matriarch.run("-c", primary.site().configFile().toString(), "reinit", "demo", replica.name(), "--force");
-        running.awaitWhole();
+        operator.seeConsole("wal-gone", all, replica.name() + " does not stream WAL");
+        String printed = operator.explain(all, 1, primary.name() + " has removed the WAL that follows: it cannot catch up");
+        running.changeConfig(Map.of("postgresql", Map.of("parameters", Map.of("max_slot_wal_keep_size", "-1", "wal_keep_size", "128MB"))));
+        operator.follow(printed, "matriarch reinit");
+        operator.follow(printed, "matriarch resume");
     }
 
     @Test
-    @Order(7)
+    @Order(15)
     void theDiskOfThePrimaryIsFull() throws IOException {
-        assumeTrue(network.canCut(), NEEDS_ROOT);
         LocalAgent full = running.primary();
-        LocalAgent asked = running.replica();
+        String fault = full.name() + ": The disk of " + full.site().dataDir() + " (data) has ";
         disks.fill(full);
-        String[] words = {full.name() + ": The disk of " + full.site().dataDir() + " (data) has ", "needs attention",
-            "du -xh --max-depth=2 " + full.site().dataDir()};
-        awaitWords(asked, 1, words);
-        running.await("another member takes over", () -> {
-            full.sql().ask("select pg_logical_emit_message(true, 'test', 'x'), pg_switch_wal()");
-            return running.cluster().primary().filter(primary -> !primary.equals(full)).isPresent();
-        });
-        assertTrue(awaitWords(asked, 1, words).contains("; until then it was " + full.name()));
-        disks.enlarge(full);
-        running.awaitWhole();
-        awaitWords(asked, 0, "Cluster demo works.");
+        try {
+            operator.explain(List.of(running.replica()), 1, fault, "needs attention");
+            running.await("another member takes over", () -> {
+                full.sql().ask("select pg_logical_emit_message(true, 'test', 'x'), pg_switch_wal()");
+                return running.cluster().primary().filter(primary -> !primary.equals(full)).isPresent();
+            });
+            operator.seeConsole("disk-full", allBut(full), fault);
+            operator.follow(operator.explain(all, 1, fault, "needs attention", "; until then it was " + full.name(), "Enlarge the disk"), "du -xh");
+        } finally {
+            disks.enlarge(full);
+        }
+    }
+
+    @Test
+    @Order(16)
+    void allNodesLosePower() throws IOException {
+        all.forEach(LocalAgent::killNode);
+        operator.follow(operator.explain(all, 3, "It is UNKNOWN", START), START);
+        operator.awaitHealthy();
+        operator.explain(all, 0, "no write was acknowledged for at least");
+        operator.seeConsole("after-power-failure", all, "Cluster demo works");
+    }
+
+    @Test
+    @Order(17)
+    void theArchiverFails() throws IOException {
+        LocalAgent primary = running.primary();
+        Path archive = primary.site().dir().resolve("archive");
+        running.changeConfig(Map.of("postgresql", Map.of("parameters", Map.of("archive_mode", "on", "archive_command", "test -d " + archive))));
+        running.await("a restart is pending", () -> primary.rest().get("/patroni").filter(reply -> reply.text().contains("archive_mode")).isPresent());
+        operator.run(primary, "matriarch restart demo " + primary.name() + " --force");
+        running.awaitWrites();
+        PatientSql.run(primary.sql(), "select pg_switch_wal()");
+        operator.seeConsole("archiver", all, "The archiver fails");
+        String printed = operator.explain(all, 1, "accepts writes, but needs attention", "The archiver fails", "Make archive_command succeed");
+        assertTrue(operator.follow(printed, "matriarch query").contains(archive.toString()));
+        Files.createDirectory(archive);
+        PatientSql.run(primary.sql(), "select pg_switch_wal()");
+        operator.explain(List.of(primary), 0, "Cluster demo works.");
     }
 
     private static void signal(String name, String process) {

@@ -42,7 +42,7 @@
 #include <unistd.h>
 
 typedef long long ms_t;
-enum { NAMES = 4, LOCK_PATIENCE = 10000, SENDING = 20000, EXIT_USAGE = 2, EXIT_WATCHDOG = 3, EXIT_LOCKED = 4 };
+enum { NAMES = 4, LOCK_PATIENCE = 10000, SENDING = 20000, QUICK_SCANS = 500, EXIT_USAGE = 2, EXIT_WATCHDOG = 3, EXIT_LOCKED = 4 };
 
 static const char *run, *names[NAMES + 1];
 static char wd_mode[16] = "off", wd_device[4096], wd_state[128] = "none";
@@ -191,6 +191,16 @@ static int kill_all(void) {
     return found;
 }
 
+/*
+ * Returns the milliseconds until the next scan while processes are left. One that outlasts many scans waits in the kernel, as for a disk
+ * that hangs. It has SIGKILL pending and runs no more, so the guard only keeps the data directory locked until it is gone.
+ */
+static int rescan_delay(int left) {
+    static int scans;
+    scans = !left ? 0 : scans < QUICK_SCANS ? scans + 1 : scans;
+    return left && scans < QUICK_SCANS ? 1 : 20;
+}
+
 /* Before all that wants the processor after a thaw, where LimitRTPRIO= permits it. What is started from here does not inherit it. */
 static void go_first(void) {
     struct sched_param first = {.sched_priority = 1};
@@ -209,7 +219,7 @@ static void start_twin(void) {
     close(reply);
     if (wd >= 0) close(wd);
     while (read(alive[0], &c, 1) != 0) continue;
-    while (kill_all()) usleep(1000);
+    for (int left; (left = kill_all());) usleep(1000 * rescan_delay(left));
     _exit(0);
 }
 
@@ -408,7 +418,8 @@ static void watch(int signals, int adopted) {
         }
         if (gone && !left) return;
         struct pollfd fds[4] = {{signals, POLLIN, 0}, {feed, POLLIN, 0}, {fired ? -1 : timer, POLLIN, 0}, {adopted, POLLIN, 0}};
-        poll(fds, 4, left ? 1 : fired ? 20 : -1);
+        int delay = rescan_delay(left);
+        poll(fds, 4, left || fired ? delay : -1);
         struct signalfd_siginfo got;
         while (read(signals, &got, sizeof got) > 0) continue;
         if (fds[3].revents) {

@@ -249,7 +249,9 @@ while :; do
         fi
         if [ $gone = 1 ] && [ $left = 0 ]; then break; fi
     fi
-    if [ $left -gt 0 ]; then wait=0.001; elif [ $armed = 1 ]; then wait=0.02; else wait=1; fi
+    # a process that outlasts many scans waits in the kernel with SIGKILL pending
+    scans=$((left > 0 ? ${scans:-0} + 1 : 0))
+    if [ $left -gt 0 ] && [ $scans -lt 500 ]; then wait=0.001; elif [ $((armed + left)) -gt 0 ]; then wait=0.02; else wait=1; fi
     line=
     if read -r -t $wait -u 7 line; then
         # shellcheck disable=SC2086  # the words of the line

@@ -78,6 +78,11 @@ public final class LoopVolume implements AutoCloseable {
         Shell.must(List.of("fallocate", "-l", Long.toString(free - left), directory.resolve("filler").toString()));
     }
 
+    /** Takes the last free blocks, too. */
+    public void fillCompletely() {
+        Shell.must(List.of("sh", "-c", "! dd if=/dev/zero bs=4096 >>\"$1\"", "sh", directory.resolve("filler").toString()));
+    }
+
     /** Frees what {@link #fillUpTo} has allocated. */
     public void free() throws IOException {
         Files.delete(directory.resolve("filler"));

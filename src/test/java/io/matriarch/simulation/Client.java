@@ -39,7 +39,7 @@ final class Client {
             session = server.life().generation();
             underWay = 0;
         }
-        if (!server.acceptsWrites() || orphaned && !pipelining || !world.writers().isOurs(host, server)
+        if (!server.acceptsWrites() || server.life().stalls().hangs() || orphaned && !pipelining || !world.writers().isOurs(host, server)
                 || underWay >= (pipelining ? MOST_UNDER_WAY : 1)) {
             return;
         }

@@ -70,7 +70,28 @@ final class Disturbances {
             });
             case FOREIGN_STANDBY -> standIn(chance.oneOf(world.databases()), world.now() + time);
             case SUBTRANSACTIONS -> subtransactions(leader().server().orElseThrow(), 2 * time);
+            case VOLUME_HANG -> {
+                boolean shared = chance.happens(0.2);
+                (shared ? world.databases() : List.of(host)).forEach(each -> hang(each, time, chance.happens(0.3)));
+            }
+            case POSTMASTER_FREEZE -> freezePostmaster(host, time);
             default -> throw new IllegalArgumentException(fault.name());
+        }
+    }
+
+    /** Lets the data volume of a member hang. If {@code silent}, a primary answers no query meanwhile. */
+    void hang(Host host, long time, boolean silent) {
+        world.journal().happened("the volume of " + host.name() + " hangs for " + time / MILLI + " ms" + (silent ? ", and queries with it" : ""));
+        host.disturbed(world.now() + time);
+        host.server().orElseThrow().life().stalls().hang(time, silent);
+    }
+
+    void freezePostmaster(Host host, long time) {
+        PgServer server = host.server().orElseThrow();
+        if (server.process() != PgServer.Process.DOWN) {
+            world.journal().happened("the postmaster of " + host.name() + " freezes for " + time / MILLI + " ms");
+            host.disturbed(world.now() + time);
+            server.life().stalls().freezePostmaster(time);
         }
     }
 

@@ -71,7 +71,11 @@ enum Fault {
     /** An agent is restarted, as for another version of the program, and leaves PostgreSQL running. */
     AGENT_RESTART,
     /** The primary runs a transaction with many subtransactions for a while. A standby that starts meanwhile accepts no connections. */
-    SUBTRANSACTIONS;
+    SUBTRANSACTIONS,
+    /** A data volume completes no write for a while. */
+    VOLUME_HANG,
+    /** A postmaster stops being scheduled for a while, and its backends keep running. */
+    POSTMASTER_FREEZE;
 
     boolean isOperator() {
         return ordinal() >= SWITCHOVER.ordinal() && ordinal() < STORE_LOSS.ordinal();

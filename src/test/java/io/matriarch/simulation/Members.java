@@ -60,6 +60,9 @@ record Members(List<String> names, List<Map<String, Object>> tags, List<String> 
         if (chance.happens(0.6)) {
             faults.add(Fault.SUBTRANSACTIONS);
         }
+        if (chance.happens(0.6)) {
+            faults.addAll(List.of(Fault.VOLUME_HANG, Fault.POSTMASTER_FREEZE));
+        }
         return new Members(names, tags, slots, firstAnswer, faults, every);
     }
 

@@ -7,12 +7,18 @@ package io.matriarch.simulation;
 final class ProcessLife {
 
     private final EventLoop loop;
+    private final ServerStalls stalls;
     private int generation;
     private long startedAt;
     private long frozenUntil;
 
     ProcessLife(EventLoop loop) {
         this.loop = loop;
+        this.stalls = new ServerStalls(loop);
+    }
+
+    ServerStalls stalls() {
+        return stalls;
     }
 
     void begin() {
@@ -21,6 +27,7 @@ final class ProcessLife {
     }
 
     void end() {
+        stalls.killed();
         generation++;
     }
 
@@ -56,8 +63,8 @@ final class ProcessLife {
         if (mine != generation) {
             return;
         }
-        if (isFrozen()) {
-            loop.at(frozenUntil, () -> unlessEnded(mine, action));
+        if (isFrozen() || stalls.until() > loop.now()) {
+            loop.at(Math.max(frozenUntil, stalls.until()), () -> unlessEnded(mine, action));
             return;
         }
         action.run();

@@ -111,7 +111,7 @@ final class SimulatedPeers implements PeerProbe {
     private PeerReport report(NodeStatus status) {
         PostgresStatus postgres = status.postgres();
         return new PeerReport(me.now(), postgres.connectable() || postgres.closed() == Closed.CONSISTENT, postgres.role(), postgres.position(),
-                postgres.timeline(), postgres.guard().trouble().isPresent(), status.tags());
+                postgres.timeline(), postgres.guard().trouble().isPresent(), status.tags()).with(postgres.vitals().report());
     }
 
     @Override

@@ -72,8 +72,8 @@ final class SimulatedPostgres implements Postgres {
             machine.spend(Math.min(machine.work(chance.between(MILLI, 8 * MILLI)), machine.clock().toReal(timeout.toNanos())));
         }
         Closed closed = run == null || !run.isRunning() || run.hasLaunched() ? server.closed() : Closed.NO;
-        return ServerStatus.of(server, closed, operations.streaming(), task(), machine).withGuard(guardState()).withSync(
-                server.standbyNames(), new Revision(server.cutEpoch()));
+        return server.life().stalls().observed(ServerStatus.of(server, closed, operations.streaming(), task(), machine).withGuard(guardState()).withSync(
+                server.standbyNames(), new Revision(server.cutEpoch())));
     }
 
     @Override
@@ -83,7 +83,12 @@ final class SimulatedPostgres implements Postgres {
         }
         acknowledged = false;
         run = new OperationRun(machine, operation, now, permitChange.apply(permit), this::exited);
-        operations.perform(server, run);
+        if (server.life().stalls().hasStuckProcesses()) {
+            OperationRun refused = run;
+            refused.work(MILLI, () -> refused.fail("some processes of the data directory cannot be killed"));
+        } else {
+            operations.perform(server, run);
+        }
         return true;
     }
 
@@ -235,7 +240,7 @@ final class SimulatedPostgres implements Postgres {
         if (!server.isPresent() || server.mayWrite()) {
             return Optional.empty();
         }
-        if (server.life().isFrozen()) {
+        if (server.life().isFrozen() || server.life().stalls().hangs()) {
             machine.spend(machine.clock().toReal(timeout.toNanos()));
             return Optional.empty();
         }

@@ -223,7 +223,7 @@ final class Streaming {
     }
 
     private boolean canServe(PgServer source, PgServer replica) {
-        boolean running = source.isConnectable() && !source.isStopping();
+        boolean running = source.isConnectable() && !source.isStopping() && !source.life().stalls().isPostmasterFrozen();
         boolean slot = !slots || source.process() != PgServer.Process.PRIMARY
                 || source.slots().containsKey(SlotName.of(replica.name()));
         return running && slot && network.isUpBothWays(source.machine().id(), replica.machine().id());
@@ -276,7 +276,7 @@ final class Streaming {
             tryIn(replica, OWN_RETRY);
             return;
         }
-        if (replica.life().isFrozen()) {
+        if (replica.life().isFrozen() || replica.life().stalls().hangs()) {
             arm(replica, link);
             return;
         }

@@ -17,6 +17,8 @@ public enum DynamicNumber {
     PRIMARY_START_TIMEOUT(300, 0, Integer.MAX_VALUE, "primary_start_timeout", "master_start_timeout"),
     PRIMARY_STOP_TIMEOUT(0, 0, Integer.MAX_VALUE, "primary_stop_timeout", "master_stop_timeout"),
     PRIMARY_RACE_BACKOFF(0, 0, Integer.MAX_VALUE, "primary_race_backoff"),
+    /** Matriarch's own: -1 stands for {@code ttl}, and 0 turns the failover of a stalled primary off. */
+    PRIMARY_STALL_TIMEOUT(-1, -1, Integer.MAX_VALUE, "primary_stall_timeout"),
     SYNCHRONOUS_NODE_COUNT(1, 1, Integer.MAX_VALUE, "synchronous_node_count"),
     /** The only one that may have a unit. */
     MEMBER_SLOTS_TTL(1_800, 0, Integer.MAX_VALUE, "member_slots_ttl");

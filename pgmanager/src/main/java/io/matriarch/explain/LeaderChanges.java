@@ -123,7 +123,7 @@ public final class LeaderChanges {
 
     static boolean endsLeadership(JournalEvent event) {
         return is(event, STOPS) || is(event, FENCES) || event.name().equals(GuardKill.EVENT)
-                || is(event, Rule.START_PRIMARY, Rule.LOCK_LOST, Rule.FROZEN_PRIMARY);
+                || is(event, Rule.START_PRIMARY, Rule.LOCK_LOST, Rule.FROZEN_PRIMARY, Rule.STALLED_PRIMARY);
     }
 
     static boolean isFence(JournalEvent event) {

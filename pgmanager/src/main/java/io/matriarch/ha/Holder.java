@@ -23,8 +23,12 @@ final class Holder {
         if (!postgres.alive()) {
             return f.memory().switchover().isPresent() ? Switchover.finish(f) : Recovery.startAgain(f);
         }
+        Optional<Decision> stalled = StallRules.decide(f);
+        if (stalled.isPresent()) {
+            return stalled.get();
+        }
         if (postgres.isRunningPrimary()) {
-            return primary(f);
+            return StallRules.paced(f, primary(f));
         }
         if (postgres.closed() == Closed.INCONSISTENT) {
             return Recovery.release(f, Rule.RELEASE_INCONSISTENT, "released the leader lock: this standby lacks WAL that it needs to become consistent",

@@ -121,8 +121,12 @@ public enum Rule {
     PRIMARY_STARTS,
     /** The primary does not answer, not for long yet. */
     PRIMARY_SILENT,
-    /** The primary does not answer and another member can take over. */
+    /** The primary does not answer, or its postmaster is frozen, and another member can take over. */
     FROZEN_PRIMARY,
+    /** The primary's data volume completes no write, and the primary keeps the lock for now. */
+    VOLUME_HANGS,
+    /** The primary's data volume has made no progress for too long: fence, and hand the lock to a member whose volume takes writes. */
+    STALLED_PRIMARY,
     GIVE_UP_ASKS, GIVE_UP_START,
     /** The primary does not come up, and nobody else can take over. */
     NOBODY_ELSE,

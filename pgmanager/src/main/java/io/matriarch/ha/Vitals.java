@@ -21,7 +21,7 @@ public record Vitals(VolumeState lastWrite, Duration writePending, Duration post
     static final Duration SLOW_AFTER = Duration.ofSeconds(2);
     static final Duration HANGS_AFTER = Duration.ofSeconds(5);
 
-    /** Returns the measurements of the probes. */
+    /** Returns the measurements of the probes. {@link StallClock} adds the rest. */
     public static Vitals measured(VolumeState lastWrite, Duration writePending, Duration postmasterFrozen) {
         return new Vitals(lastWrite, writePending, postmasterFrozen, Duration.ZERO, false);
     }

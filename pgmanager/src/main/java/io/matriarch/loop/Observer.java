@@ -11,6 +11,7 @@ import io.matriarch.ha.Observation;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.StallClock;
 import io.matriarch.ha.Tick;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
@@ -30,6 +31,7 @@ final class Observer {
     private final HaPorts ports;
     private final LeaderLockKeeper keeper;
     private final LockLease lease;
+    private final StallClock stalls = new StallClock();
     private Map<String, Object> config = Map.of();
     private boolean mayWrite;
 
@@ -59,7 +61,7 @@ final class Observer {
         Tick now = ports.ticker().now();
         HaSettings settings = ports.settings().settings(config);
         OperatorIntent wanted = settings.failsafe() ? intent.withPromise(keeper.promise().given(settings.ttl())) : intent;
-        return new Observation(now, ports.wall().instant(), view, hold, postgres, peers, ports.postgres().task(),
+        return new Observation(now, ports.wall().instant(), view, hold, stalls.complete(postgres, now, config, settings), peers, ports.postgres().task(),
                 wanted, settings, memory, cuts);
     }
 

@@ -80,7 +80,7 @@ final class Heartbeat implements AutoCloseable {
     private final Supplier<Connections.Target> target;
     private final BooleanSupplier closed;
     private final Path dataDir;
-    private final VolumeProbe volume;
+    private final PostmasterProbe postmaster;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
         Thread t = new Thread(task, "postgres-heartbeat");
         t.setDaemon(true);
@@ -97,12 +97,12 @@ final class Heartbeat implements AutoCloseable {
         this.target = target;
         this.closed = closed;
         this.dataDir = dataDir;
-        this.volume = new VolumeProbe(dataDir);
+        this.postmaster = new PostmasterProbe(target);
     }
 
-    /** Returns the probe of the data volume, whose failure no query shows. */
-    VolumeProbe volume() {
-        return volume;
+    /** Returns the probe of the postmaster, whose failure a lasting connection does not show. */
+    PostmasterProbe postmaster() {
+        return postmaster;
     }
 
     /** The server's own word. {@code confLoaded} changes with every reload. */
@@ -342,6 +342,6 @@ final class Heartbeat implements AutoCloseable {
     public void close() {
         thread.execute(this::drop);
         thread.shutdown();
-        volume.close();
+        postmaster.close();
     }
 }

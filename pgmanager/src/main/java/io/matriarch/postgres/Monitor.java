@@ -48,11 +48,12 @@ final class Monitor {
     /** @param shown the state that a running operation shows */
     PostgresStatus look(Duration timeout, Optional<Work> work) {
         Optional<ProcessTable.Identity> running = server.postmaster().filter(postmaster -> postmaster.equals(current));
-        VolumeProbe volume = heartbeat.volume();
-        volume.poll(running);
+        VolumeProbe volume = server.volume();
+        volume.poll(running, known != null && !known.inRecovery());
         PostgresStatus seen = status(timeout, work);
         PostgresStatus status = seen.with(facts -> facts.handover = handover.of(seen, timeout));
-        return status.with(facts -> facts.vitals = Vitals.measured(volume.result(), volume.pending(), Duration.ZERO));
+        Duration frozen = heartbeat.postmaster().frozenFor(running.filter(postmaster -> status.mayWrite()));
+        return status.with(facts -> facts.vitals = Vitals.measured(volume.result(), volume.pending(), frozen));
     }
 
     private PostgresStatus status(Duration timeout, Optional<Work> work) {
@@ -188,7 +189,7 @@ final class Monitor {
         boolean replica = marked || dataDirectory.isHalfRewound() || data.filter(Rewind::wasReplica).isPresent();
         PostgresStatus.DataDirectory seen = kind;
         Lsn end = data.map(d -> d.minRecoveryEnd().max(d.checkpoint())).orElse(Lsn.ZERO);
-        Lsn walEnd = data.filter(d -> !replica && work.isEmpty()).flatMap(d -> control.read()).flatMap(new WalOnDisk(dataDirectory.path())::find)
+        Lsn walEnd = data.filter(d -> !replica && !leftovers && work.isEmpty()).flatMap(d -> control.read()).flatMap(new WalOnDisk(dataDirectory.path())::find)
                 .map(WalOnDisk.End::written).orElse(Lsn.ZERO);
         return PostgresStatus.of(facts -> {
             facts.dataDirectory = seen;

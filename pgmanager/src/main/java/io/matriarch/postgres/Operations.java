@@ -7,6 +7,7 @@ import io.matriarch.ha.Operation.StopMode;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.StandbyCluster;
 import io.matriarch.ha.Upstream;
+import io.matriarch.ha.VolumeState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -262,7 +263,7 @@ final class Operations {
 
     private String stop(Work work, Operation.Stop stop) throws OperationFailedException {
         work.show(PostgresState.STOPPING);
-        if (stop.checkpointFirst() && stop.mode() != StopMode.IMMEDIATE && parts.server.postmaster().isPresent()) {
+        if (stop.checkpointFirst() && stop.mode() != StopMode.IMMEDIATE && canCheckpoint()) {
             new CheckpointProgress(parts.server.all(), stop.timeout()).checkpoint(parts.sql);
         }
         halt(work, stop.mode(), stop.timeout(), stop.drain(), LateWalSenders.of(stop.successors()));
@@ -270,11 +271,16 @@ final class Operations {
         return "stopped";
     }
 
+    /** On a full volume a checkpoint crashes the server. */
+    private boolean canCheckpoint() {
+        return parts.server.postmaster().isPresent() && parts.server.volume().result() != VolumeState.FULL;
+    }
+
     private String restart(Work work, Duration timeout, Optional<Duration> drain) throws OperationFailedException {
         work.show(PostgresState.RESTARTING);
         boolean primary = parts.server.postmaster().isPresent() ? !parts.starter.isInRecovery() : !parts.dataDirectory.isMarkedStandby();
         Optional<ConfigurationFiles.Source> source = sourceOnDisk();
-        if (parts.server.postmaster().isPresent()) {
+        if (canCheckpoint()) {
             new CheckpointProgress(parts.server.all(), patience()).checkpoint(parts.sql);
         }
         halt(work, StopMode.FAST, patience(), drain, UnaryOperator.identity()); // one standby gets all WAL, in case the start fails

@@ -22,6 +22,9 @@ final class ServerProcess implements AutoCloseable {
     /** A guard without a server ends by itself; one that has not after this time is frozen, or about to start a server. */
     private static final Duration TO_END = Duration.ofMillis(150);
 
+    /** A killed process that still sleeps in the kernel after this time is waiting for a disk. */
+    private static final Duration STUCK_AFTER = Duration.ofSeconds(1);
+
     private final DataDirectory dataDirectory;
     private final ControlFile control;
     private final Programs programs;
@@ -29,11 +32,13 @@ final class ServerProcess implements AutoCloseable {
     private final ExitWatch exits;
     private final Guard guard;
     private final SignalShell signals;
+    private final VolumeProbe volume;
     private final Set<String> executables;
     private final Object launching = new Object();
     private volatile Optional<ProcessTable.Identity> known = Optional.empty();
     /** What was started here last: the guard, or without one the postmaster itself. */
     private volatile Process child;
+    private List<ProcessTable.Identity> reportedStuck = List.of();
     private volatile long logStart;
     private volatile Optional<String> startFailure = Optional.empty();
     private volatile boolean meantToRun;
@@ -49,6 +54,12 @@ final class ServerProcess implements AutoCloseable {
         this.guard = guard;
         this.signals = new SignalShell(programs);
         this.executables = GuardLaunch.executables(programs);
+        this.volume = new VolumeProbe(dataDirectory.path());
+    }
+
+    /** Returns the probe of the volume that the server writes to. */
+    VolumeProbe volume() {
+        return volume;
     }
 
     /** The live postmaster, started here or adopted. Cheap while it is the same one. */
@@ -201,6 +212,10 @@ final class ServerProcess implements AutoCloseable {
      * @return false when something survived {@code timeout}
      */
     boolean killAll(Duration timeout) {
+        return killAll(timeout, false);
+    }
+
+    private boolean killAll(Duration timeout, boolean acceptStuck) {
         long begun = System.nanoTime();
         postmaster().ifPresent(p -> kill(p.pid()));
         List<ProcessTable.Identity> servers = all();
@@ -208,8 +223,11 @@ final class ServerProcess implements AutoCloseable {
         int seen = servers.size();
         long lastServer = begun;
         while (!servers.isEmpty() || !guards.isEmpty()) {
-            servers.forEach(p -> kill(p.pid()));
             long now = System.nanoTime();
+            if (acceptStuck && now - begun > STUCK_AFTER.toNanos() && areStuck(servers)) {
+                return true;
+            }
+            servers.forEach(p -> kill(p.pid()));
             if (!servers.isEmpty()) {
                 lastServer = now;
             } else if (now - lastServer > TO_END.toNanos()) {
@@ -219,7 +237,7 @@ final class ServerProcess implements AutoCloseable {
                 LOG.error("could not kill in time: {}", servers.stream().map(p -> Long.toString(p.pid())).toList());
                 return servers.isEmpty();
             }
-            java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);
+            java.util.concurrent.locks.LockSupport.parkNanos(Math.max(1_000_000, (now - begun) / 20));
             servers = all();
             guards = guard.processes();
         }
@@ -231,12 +249,26 @@ final class ServerProcess implements AutoCloseable {
         return true;
     }
 
-    /** As {@link #killAll}, and makes sure that no start already under way comes after it. */
+    private boolean areStuck(List<ProcessTable.Identity> servers) {
+        boolean stuck = !servers.isEmpty() && servers.stream().allMatch(p -> ProcessState.of(p).filter(ProcessState::isKilledButStuck).isPresent());
+        if (stuck && !servers.equals(reportedStuck)) {
+            reportedStuck = servers;
+            LOG.warn("processes {} of {} were killed but wait in the kernel, probably for the disk; PostgreSQL is not started until they have exited",
+                    servers.stream().map(ProcessTable.Identity::pid).toList(), dataDirectory.path());
+        }
+        return stuck;
+    }
+
+    /**
+     * As {@link #killAll}, and makes sure that no start already under way comes after it. A process that is stuck in the kernel with SIGKILL
+     * pending counts as fenced, since it can acknowledge no more commits. It can still complete a write, so nothing else may use the
+     * data directory until {@link #all} is empty.
+     */
     boolean fence(Optional<Work> running, Duration timeout) {
         meantToRun = false;
         running.ifPresent(Work::cancel);
         synchronized (launching) {
-            return killAll(timeout);
+            return killAll(timeout, true);
         }
     }
 
@@ -251,6 +283,7 @@ final class ServerProcess implements AutoCloseable {
         meantToRun = false;
         Optional<ProcessTable.Identity> postmaster = postmaster();
         if (postmaster.isPresent()) {
+            volume.releaseReserve();
             signal(postmaster.get(), switch (mode) {
                 case SMART -> "TERM";
                 case FAST -> "INT";
@@ -293,6 +326,7 @@ final class ServerProcess implements AutoCloseable {
     @Override
     public void close() {
         signals.close();
+        volume.close();
     }
 
     /** Makes the server read its configuration files again. */

@@ -7,7 +7,7 @@
  * {@link SurvivingPrimary}, {@link UnledStart}, {@link PostgresSetupException}
  * <li>What is seen (of the server, without a new session for each look): {@link Monitor}, {@link Heartbeat},
  * {@link ControlFile}, {@link ControlLayout}, {@link PendingRestart}, {@link PausedReplay}, {@link ClosedStandby}, {@link HandoverProbe}, {@link ServerLog}
- * <li>Failures in which no process dies: {@link VolumeProbe}
+ * <li>Failures in which no process dies: {@link VolumeProbe}, {@link PostmasterProbe}, {@link ProcessState}
  * <li>What the doctor asks (on sessions of its own): {@link PostgresFactFinder}, {@link ServerLook}, {@link BackupTool}
  * <li>Long operations (one at a time, on a thread of their own): {@link OperationRunner}, {@link Work}, {@link Operations},
  * {@link Starter}, {@link Drain}, {@link DrainFlagSession}, {@link ClientSessions}, {@link LateWalSenders},

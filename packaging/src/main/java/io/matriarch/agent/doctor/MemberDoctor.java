@@ -17,6 +17,7 @@ import io.matriarch.doctor.PublicFacts;
 import io.matriarch.doctor.RoundPace;
 import io.matriarch.doctor.ServerFacts;
 import io.matriarch.doctor.Severity;
+import io.matriarch.doctor.VolumeFindings;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.NodeStatus;
@@ -115,16 +116,16 @@ public final class MemberDoctor implements AutoCloseable {
         config = read;
     }
 
-    /** What the last two rounds found; of the cluster as a whole only on the member that leads. */
+    /** What the last two rounds found; of the cluster as a whole only on the member that leads. A full or hanging volume counts at once. */
     public List<Finding> findings() {
-        return findings;
+        return means.board().read().map(status -> VolumeFindings.add(findings, status.settings().me(), status.postgres().vitals().volume())).orElse(findings);
     }
 
     /** What the member key says of it: the ids of critical findings and of warnings. */
     public Map<String, Object> remarks() {
         Map<String, Object> ids = new TreeMap<>();
         for (Severity severity : List.of(Severity.CRITICAL, Severity.WARNING)) {
-            List<String> found = findings.stream().filter(finding -> finding.severity() == severity).map(finding -> finding.check().id()).distinct()
+            List<String> found = findings().stream().filter(finding -> finding.severity() == severity).map(finding -> finding.check().id()).distinct()
                     .toList();
             if (!found.isEmpty()) {
                 ids.put(severity.word(), found);

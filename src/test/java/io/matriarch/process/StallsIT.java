@@ -1,0 +1,152 @@
+package io.matriarch.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.harness.LoopVolume;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.LocalNetwork;
+import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.RestDoor;
+import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Failures in which no process dies. Each node has its data, its Raft log and its logs on one small file system, and a log queue. */
+@Needs(Program.POSTGRES)
+@Tag(Part.CLUSTERS)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class StallsIT {
+
+    private final Map<LocalAgent, LoopVolume> volumes = new HashMap<>();
+    private RunningCluster running;
+
+    @BeforeAll
+    void start(@TempDir Path temp) throws IOException {
+        LoopVolume.assumeAvailable();
+        Path dir = temp.toRealPath();
+        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
+        running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }),
+                LocalNetwork.loopback(), Replication.ASYNC, "log:\n  max_queue_size: 1000\n"), this::mount);
+        running.writeSlowly();
+        running.changeConfig(Map.of("primary_stall_timeout", 15));
+    }
+
+    private void mount(LocalAgent agent) throws IOException {
+        String config = Files.readString(agent.site().configFile());
+        volumes.put(agent, LoopVolume.mount(agent.site().dir(), 1024));
+        ServerAccount.choose().give(Files.writeString(agent.site().configFile(), config));
+    }
+
+    @AfterEach
+    void thaw() throws IOException {
+        for (LoopVolume volume : volumes.values()) {
+            volume.thaw();
+        }
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+        try {
+            if (running != null) {
+                running.close();
+            }
+        } finally {
+            for (LoopVolume volume : volumes.values()) {
+                volume.close();
+            }
+        }
+    }
+
+    @Test
+    @Order(1)
+    void aVolumeThatIsFrozenForTenSecondsMovesNothing() throws Exception {
+        running.raftLeaderAmongReplicas();
+        LocalAgent primary = running.primary();
+        long postmaster = primary.postmaster().orElseThrow();
+        volumes.get(primary).freeze();
+        TimeUnit.SECONDS.sleep(10);
+        volumes.get(primary).thaw();
+        running.awaitWrites();
+        awaitVolume(primary, "writable");
+        assertEquals(primary, running.primary());
+        assertEquals(postmaster, primary.postmaster().orElseThrow());
+    }
+
+    @Test
+    @Order(2)
+    void aVolumeThatHangsCausesAFailoverAndNothingStartsUntilTheKilledProcessesAreGone() throws Exception {
+        LocalAgent old = running.primary();
+        List<Long> before = Freeze.servers(old);
+        volumes.get(old).freeze();
+        awaitVolume(old, "hanging");
+        LocalAgent next = awaitOtherPrimary(old);
+        running.awaitWrites();
+        assertFalse(Freeze.servers(old).isEmpty(), "a process that waits for the volume cannot exit");
+        assertNotEquals(200, old.rest().get("/primary").map(RestDoor.Reply::status).orElseThrow());
+        assertEvent(old, "STALLED_PRIMARY", "the data volume has completed no write");
+        volumes.get(old).thaw();
+        running.awaitWhole();
+        assertEquals(next, running.primary());
+        assertTrue(Freeze.servers(old).stream().noneMatch(before::contains));
+        running.assertNothingLost();
+    }
+
+    @Test
+    @Order(3)
+    void aFrozenPostmasterCausesAFailover() {
+        LocalAgent old = running.primary();
+        Shell.must(List.of("kill", "-STOP", Long.toString(old.postmaster().orElseThrow())));
+        awaitOtherPrimary(old);
+        assertEvent(old, "FROZEN_PRIMARY", "the postmaster has neither run nor answered");
+        running.awaitWhole();
+    }
+
+    private LocalAgent awaitOtherPrimary(LocalAgent old) {
+        running.await("another member is the primary", () -> otherPrimary(old).isPresent());
+        return otherPrimary(old).orElseThrow();
+    }
+
+    private Optional<LocalAgent> otherPrimary(LocalAgent old) {
+        return running.cluster().agents().stream().filter(agent -> agent != old && agent.rest().get("/primary").filter(reply -> reply.status() == 200).isPresent())
+                .findFirst();
+    }
+
+    private void awaitVolume(LocalAgent agent, String state) {
+        running.await("the volume of " + agent.name() + " is " + state, () -> hasVolume(agent, state));
+    }
+
+    private static boolean hasVolume(LocalAgent agent, String state) {
+        return agent.rest().object("/patroni").filter(status -> status.get("matriarch") instanceof Map<?, ?> own && state.equals(own.get("data_volume"))).isPresent();
+    }
+
+    private static void assertEvent(LocalAgent agent, String rule, String cause) {
+        String events = agent.rest().get("/events").orElseThrow().text();
+        assertTrue(events.contains(rule) && events.contains(cause), events);
+    }
+}

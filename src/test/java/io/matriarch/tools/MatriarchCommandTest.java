@@ -389,6 +389,12 @@ class MatriarchCommandTest {
     }
 
     @Test
+    void everySummaryIsACompleteSentence() {
+        assertEquals(List.of(), ManualPage.withSubcommands(MatriarchCommand.commandLine())
+                .map(command -> command.getCommandSpec().usageMessage().description()[0]).filter(summary -> !summary.endsWith(".")).toList());
+    }
+
+    @Test
     void helpGroupsEveryCommandByPurpose() {
         assertEquals(0, world.run("", "--help"));
         assertTrue(world.out().contains("\nChange the primary:\n  switchover "), world::out);

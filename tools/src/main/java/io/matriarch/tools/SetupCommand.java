@@ -20,8 +20,9 @@ import picocli.CommandLine.Option;
 
 /** {@code setup}: the files of a new cluster. */
 @Command(name = "setup", sortOptions = false, description = {
-    "Write the configuration of a new cluster: for each node one file, with",
-    "passwords and certificates, and one for HAProxy. Without --node it asks."},
+    "Write the configuration of a new cluster.",
+    "It includes passwords, certificates and a file for HAProxy.",
+    "Without --node, the command asks for the nodes."},
         footer = "%nExample: ${COMMAND-FULL-NAME} --node node1=10.0.0.11 --node node2=10.0.0.12 --node node3=10.0.0.13")
 final class SetupCommand implements Callable<Integer> {
 

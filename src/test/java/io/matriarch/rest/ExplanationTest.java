@@ -132,7 +132,7 @@ class ExplanationTest {
                 If node1 is lost now, node2 or node3 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
                 Last outage, at 03:04:08:
                   Why   PostgreSQL on node1 exited while its agent held the leader lock.
-                  Cost  no write was acknowledged for about 1.5 s. No acknowledged commit is lost.
+                  Cost  no write was acknowledged for at least 1.5 s. No acknowledged commit is lost.
                   More  matriarch explain node1
                 """);
     }

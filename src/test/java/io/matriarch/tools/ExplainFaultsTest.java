@@ -236,6 +236,16 @@ class ExplainFaultsTest {
     }
 
     @Test
+    void aRenewalByAnEarlierLeaderIsNotTheStartOfAnOutage() {
+        event(900, "a", "LEADING", Map.of());
+        event(70, "a", "FENCE_NOT_RENEWED", Map.of());
+        event(68, "a", "STORE_UNREACHABLE", Map.of());
+        event(61, "a", "ACQUIRE", renewed(905));
+        event(60, "a", "LEADING", Map.of());
+        assertExplains(0, List.of("for at least 10.0 s", "a was running, but could not reach a majority"));
+    }
+
+    @Test
     void aPrimaryThatWasCutOffIsNamedAsSuch() {
         event(900, "b", "LEADING", Map.of());
         event(61, "b", "FENCE_STORE_UNREACHABLE", Map.of("store", "silent"));

@@ -56,8 +56,8 @@ public final class LeaderChanges {
         List<JournalEvent> between = events.stream().filter(event -> event.at().isAfter(after) && event.at().isBefore(leads.at())).toList();
         Optional<MemberName> from = last.map(JournalEvent::member).or(() -> between.stream().flatMap(event -> fact(event, "former_leader").stream())
                 .reduce((first, second) -> second).map(MemberName::new));
-        Optional<Instant> began = began(between, from);
-        if (from.isEmpty() || (began.isEmpty() && from.get().equals(leads.member()))) {
+        Optional<Instant> began = began(between, from, after);
+        if (from.isEmpty() || (from.get().equals(leads.member()) && (began.isEmpty() || keptRunning(between, from.get())))) {
             return Optional.empty(); // the first leader, or an agent that was restarted while PostgreSQL kept running
         }
         Instant start = began.orElse(between.isEmpty() ? leads.at() : between.get(0).at());
@@ -83,16 +83,14 @@ public final class LeaderChanges {
                 || (event.member().equals(from) && (is(event, Rule.ADOPT_LOCK, Rule.ACQUIRE, Rule.PRIMARY_SILENT, Rule.FOLLOW) || is(event, STARTS))));
     }
 
-    /** Returns whether a member that was running at the start of an outage has recorded that start. */
+    /** Returns whether a member that was running at the start of an outage has recorded that start. The start of a crashed primary may have been delayed. */
     private static boolean isStartRecorded(List<JournalEvent> recent, MemberName from, Instant start) {
         if (recent.stream().anyMatch(event -> event.member().equals(from) && event.at().equals(start) && is(event, STOPS))) {
             return true;
         }
-        List<JournalEvent> witnesses = recent.stream().filter(event -> renewed(event).equals(Optional.of(start))
-                || (event.member().equals(from) && event.at().equals(start) && is(event, Rule.START_PRIMARY))).toList();
+        List<JournalEvent> witnesses = recent.stream().filter(event -> renewed(event).equals(Optional.of(start))).toList();
         return witnesses.stream().anyMatch(witness -> recent.stream().noneMatch(event -> event.member().equals(witness.member())
-                && !event.at().isAfter(witness.at()) && (is(event, STARTS) || event.name().equals(Reboot.EVENT)
-                || (event.member().equals(from) && is(event, Rule.ADOPT_LOCK, Rule.ACQUIRE)))));
+                && !event.at().isAfter(witness.at()) && (is(event, STARTS) || event.name().equals(Reboot.EVENT))));
     }
 
     /** Returns the end of the drain that followed a decision to stop. Clients were served until then. */
@@ -102,12 +100,25 @@ public final class LeaderChanges {
                 .findFirst().filter(event -> event.name().equals(Drained.EVENT)).map(JournalEvent::at);
     }
 
-    /** Returns when the leader stopped, or last renewed its lock. */
-    private static Optional<Instant> began(List<JournalEvent> between, Optional<MemberName> from) {
+    /** Returns when the leader stopped, or last renewed its lock. A member may still remember a renewal by an earlier leader. */
+    private static Optional<Instant> began(List<JournalEvent> between, Optional<MemberName> from, Instant leading) {
         Optional<Instant> stopped = between.stream().filter(event -> from.equals(Optional.of(event.member())) && endsLeadership(event))
                 .map(JournalEvent::at).findFirst();
-        Optional<Instant> renewed = between.stream().flatMap(event -> renewed(event).stream()).max(Instant::compareTo);
+        Optional<Instant> renewed = between.stream().filter(event -> isWitnessOf(from, event)).flatMap(event -> renewed(event).stream())
+                .max(Instant::compareTo).filter(at -> at.plus(AFTERWARDS).isAfter(leading)).map(at -> at.isBefore(leading) ? leading : at);
         return Stream.concat(stopped.stream(), renewed.stream()).min(Instant::compareTo);
+    }
+
+    /** Returns whether another member recorded an event about the lock of a leader, and not about that of a candidate that came after it. */
+    private static boolean isWitnessOf(Optional<MemberName> leader, JournalEvent event) {
+        return leader.map(name -> !event.member().equals(name) && fact(event, "former_leader").orElse(name.value()).equals(name.value())).orElse(true);
+    }
+
+    /** Returns whether the primary lost its lock and took it again without having been stopped, as it can in a pause or in synchronous mode. */
+    private static boolean keptRunning(List<JournalEvent> between, MemberName primary) {
+        return between.stream().anyMatch(event -> event.member().equals(primary) && is(event, Rule.ACQUIRE_IN_PLACE))
+                && between.stream().noneMatch(event -> is(event, Rule.PROMOTE) || (event.member().equals(primary)
+                && (event.name().equals(Reboot.EVENT) || is(event, Rule.PAUSED_RELEASES) || (endsLeadership(event) && !is(event, Rule.LOCK_LOST)))));
     }
 
     /** Returns the start of an outage that has not ended; empty if it is unknown. */
@@ -117,7 +128,7 @@ public final class LeaderChanges {
             last = is(events.get(i), LEADS) ? i : last;
         }
         List<JournalEvent> since = events.subList(last + 1, events.size());
-        return began(since, last < 0 ? Optional.empty() : Optional.of(events.get(last).member()))
+        return began(since, last < 0 ? Optional.empty() : Optional.of(events.get(last).member()), last < 0 ? Instant.MIN : events.get(last).at())
                 .or(() -> since.stream().filter(event -> is(event, Rule.STORE_UNREACHABLE)).map(JournalEvent::at).findFirst());
     }
 

@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The drain and its flag, on real servers without agents. */
 @Needs(Program.POSTGRES)
@@ -201,13 +200,12 @@ class DrainIT extends TwoMembers {
         }
     }
 
-    /** A measurement: counts where the drain interrupts clients that never pause. Half of them use autocommit. */
+    /** Also counts where the drain interrupts clients that never pause. Half of them use autocommit. */
     @Test
-    @EnabledIfSystemProperty(named = "drain.rounds", matches = "\\d+")
     void clientsThatNeverPauseLoseNoAcknowledgedRow() throws Exception {
         synchronousPair();
         Map<String, Integer> counts = new TreeMap<>();
-        for (int round = 0; round < Integer.getInteger("drain.rounds"); round++) {
+        for (int round = 0; round < Integer.getInteger("drain.rounds", 1); round++) {
             List<CompletableFuture<Failure>> clients = new ArrayList<>();
             for (int i = 0; i < 8; i++) {
                 Connection connection = connect(a, "busy");

@@ -82,7 +82,7 @@ class DocumentsTest {
                 + "\"dcs_last_seen\": 1700000000, \"tags\": {\"zone\": \"S\\u00fcd\"}, "
                 + "\"database_system_identifier\": \"7277694203142172922\", \"pending_restart\": true, "
                 + "\"pending_restart_reason\": {\"max_connections\": {\"old_value\": \"100\", \"new_value\": \"200\"}}, "
-                + AGENT, status(n));
+                + AGENT.replace("2.5}", "2.5, \"logical_slots\": {}}"), status(n));
     }
 
     @Test

@@ -60,7 +60,21 @@ final class ArchiveChoices {
         if (chance.percent(60)) {
             plan.setAll("cp " + archive + "/%f %p", "postgresql", chance.pick("recovery_conf", "parameters"), "restore_command");
         }
-        plan.checks.add(Check.atEnd("archive", cluster -> arrives(cluster, archive)));
+        plan.checks.add(Check.atEnd("archive", cluster -> arrives(cluster, archive).or(() -> gap(archive))));
+        if (Chance.of(plan.seed, "failing archive").percent(50)) {
+            plan.drawn.add("failing archive");
+            plan.workloads.add(new Workload("failing archive", cluster -> {
+                Processes.run(List.of("chmod", "0", archive.toString()));
+                cluster.primary().sql().execute("select pg_switch_wal()");
+                return () -> Processes.run(List.of("chmod", "777", archive.toString()));
+            }));
+        }
+    }
+
+    /** Every segment number between the first and the last is archived on some timeline. */
+    private static Optional<String> gap(Path archive) {
+        Await.until(() -> Receiver.gap(archive, "the archive").isEmpty(), Await.PATIENCE);
+        return Receiver.gap(archive, "the archive");
     }
 
     /** Every segment that the primary still has and has done with is there, whole. */

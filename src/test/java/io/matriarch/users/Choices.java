@@ -19,6 +19,7 @@ final class Choices {
         all.addAll(SurroundingChoices.all());
         all.addAll(TlsChoices.all());
         all.addAll(ParameterChoices.all(reference));
+        all.addAll(WorkloadChoices.all());
         return all;
     }
 }

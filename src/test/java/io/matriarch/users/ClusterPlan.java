@@ -35,6 +35,7 @@ final class ClusterPlan {
     final List<Check> checks = new ArrayList<>();
     /** Deeds that only such a configuration has, on top of everybody's. */
     final List<Deed> deeds = new ArrayList<>();
+    final List<Workload> workloads = new ArrayList<>();
     /** What has to be on the disk before the first start. */
     final List<Runnable> preparations = new ArrayList<>();
     /** What is done once, when the cluster is up. */

@@ -7,6 +7,9 @@ import java.util.Optional;
 /** What happens in anybody's week. */
 final class Deeds {
 
+    static final Deed WITH_SILENT_MEMBER = new Deed("switchover with a silent member", 0, cluster -> outlivesOne(cluster) && !cluster.plan().synchronous,
+            Deeds::switchoverWithSilentMember);
+
     private Deeds() {
     }
 
@@ -60,13 +63,33 @@ final class Deeds {
             }
             return; // who is synchronous may not lead
         }
-        PlayedMember to = chance.pick(able);
+        switchover(cluster, from, chance.pick(able));
+    }
+
+    private static void switchover(PlayedCluster cluster, PlayedMember from, PlayedMember to) {
         Rest.Reply reply = from.rest().send("POST", "/switchover", Map.of("leader", from.name(), "candidate", to.name()));
         if (reply.status() != 200) {
             throw new Complaint("switchover refused", "from " + from.name() + " to " + to.name() + " is answered with " + reply);
         }
         Await.must("switchover", () -> to.sql().isPrimary(), () -> to.name() + " is not primary; " + cluster.troubles());
         cluster.awaitWrites();
+    }
+
+    private static void switchoverWithSilentMember(PlayedCluster cluster, Chance chance) {
+        PlayedMember from = cluster.primary();
+        for (PlayedMember to : chance.some(1, cluster.candidates())) {
+            PlayedMember silent = cluster.replicas().stream().filter(replica -> replica != to).findFirst().orElseThrow();
+            if (to.plan().get("tags", "replicatefrom") == null) {
+                cluster.expectLoss(); // if the silent member leads the Raft group, the lease may expire
+                silent.freeze();
+                try {
+                    cluster.awaitRows(20, "while " + silent.name() + " is silent");
+                    switchover(cluster, from, to);
+                } finally {
+                    silent.thaw();
+                }
+            }
+        }
     }
 
     private static void lossOfPower(PlayedCluster cluster, Chance chance) {
@@ -88,6 +111,7 @@ final class Deeds {
 
     /** At night, with everybody up to date, the successor is the one that was asked for. */
     private static void quietLossOfPower(PlayedCluster cluster, Chance chance) {
+        cluster.endWorkloads();
         cluster.writer().rest();
         try {
             cluster.awaitWhole();
@@ -103,6 +127,7 @@ final class Deeds {
             }
         } finally {
             cluster.writer().goOn();
+            cluster.liveness().restartClock();
         }
     }
 

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,9 @@ final class PlayedCluster implements AutoCloseable {
     private final ServerAccount account;
     private final List<PlayedMember> members = new ArrayList<>();
     private final RowWriter writer;
+    private final Liveness liveness;
+    /** The actions that end the running workloads, the last begun first. */
+    private final Deque<Runnable> workloads = new ArrayDeque<>();
     private final List<Process> beside = new ArrayList<>();
     /** Members that are down on purpose. */
     private final Set<PlayedMember> absent = new HashSet<>();
@@ -39,9 +45,10 @@ final class PlayedCluster implements AutoCloseable {
         this.account = account;
         HttpClient.Builder builder = plan.restAuthority == null ? HttpClient.newBuilder() : TlsChoices.trusting(plan.restAuthority);
         HttpClient client = builder.version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(2)).build();
-        plan.members.forEach(member -> members.add(new PlayedMember(plan, member, account, client)));
         services.setDaemon(true);
-        this.writer = new RowWriter(members.stream().map(m -> new Server(m.plan().host, m.plan().postgresPort, plan.superuser)).toList());
+        this.writer = new RowWriter(plan.members.stream().map(m -> new Server(m.host, m.postgresPort, plan.superuser)).toList());
+        this.liveness = new Liveness(writer);
+        plan.members.forEach(member -> members.add(new PlayedMember(plan, member, account, client, liveness::restartClock)));
     }
 
     ClusterPlan plan() {
@@ -84,10 +91,12 @@ final class PlayedCluster implements AutoCloseable {
         }
         awaitWhole();
         PlayedMember primary = primary();
-        primary.sql().execute("create table users_rows (number bigint primary key)").ifPresent(said -> {
+        primary.sql().execute("create table users_rows (number bigint primary key)", "create table users_work (number int)",
+                "create table users_reported (number int)").ifPresent(said -> {
             throw new Complaint("rows", "a table cannot be made: " + said);
         });
         writer.start();
+        liveness.restartClock();
         awaitWrites();
     }
 
@@ -121,6 +130,32 @@ final class PlayedCluster implements AutoCloseable {
     void awaitWrites() {
         long now = System.nanoTime();
         Await.must("no writes", () -> writer.hasWrittenSince(now), () -> "no row is acknowledged; " + troubles());
+        liveness.violation().ifPresent(violation -> complain("liveness", violation + "; " + troubles()));
+    }
+
+    Liveness liveness() {
+        return liveness;
+    }
+
+    /** Begins the workloads. They run until the cluster has a primary that accepts writes and somebody waits for the replicas. */
+    void beginWorkloads() {
+        if (!plan.workloads.isEmpty()) {
+            lookAt("slot missing"); // an open transaction would block the creation of a logical slot
+            // the reports come last, since they block the replay that other workloads wait for
+            plan.workloads.stream().sorted(Comparator.comparing(workload -> workload.name().equals(WorkloadChoices.REPORTS)))
+                    .forEach(workload -> workloads.push(workload.begin().apply(this)));
+        }
+        liveness.restartClock();
+    }
+
+    /** Ends the workloads, which may legitimately keep a replica from opening or from replaying. */
+    void endWorkloads() {
+        if (!workloads.isEmpty() && !plan.strict) {
+            awaitWrites();
+        }
+        while (!workloads.isEmpty()) {
+            workloads.pop().run();
+        }
     }
 
     /** The same while somebody is away, whom commits may have to wait for. */
@@ -132,18 +167,24 @@ final class PlayedCluster implements AutoCloseable {
 
     /** Waits until there is one primary, and everybody else has from it what it has now. */
     void awaitWhole() {
-        for (PlayedMember member : present()) {
-            if (!Await.until(() -> isPrimary(member) || isCurrent(member), Await.PATIENCE)) {
-                throw new Complaint("member missing", member.name() + " is neither primary nor follows it within "
-                        + Await.PATIENCE.toSeconds() + " s; it says of itself: " + member.rest().get("/patroni").text() + "; " + troubles());
-            }
-        }
+        endWorkloads();
+        awaitReplay();
         for (PlayedMember member : present()) {
             Await.must("health", () -> member.rest().get("/health").status() == 200, () -> member.name() + " is up, and /health says "
                     + member.rest().get("/health") + "; " + member.trouble());
         }
         Await.must("state", this::isSettled, () -> "/cluster does not show one leader running and everybody else streaming: "
                 + primary().rest().get("/cluster").text());
+    }
+
+    /** Waits until every replica has replayed what the primary has written so far. */
+    void awaitReplay() {
+        for (PlayedMember member : present()) {
+            if (!Await.until(() -> isPrimary(member) || isCurrent(member), Await.PATIENCE)) {
+                throw new Complaint("member missing", member.name() + " is neither primary nor follows it within "
+                        + Await.PATIENCE.toSeconds() + " s; it says of itself: " + member.rest().get("/patroni").text() + "; " + troubles());
+            }
+        }
     }
 
     private boolean isPrimary(PlayedMember member) {
@@ -234,12 +275,16 @@ final class PlayedCluster implements AutoCloseable {
 
     /** Restarts PostgreSQL of a member as an operator does, who tries again when it is refused. */
     void restart(PlayedMember member) {
+        if (plan.drawn.contains(WorkloadChoices.BATCH_JOB) && findPrimary().filter(primary -> primary != member).isPresent()) {
+            endWorkloads(); // a restart waits for the replica to open
+        }
         insist("restart refused", member, "/restart", Map.of());
     }
 
     /** Orders something until it is accepted. */
     void insist(String kind, PlayedMember member, String path, Map<String, Object> body) {
         Rest.Reply[] reply = new Rest.Reply[1];
+        liveness.restartClock();
         Await.must(kind, () -> {
             reply[0] = member.rest().send("POST", path, body);
             return reply[0].status() == 200;

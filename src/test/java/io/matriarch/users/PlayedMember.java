@@ -20,12 +20,15 @@ final class PlayedMember {
     private final ServerAccount account;
     private final Server sql;
     private final Rest rest;
+    /** Called when the member is started or resumed. */
+    private final Runnable repaired;
     private Process agent;
     private long started;
     private boolean wanted;
     private volatile boolean frozen;
 
-    PlayedMember(ClusterPlan cluster, MemberPlan plan, ServerAccount account, HttpClient client) {
+    PlayedMember(ClusterPlan cluster, MemberPlan plan, ServerAccount account, HttpClient client, Runnable repaired) {
+        this.repaired = repaired;
         this.plan = plan;
         this.account = account;
         this.sql = new Server(plan.host, plan.postgresPort, cluster.superuser);
@@ -64,6 +67,7 @@ final class PlayedMember {
 
     synchronized void start() {
         wanted = true;
+        repaired.run();
         List<String> command = new ArrayList<>(List.of("setsid"));
         command.addAll(plan.prefix);
         command.addAll(account.prefix());
@@ -154,6 +158,7 @@ final class PlayedMember {
     void thaw() {
         Processes.signal("CONT", Processes.of(plan.dir, plan.dataDir()));
         frozen = false;
+        repaired.run();
     }
 
     boolean isFrozen() {

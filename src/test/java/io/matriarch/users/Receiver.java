@@ -44,6 +44,10 @@ record Receiver(Path dir, String name, List<String> options) {
 
     /** The first segment that it never got though it has later ones. */
     Optional<String> gap() {
+        return gap(dir, name);
+    }
+
+    static Optional<String> gap(Path dir, String name) {
         TreeSet<Long> segments = new TreeSet<>();
         try (Stream<Path> files = Files.list(dir)) {
             files.map(file -> file.getFileName().toString()).filter(file -> file.matches("[0-9A-F]{24}.*")).forEach(file -> segments.add(

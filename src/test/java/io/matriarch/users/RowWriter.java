@@ -3,6 +3,7 @@ package io.matriarch.users;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -35,6 +36,19 @@ final class RowWriter implements AutoCloseable {
     /** Whether a row was acknowledged that was sent after a moment of {@link System#nanoTime}. */
     boolean hasWrittenSince(long nanos) {
         return !acknowledged.isEmpty() && lastSent - nanos > 0;
+    }
+
+    /** The longest time without an acknowledgement between a moment of {@link System#nanoTime} and now. */
+    Duration longestGapSince(long nanos) {
+        long previous = nanos;
+        long longest = 0;
+        for (long at : acknowledged.values()) {
+            if (at - previous > 0) {
+                longest = Math.max(longest, at - previous);
+                previous = at;
+            }
+        }
+        return Duration.ofNanos(Math.max(longest, System.nanoTime() - previous));
     }
 
     /** How many rows were acknowledged so far. */

@@ -81,6 +81,9 @@ final class Seed {
                 for (Deed deed : deeds(plan)) {
                     if (deed.possible().test(cluster)) {
                         after = deed.name();
+                        if (!plan.firstDeeds.contains(deed)) {
+                            cluster.beginWorkloads();
+                        }
                         deed.what().accept(cluster, Chance.of(number, after + week.below(1000)));
                         cluster.awaitWhole();
                         cluster.awaitWrites();
@@ -136,6 +139,14 @@ final class Seed {
                 }
             }
         }
+        // drawn separately, so that these do not change the other events of a seed
+        List<Deed> further = new ArrayList<>(DiskDeeds.all());
+        further.add(Deeds.WITH_SILENT_MEMBER);
+        Chance chance = Chance.of(number, "further deed");
+        if (DEEDS > 0 && chance.percent(60)) {
+            week.add(chance.pick(further));
+        }
+        all.addAll(further);
         all.stream().filter(deed -> with.contains(deed.name()) && !week.contains(deed)).forEach(week::add);
         week.removeIf(deed -> without.contains(deed.name()));
         return week;

@@ -24,6 +24,17 @@ final class Server implements AutoCloseable {
 
     /** A new connection, which the caller closes; an answer may take so many seconds. */
     Connection connect(Login as, int seconds) throws SQLException {
+        return DriverManager.getConnection(url, properties(as, seconds));
+    }
+
+    Connection connectForReplication(Login as, boolean logical) throws SQLException {
+        Properties properties = properties(as, 0);
+        properties.setProperty("replication", logical ? "database" : "true");
+        properties.setProperty("preferQueryMode", "simple");
+        return DriverManager.getConnection(url, properties);
+    }
+
+    private static Properties properties(Login as, int seconds) {
         Properties properties = new Properties();
         properties.setProperty("user", as.user());
         properties.setProperty("password", as.password());
@@ -32,7 +43,7 @@ final class Server implements AutoCloseable {
         properties.setProperty("ApplicationName", "users");
         properties.setProperty("assumeMinServerVersion", "13");
         properties.setProperty("options", "-c default_transaction_read_only=off");
-        return DriverManager.getConnection(url, properties);
+        return properties;
     }
 
     Connection connect(int seconds) throws SQLException {

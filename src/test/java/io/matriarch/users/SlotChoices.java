@@ -41,7 +41,7 @@ final class SlotChoices {
                 }));
     }
 
-    private static Optional<String> missing(PlayedCluster cluster, String slot) {
+    static Optional<String> missing(PlayedCluster cluster, String slot) {
         for (PlayedMember member : cluster.present()) {
             boolean needed = member.mayLead() || member == cluster.primary();
             if (needed && !Await.until(() -> member.sql().value("select count(*) from pg_replication_slots where slot_name = '" + slot + "'")

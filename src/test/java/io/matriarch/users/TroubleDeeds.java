@@ -50,7 +50,8 @@ final class TroubleDeeds {
         PlayedMember left = chance.pick(cluster.present());
         List<PlayedMember> lost = cluster.present().stream().filter(m -> m != left).toList();
         lost.forEach(cluster::crash);
-        if (!Await.until(() -> left.sql().value("select count(*) from users_rows").isPresent(), Duration.ofSeconds(30))) {
+        // PostgreSQL cannot open a standby during a batch job without further WAL from a primary
+        if (!cluster.plan().drawn.contains(WorkloadChoices.BATCH_JOB) && !Await.until(() -> left.sql().value("select count(*) from users_rows").isPresent(), Duration.ofSeconds(30))) {
             cluster.complain("not readable", "after the loss of two machines " + left.name() + " answers no query; " + left.trouble());
         }
         lost.forEach(PlayedMember::start);

@@ -51,6 +51,7 @@ class ClosedStandbyIT extends TwoMembers {
         assertEquals(closed.position(), b.postgres.cut(new Revision(7), START).orElseThrow().position());
 
         b.mustRun(new Operation.Promote());
+        b.awaitStatus("open", PostgresStatus::isRunningPrimary); // the postmaster admits clients only after the startup process has exited
         assertEquals("0", b.ask("SELECT string_agg(i::text, ',') FROM t"));
         a.mustRun(new Operation.Follow(Optional.of(b.asUpstream())));
         a.awaitStreamingFrom(b);

@@ -85,7 +85,7 @@ class BadInputIT {
         TriedAgent agent = agent(test).edit(text -> text.replaceFirst("(?m)^raft:\n( .*\n)+", "etcd:\n  hosts: [127.0.0.1:1, 127.0.0.1:2]\n"));
         agent.start().awaitWords("etcd: the etcd v2 API is not supported, so v3 is used");
         agent.awaitWords("etcd does not answer: ");
-        agent.awaitWords("not reachable; asked: [http://127.0.0.1:");
+        agent.awaitWords("not reachable; tried: [http://127.0.0.1:");
         agent.terminate();
         assertEquals(0, agent.awaitEnd(TriedAgent.STOP_SECONDS), agent.errors());
         assertNothingBegun(agent);

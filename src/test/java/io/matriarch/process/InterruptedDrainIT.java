@@ -8,6 +8,7 @@ import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.RestDoor;
@@ -79,7 +80,9 @@ class InterruptedDrainIT {
 
     @BeforeAll
     void start(@TempDir Path dir) throws IOException {
-        cluster = LocalCluster.create(LocalCluster.Plan.usual(1, dir));
+        LocalCluster.Plan usual = LocalCluster.Plan.usual(1, dir);
+        cluster = LocalCluster.create(new LocalCluster.Plan(1, dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }),
+                usual.network(), usual.replication(), ""));
         primary = cluster.agent(0);
         LongLease.give(primary);
         primary.start();

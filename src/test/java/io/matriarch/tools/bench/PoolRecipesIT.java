@@ -11,6 +11,7 @@ import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.tools.InProcess;
 import io.matriarch.tools.bench.PoolClient.Request;
+import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.Closing;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
@@ -69,7 +70,8 @@ class PoolRecipesIT {
         Files.copy(hikariJar(), libraries.resolve("HikariCP.jar"));
         PoolPrograms programs = PoolPrograms.find(Path.of(System.getProperty("matriarch.home")), libraries, PYTHON);
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        cluster = RoutedCluster.create(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), usual.launch(), NamespaceNetwork.create(3),
+        AgentLaunch launch = AgentLaunch.find(usual.account(), dir, text -> { });
+        cluster = RoutedCluster.create(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), launch, NamespaceNetwork.create(3),
                 usual.replication(), ""), true);
         for (LocalAgent agent : cluster.agents()) {
             LongLease.give(agent);

@@ -39,7 +39,7 @@ class TidyTest {
             Map.entry("tools", Set.of("tls", "tools.drill", "tools.bench", "tools.migrate", "tools.roll", "tools.setup", "explain", "doctor",
                     "rest.console", "rest", "raft", "etcd", "dcs",
                     "store", "cluster", "config")),
-            Map.entry("tools.bench", Set.of("tools.drill")),
+            Map.entry("tools.bench", Set.of("tools.drill", "config")),
             Map.entry("tools.roll", Set.of("doctor", "rest", "raft", "dcs", "store", "cluster", "config")),
             Map.entry("tools.setup", Set.of("config")),
             Map.entry("tools.migrate", Set.of("tls", "dcs", "store", "cluster", "config")),

@@ -146,7 +146,7 @@ class SecureClusterIT {
             assertEquals("", sql(before, "CREATE TABLE written AS SELECT 42 AS answer"));
             String checked = TestCertificates.run(Path.of(System.getProperty("matriarch.home"), "bin", "matriarch").toString(), "-c",
                     configuration(0), "setup", "--check");
-            assertTrue(checked.startsWith("Nothing stands in the way.") || checked.matches("the clock of this machine .*\n"), checked);
+            assertTrue(checked.startsWith("No problems found.") || checked.matches("the clock of this machine .*\n"), checked);
             strangersGetNowhere(before);
             strangersWithCertificatesGetNowhere(before, made);
             commandsAndAgentsReadWithCredentials();

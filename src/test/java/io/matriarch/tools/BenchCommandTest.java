@@ -21,7 +21,7 @@ class BenchCommandTest {
     @Test
     void aDirectoryWithoutTheLauncherIsNamed(@TempDir Path empty) {
         assertEquals(2, world.run("", "bench", "version", "--beside", empty.toString()));
-        assertTrue(world.err().contains("--beside: there is no program " + empty.resolve("bin/matriarch")), world::err);
+        assertTrue(world.err().contains("--beside: " + empty.resolve("bin/matriarch") + " is not an executable."), world::err);
         assertEquals("", world.out());
     }
 }

@@ -111,14 +111,14 @@ class SetupCommandIT {
         String matriarch = System.getProperty("matriarch.home") + "/bin/matriarch";
         String sent = TestCertificates.run("sh", "-c", setup + "2>&1", matriarch, directory.toString());
         assertTrue(sent.contains("Sent to n, 203.0.113.1\nSent to w, 203.0.113.3\n") && !sent.contains("tar -C"), sent);
-        assertTrue(sent.endsWith("matriarch tls issue makes new ones.\n"), sent);
+        assertTrue(sent.endsWith("renew them with matriarch tls issue.\n"), sent);
         assertEquals("-rw------- postgres matriarch/matriarch.yml\n-rw-r--r-- postgres matriarch/witness.yml\n", TestCertificates.run("sh", "-c",
                 "for host in 1 3; do tar -tvf \"$0.root@203.0.113.$host\"; done | sed -n 's,/[^ ]* .* , ,; /yml/p'", ssh.toString()));
 
         String partly = TestCertificates.run("sh", "-c", setup + "--force --node m=203.0.113.2 2>&1 || echo \"failed with $?\"", matriarch, directory.toString());
         assertTrue(partly.contains("no route\nSent to w"), partly);
-        assertTrue(partly.matches("(?s).*not sent to 1 of 3 machines, for the reason above. To try again, type:\n  tar -C \\S+made [^\n]* -c m \\| ssh root@203.0.113.2"
-                + " tar -C /etc --backup -x\nfailed with 1\n"), partly);
+        assertTrue(partly.matches("(?s).*not sent to 1 of 3 machines, for the reason above. To try again, run:\n  tar -C \\S+made [^\n]* -c m \\| ssh"
+                + " root@203.0.113.2 tar -C /etc --backup -x\nfailed with 1\n"), partly);
     }
 
     @Test
@@ -144,15 +144,15 @@ class SetupCommandIT {
                 postgresql: {listen: '%s', data_dir: '%2$s/data', authentication: {superuser: {username: a}, replication: {username: b}}}
                 """.formatted(ports.get(0), directory, ports.get(1), ports.get(2), ports.get(3)));
         world.run("", "-c", file.toString(), "setup", "--check");
-        assertTrue(world.out().lines().allMatch(line -> line.startsWith("Nothing stands in the way.") || line.startsWith("the clock of this")),
+        assertTrue(world.out().lines().allMatch(line -> line.startsWith("No problems found.") || line.startsWith("the clock of this")),
                 world::out);
         Files.writeString(Files.createDirectory(directory.resolve("data")).resolve("mine"), "x");
         try (ServerSocket taken = new ServerSocket()) {
             taken.bind(new InetSocketAddress(ports.get(0).host(), ports.get(0).port()));
             assertEquals(1, world.run("", "-c", file.toString(), "setup", "--check"));
         }
-        assertTrue(world.out().contains("restapi.listen: port " + ports.get(0).port() + " is taken"), world::out);
-        assertTrue(world.out().contains(directory.resolve("data") + " holds files that are not PostgreSQL's"), world::out);
+        assertTrue(world.out().contains("restapi.listen: port " + ports.get(0).port() + " is in use"), world::out);
+        assertTrue(world.out().contains(directory.resolve("data") + " is not empty and is not a PostgreSQL data directory"), world::out);
         assertEquals(List.of("data/mine", "m.yml"), List.copyOf(modes(directory).keySet()));
     }
 

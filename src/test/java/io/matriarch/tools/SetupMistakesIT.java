@@ -50,7 +50,7 @@ class SetupMistakesIT {
         Path data = create("data", "rwxr-xr-x", true);
         Files.writeString(data.resolve("PG_VERSION"), "15\n");
         found = check("data", "");
-        assertTrue(found.contains("type: chmod 0700 " + data + "\n"), found);
+        assertTrue(found.contains("run: chmod 0700 " + data + "\n"), found);
         Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-x---"));
         found = check("data", "");
         assertFalse(found.contains("postgresql.data_dir"), found);
@@ -61,7 +61,7 @@ class SetupMistakesIT {
         Path key = create("server.key", "rw-r-----", false);
         String tls = ", parameters: {ssl: %s, ssl_cert_file: '" + directory + "/server.crt', ssl_key_file: '" + key + "'}";
         String found = check("data", tls.formatted("on"));
-        assertTrue(found.contains(directory + "/server.crt does not exist") && found.contains("type: chmod 0600 " + key + "\n"), found);
+        assertTrue(found.contains(directory + "/server.crt does not exist") && found.contains("run: chmod 0600 " + key + "\n"), found);
         found = check("data", tls.formatted("off"));
         assertFalse(found.contains("server."), found);
         create("server.crt", "rw-r--r--", false);

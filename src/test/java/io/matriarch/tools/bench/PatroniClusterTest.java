@@ -42,7 +42,7 @@ class PatroniClusterTest {
     @Test
     void quorumIsLeftToThoseThatKnowIt() {
         String refused = assertThrows(BenchException.class, () -> PatroniCluster.create(plan(Replication.QUORUM), OLD)).getMessage();
-        assertTrue(refused.startsWith("Patroni 3.0.2 does not know synchronous_mode: quorum"), refused);
+        assertTrue(refused.startsWith("Patroni 3.0.2 does not support synchronous_mode: quorum"), refused);
         assertEquals(3, PatroniCluster.create(plan(Replication.QUORUM), NEW).agents().size());
     }
 
@@ -51,8 +51,8 @@ class PatroniClusterTest {
         Path patroni = program("patroni", "echo patroni 4.0.5");
         Path etcd = program("etcd", "true");
         assertEquals("4.0.5", PatroniPrograms.at(patroni, etcd).version());
-        assertTrue(refusal(dir.resolve("none"), etcd).matches("There is no Patroni at .*/none; on Debian: apt-get install .*"));
-        assertTrue(refusal(patroni, dir.resolve("none")).matches("There is no etcd at .*/none; on Debian: apt-get install .*"));
+        assertTrue(refusal(dir.resolve("none"), etcd).matches("Patroni was not found at .*/none; on Debian, run: apt-get install .*"));
+        assertTrue(refusal(patroni, dir.resolve("none")).matches("etcd was not found at .*/none; on Debian, run: apt-get install .*"));
         assertTrue(refusal(program("broken", "echo No module named patroni; exit 1"), etcd).endsWith("No module named patroni"));
     }
 

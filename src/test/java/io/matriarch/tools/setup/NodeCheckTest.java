@@ -147,8 +147,8 @@ class NodeCheckTest {
     void portsOfItsOwn() throws Exception {
         around.ports.put("10.0.0.11:5432", Machine.Listening.TAKEN);
         around.ports.put("10.0.0.11:2380", Machine.Listening.NOT_OURS);
-        assertFound("postgresql.listen: port 5432 is taken; see by whom with: ss -ltnp 'sport = :5432'",
-                "raft.self_addr: 10.0.0.11 is not an address of this machine; see its addresses with: ip -brief address");
+        assertFound("postgresql.listen: port 5432 is in use; find the process with: ss -ltnp 'sport = :5432'",
+                "raft.self_addr: 10.0.0.11 is not an address of this machine; list its addresses with: ip -brief address");
     }
 
     @Test
@@ -156,14 +156,14 @@ class NodeCheckTest {
         around.answers.put("10.0.0.13:2380", Machine.Answer.SILENT);
         around.answers.put("db2:5432", Machine.Answer.SILENT);
         around.neighbours.put("db2:8008", new Machine.Neighbour("node2", OptionalInt.of(16), Duration.ofSeconds(-90)));
-        assertFound("10.0.0.13:2380 does not answer; if that machine runs, type there: ufw allow 2380/tcp",
-                "db2:5432 does not answer; if that machine runs, type there: ufw allow 5432/tcp",
-                "the clock of node2 is 90 s behind; type on both machines: timedatectl set-ntp true",
-                "node2 runs PostgreSQL 16, and here is 17; type: apt-get install postgresql-16");
+        assertFound("10.0.0.13:2380 does not respond; if that machine is up, run there: ufw allow 2380/tcp",
+                "db2:5432 does not respond; if that machine is up, run there: ufw allow 5432/tcp",
+                "the clock of node2 is 90 s behind; on both machines, run: timedatectl set-ntp true",
+                "node2 runs PostgreSQL 16, but this node has 17; run: apt-get install postgresql-16");
         around.neighbours.clear();
         around.answers.clear();
         around.names.put("db2", "");
-        assertFound("raft.partner_addrs: the name db2 cannot be resolved; type, with its address: echo 'ADDRESS db2' >>/etc/hosts");
+        assertFound("raft.partner_addrs: the name db2 cannot be resolved; with its address, run: echo 'ADDRESS db2' >>/etc/hosts");
         around.names.put("db2", "127.0.1.1");
         assertFound("raft.partner_addrs: db2 resolves to this machine");
     }
@@ -171,11 +171,11 @@ class NodeCheckTest {
     @Test
     void theDataDirectory() throws Exception {
         around.content = new Machine.Content(false, OptionalInt.empty());
-        assertFound(DATA + " holds files that are not PostgreSQL's; type: mv " + DATA + " " + DATA + ".old");
+        assertFound(DATA + " is not empty and is not a PostgreSQL data directory; run: mv " + DATA + " " + DATA + ".old");
         around.content = new Machine.Content(false, OptionalInt.of(15));
         around.postmaster = OptionalLong.of(7);
-        assertFound("PostgreSQL is running in " + DATA + " (process 7), and the agent would adopt it; to stop it type: runuser -u postgres -- pg_ctl",
-                DATA + " holds data of PostgreSQL 15, and the binaries are version 17 (postgresql.bin_dir); type: apt-get install postgresql-15");
+        assertFound("PostgreSQL is running in " + DATA + " (process 7), and the agent would adopt it; to stop it, run: runuser -u postgres -- pg_ctl",
+                DATA + " contains data of PostgreSQL 15, but the binaries are version 17 (postgresql.bin_dir); run: apt-get install postgresql-15");
     }
 
     @Test
@@ -185,10 +185,10 @@ class NodeCheckTest {
         around.postgres = OptionalInt.empty();
         around.ofRoot.add(FILE);
         around.missing.add(FILE.resolveSibling("node.key"));
-        assertFound(FILE + " can be read only by root, and the agent runs as postgres; type: chown -R postgres: /etc/matriarch",
+        assertFound(FILE + " can be read only by root, and the agent runs as postgres; run: chown -R postgres: /etc/matriarch",
                 "/etc/matriarch/node.key does not exist",
-                "no PostgreSQL of version 13 or newer is in /usr/lib/postgresql/17/bin (postgresql.bin_dir); type: apt-get install postgresql",
-                "postgresql.data_dir: 100 MiB are left for " + DATA + ", and 1024 are needed", "the clock of this machine is not synchronized");
+                "PostgreSQL 13 or newer is not installed in /usr/lib/postgresql/17/bin (postgresql.bin_dir); run: apt-get install postgresql",
+                "postgresql.data_dir: " + DATA + " has 100 MB of free space, but needs 1.0 GB", "the clock of this machine is not synchronized");
     }
 
     @Test
@@ -210,7 +210,7 @@ class NodeCheckTest {
         Path credential = Path.of("/run/credentials/matriarch-witness.service/raft.key");
         around.ofRoot.add(key);
         around.missing.add(credential);
-        assertEquals(List.of(key + " can be read only by root, and the agent runs as postgres; type: chown -R postgres: /etc/matriarch"), ofWitness(yaml));
+        assertEquals(List.of(key + " can be read only by root, and the agent runs as postgres; run: chown -R postgres: /etc/matriarch"), ofWitness(yaml));
         assertEquals(List.of(), ofWitness(yaml.replace(key.toString(), credential.toString())));
     }
 

@@ -43,17 +43,17 @@ import picocli.CommandLine.Parameters;
 
 /** {@code bench}: the store beside etcd, the loop of a large cluster, health checks, clusters beside Patroni's under load. */
 @Command(name = "bench", sortOptions = false,
-        description = {"Measure on this machine.",
-            "store: three members of etcd and three of this store in turn; a ratio above 1 is more than etcd's.",
-            "tick: the loops of nine agents with 30 permanent slots, under a writer.",
-            "probe: 500 health checks a second at a primary whose PostgreSQL works, then hangs.",
-            "version: processor time, memory and health checks of idle agents, beside those of another installation.",
-            "failover: what a switchover, a killed postmaster and a killed node cost a writer, here and with Patroni.",
-            "console: processor time and health checks of agents with 0, 1 and 20 open pages.",
-            "load: three agents, and three nodes of Patroni with etcd beside them, while the machine is in trouble.",
+        description = {"Run a benchmark on this machine.",
+            "store: three members of etcd and three of Matriarch's store, in turn; each ratio is Matriarch's value divided by etcd's.",
+            "tick: the HA loop of nine agents with 30 permanent slots, under write load.",
+            "probe: 500 health checks a second against a primary whose PostgreSQL works, then hangs.",
+            "version: CPU time, memory and health checks of idle agents, compared with another installation.",
+            "failover: the write outage caused by a switchover, a killed postmaster and a killed node, optionally compared with Patroni.",
+            "console: CPU time and health checks of agents with 0, 1 and 20 open pages.",
+            "load: three agents, optionally compared with Patroni and etcd, while the machine is overloaded.",
             "router: pgbench -S directly, and through the router, HAProxy and PgBouncer. Needs root.",
             "clients: errors and waits of 16 clients in switchovers and rolls, through the router and HAProxy. Needs root.",
-            "plan: what is foretold of twenty switchovers and lost primaries, beside what then comes of them."},
+            "plan: the predictions for twenty switchovers and lost primaries, compared with the results."},
         footer = "%nExample: ${COMMAND-FULL-NAME} load --against patroni --phase busy,stall")
 final class BenchCommand implements Callable<Integer> {
 
@@ -67,14 +67,15 @@ final class BenchCommand implements Callable<Integer> {
     @Parameters(paramLabel = "WHAT", description = "What to measure: store, tick, probe, version, console, failover, load, router, clients or plan.")
     private String what;
 
-    @Option(names = "--seconds", paramLabel = "N", description = "Length of a run. Default: 3 for the store and the router, 300 for the version and each phase of the load, 60 for the others.")
+    @Option(names = "--seconds", paramLabel = "N", description = "Length of a run. Default: 3 for store and router, 300 for version and each phase of load,"
+            + " otherwise 60.")
     private Optional<Integer> seconds = Optional.empty();
 
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = {"store, router: runs of each load on each; 5 by default.",
-        "failover: how often each fault comes; 5 by default."})
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = {"store, router: the number of runs of each workload; 5 by default.",
+        "failover: how often each fault is injected; 5 by default."})
     private int rounds;
 
-    @Option(names = "--switchovers", paramLabel = "N", defaultValue = "20", description = "clients: for each line of the table; 20 by default.")
+    @Option(names = "--switchovers", paramLabel = "N", defaultValue = "20", description = "clients: switchovers for each row of the table; 20 by default.")
     private int switchovers;
 
     @Option(names = "--think-time", paramLabel = "MS", defaultValue = "100",
@@ -86,35 +87,36 @@ final class BenchCommand implements Callable<Integer> {
     private Optional<Path> pools = Optional.empty();
 
     @Option(names = "--kills", paramLabel = "N", description = {"store: how often a Raft leader is killed; 20 by default.",
-        "load: how often the primary's node is killed at the end, when nothing else goes on; 0 by default."})
+        "load: how often the primary's node is killed at the end, without other load; 0 by default."})
     private Optional<Integer> kills = Optional.empty();
 
-    @Option(names = "--puts", paramLabel = "N", defaultValue = "1000000", description = "store: puts of the long run; a million by default, 0 for none.")
+    @Option(names = "--puts", paramLabel = "N", defaultValue = "1000000",
+            description = "store: the number of puts in the long run; a million by default, 0 for none.")
     private long puts;
 
-    @Option(names = "--etcd", paramLabel = "FILE", defaultValue = "/usr/bin/etcd", description = "store, failover, load: the program etcd; /usr/bin/etcd by default.")
+    @Option(names = "--etcd", paramLabel = "FILE", defaultValue = "/usr/bin/etcd", description = "store, failover, load: the etcd binary; /usr/bin/etcd by default.")
     private Path etcd;
 
-    @Option(names = "--against", paramLabel = "PRODUCT", description = "failover, load: who is measured beside these agents: patroni. Default: nobody.")
+    @Option(names = "--against", paramLabel = "PRODUCT", description = "failover, load: what to compare with: patroni. Default: no comparison.")
     private Optional<Rival> against = Optional.empty();
 
     @Option(names = "--beside", paramLabel = "DIR", description = "version: the other installation, the directory with bin/matriarch.")
     private Optional<Path> beside = Optional.empty();
 
     @Option(names = "--patroni", paramLabel = "FILE", defaultValue = "/usr/bin/patroni",
-            description = "failover, load: the program patroni; /usr/bin/patroni by default.")
+            description = "failover, load: the patroni executable; /usr/bin/patroni by default.")
     private Path patroni;
 
-    @Option(names = "--phase", paramLabel = "PHASE", split = ",", description = {"load: what the machine suffers from, one after the other:",
-        "busy (more work than processors), disk (large synced writes), stall (the primary's node stands still for 1.5 s every ten seconds),",
-        "pause (for 4 s once a minute). Default: busy,disk,stall,pause."})
+    @Option(names = "--phase", paramLabel = "PHASE", split = ",", description = {"load: the phases to run, in order:",
+        "busy (more work than CPUs), disk (large synced writes), stall (the primary's node is frozen for 1.5 s every ten seconds),",
+        "pause (frozen for 4 s once a minute). Default: busy,disk,stall,pause."})
     private List<Trouble> phases = List.of(Trouble.values());
 
     @Option(names = "--mode", paramLabel = "MODE", defaultValue = "SYNC",
             description = "failover, load, clients: how the clusters replicate, async, sync or quorum (synchronous_mode off, on, quorum); sync by default.")
     private Replication mode;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Where to put the data. Default: a temporary directory, deleted afterwards.")
+    @Option(names = "--dir", paramLabel = "DIR", description = "The directory for the data. Default: a temporary directory, deleted afterwards.")
     private Optional<Path> dir = Optional.empty();
 
     @Mixin
@@ -127,7 +129,7 @@ final class BenchCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (rounds < 1 || seconds.orElse(1) < 1 || kills.orElse(0) < 0 || puts < 0) {
-            throw new UsageError("--rounds and --seconds are at least 1, --kills and --puts at least 0.");
+            throw new UsageError("--rounds and --seconds must be at least 1, and --kills and --puts at least 0.");
         }
         Narrator narrator = new Narrator(root.context().terminal());
         return switch (what) {
@@ -141,7 +143,8 @@ final class BenchCommand implements Callable<Integer> {
             case "router" -> router(narrator);
             case "clients" -> clients(narrator);
             case "plan" -> onCluster(narrator, PlanBench.MEMBERS, cluster -> new PlanBench(cluster, new Foresight(), narrator::text).run(PLANS));
-            default -> throw new UsageError("'" + what + "' cannot be measured; what can is: store, tick, probe, version, console, failover, load, router, clients, plan.");
+            default -> throw new UsageError("'" + what + "' is not a benchmark; choose one of: store, tick, probe, version, console, failover, load, router,"
+                    + " clients, plan.");
         };
     }
 
@@ -157,7 +160,7 @@ final class BenchCommand implements Callable<Integer> {
         Path launcher = beside.orElseThrow(() -> new UsageError("bench version needs --beside DIR, the installation of the other version."))
                 .toAbsolutePath().resolve("bin/matriarch");
         if (!Files.isExecutable(launcher)) {
-            throw new UsageError("--beside: there is no program " + launcher + ". In built sources the directory is packaging/target/matriarch.");
+            throw new UsageError("--beside: " + launcher + " is not an executable. In a source tree, the installation is packaging/target/matriarch.");
         }
         return onGround(narrator, ground -> {
             LocalCluster ours = ground.cluster(VersionBench.MEMBERS, LocalNetwork.loopback(), Replication.QUORUM);
@@ -182,7 +185,7 @@ final class BenchCommand implements Callable<Integer> {
 
     private int clients(Narrator narrator) {
         if (switchovers < 1 || thinkTime < 0) {
-            throw new UsageError("--switchovers is at least 1, --think-time at least 0.");
+            throw new UsageError("--switchovers must be at least 1, and --think-time at least 0.");
         }
         if (pools.isPresent()) {
             return pools(narrator, pools.get());
@@ -261,7 +264,7 @@ final class BenchCommand implements Callable<Integer> {
 
     private int store(Narrator narrator) {
         if (!Files.isExecutable(etcd)) {
-            throw new UsageError("There is no etcd at " + etcd + "; on Debian: apt-get install -y etcd-server");
+            throw new UsageError("etcd was not found at " + etcd + "; on Debian, run: apt-get install -y etcd-server");
         }
         try {
             Path data = dir.isPresent() ? Files.createDirectories(dir.get()) : Files.createTempDirectory("matriarch-bench");
@@ -286,7 +289,7 @@ final class BenchCommand implements Callable<Integer> {
     private static Path home() {
         String home = System.getProperty("matriarch.home");
         if (home == null) {
-            throw new CtlError("this command has to be started by the launcher, tools/matriarch");
+            throw new CtlError("this command must be started by the launcher, tools/matriarch");
         }
         return Path.of(home);
     }

@@ -28,8 +28,8 @@ final class SetupCheck {
     /** The exit code: 0 when nothing was found. */
     int run(Optional<Path> configuration) {
         Path file = configuration.or(() -> Optional.of(OF_WITNESS).filter(Files::isReadable)).orElseThrow(() -> new CtlError(
-                "there is no /etc/matriarch/matriarch.yml that can be read here. Run this as root on a node that has its file, or name the file"
-                        + " with -c"));
+                "/etc/matriarch/matriarch.yml does not exist or is not readable. Run this command as root on a configured node, or name the file"
+                + " with -c"));
         boolean witness;
         List<String> findings;
         try {
@@ -40,7 +40,7 @@ final class SetupCheck {
         }
         findings.forEach(terminal::line);
         if (findings.isEmpty()) {
-            terminal.line("Nothing stands in the way. If it does not run yet, type: systemctl enable --now "
+            terminal.line("No problems found. If the agent is not running yet, run: systemctl enable --now "
                     + (witness ? "matriarch-witness" : "matriarch"));
         }
         return findings.isEmpty() ? 0 : 1;

@@ -20,9 +20,9 @@ import picocli.CommandLine.Option;
 
 /** {@code setup}: the files of a new cluster. */
 @Command(name = "setup", sortOptions = false, description = {
-    "Write the configuration of a new cluster.",
-    "It includes passwords, certificates and a file for HAProxy.",
-    "Without --node, the command asks for the nodes."},
+    "Write the configuration files for a new cluster.",
+    "They include passwords, certificates and a configuration for HAProxy.",
+    "Without --node, the command prompts for the nodes."},
         footer = "%nExample: ${COMMAND-FULL-NAME} --node node1=10.0.0.11 --node node2=10.0.0.12 --node node3=10.0.0.13")
 final class SetupCommand implements Callable<Integer> {
 
@@ -36,15 +36,15 @@ final class SetupCommand implements Callable<Integer> {
     private final MatriarchCommand root;
 
     @Option(names = "--node", paramLabel = "NAME=ADDRESS[,ADDRESS]",
-            description = "A machine with PostgreSQL, and where the others reach it: an address or a host name; may be repeated.")
+            description = "A database node, and the address or host name at which the other nodes reach it; may be repeated.")
     private List<String> nodes = new ArrayList<>();
 
     @Option(names = "--witness", paramLabel = "NAME=ADDRESS",
-            description = "A machine without PostgreSQL that has a vote, for clusters of two nodes.")
+            description = "A Raft voter without PostgreSQL, for two-node clusters.")
     private List<String> witnesses = new ArrayList<>();
 
     @Option(names = "--client", paramLabel = "ADDRESS[/BITS]",
-            description = "Who may connect to PostgreSQL beside the nodes, as 10.0.0.0/24; HAProxy's machine, too. May be repeated.")
+            description = "Clients that may connect to PostgreSQL, such as 10.0.0.0/24; include HAProxy's host. May be repeated.")
     private List<String> clients = new ArrayList<>();
 
     @Option(names = "--pgbouncer", description = "Start a router on each node, and write a pgbouncer.ini for the machines named by --client.")
@@ -54,18 +54,18 @@ final class SetupCommand implements Callable<Integer> {
     private Optional<String> scope = Optional.empty();
 
     @Option(names = "--dir", defaultValue = "matriarch-cluster", paramLabel = "DIR",
-            description = "Where to write; a new or empty directory. Default: ${DEFAULT-VALUE}")
+            description = "The output directory, which must be new or empty. Default: ${DEFAULT-VALUE}")
     private Path directory;
 
-    @Option(names = "--force", description = "Write anew what this command wrote to the directory. Passwords and authorities stay as they are.")
+    @Option(names = "--force", description = "Rewrite the files that this command wrote to the directory. Passwords and CAs are kept.")
     private boolean force;
 
-    @Option(names = "--send", description = {"Then bring each machine its files, to /etc/matriarch: by ssh as root, where it is not this one.",
-        "Files that are there are kept, with ~ at the end of their names."})
+    @Option(names = "--send", description = {"Also copy each node's files to its /etc/matriarch, over ssh as root for remote nodes.",
+        "Existing files are kept, with ~ appended to their names."})
     private boolean send;
 
-    @Option(names = "--check", description = {"On a node that has its file: look for what keeps it from starting or the others from",
-        "finding it, and say what to type. Changes nothing."})
+    @Option(names = "--check", description = {"On a configured node: check for problems that prevent the agent from starting or",
+        "the other nodes from reaching it, and suggest fixes. Changes nothing."})
     private boolean check;
 
     @Mixin
@@ -115,16 +115,16 @@ final class SetupCommand implements Callable<Integer> {
         String answer = "";
         while (!answer.equals(NO_MORE)) {
             int next = nodes.size() + 1;
-            String question = "Node " + next + ", as node" + next + "=10.0.0.1" + next;
+            String question = "Node " + next + ", such as node" + next + "=10.0.0.1" + next;
             answer = next <= 2 ? terminal.ask(question) : terminal.ask(question, NO_MORE);
             take(terminal, "--node", answer, NO_MORE, nodes);
         }
         while (witnesses.isEmpty() && nodes.size() % 2 == 0 && !answer.equals(NONE)) {
-            answer = terminal.ask("A machine without PostgreSQL that has a vote, as witness=10.0.0.19", NONE);
+            answer = terminal.ask("Witness (a Raft voter without PostgreSQL), such as witness=10.0.0.19", NONE);
             take(terminal, "--witness", answer, NONE, witnesses);
         }
         while (clients.isEmpty() && !answer.equals(NOBODY)) {
-            answer = terminal.ask("Who may connect to PostgreSQL beside the nodes, as 10.0.0.0/24", NOBODY);
+            answer = terminal.ask("Clients that may connect to PostgreSQL, such as 10.0.0.0/24", NOBODY);
             take(terminal, "--client", answer, NOBODY, clients);
         }
     }
@@ -152,11 +152,12 @@ final class SetupCommand implements Callable<Integer> {
         if (!addresses.equals(String.join(",", node.getValue()))
                 || !node.getValue().stream().allMatch(host -> host.matches("[A-Za-z0-9_:][A-Za-z0-9_.:%-]*") && !new HostPort(host, 1).isWildcard()
                         && isNetworkOrName(host.replaceFirst("%.*", "")))) {
-            throw new UsageError("Invalid value for option '" + option + "': '" + typed + "' needs an address or a host name that the others"
-                    + " reach, without a port; ports can be changed in the files");
+            throw new UsageError("Invalid value for option '" + option + "': '" + typed
+                    + "' needs an address or a host name that the other nodes can reach, without a port; ports can be changed in the files");
         }
         if (FILE.matcher(node.getKey()).matches()) {
-            throw new UsageError("Invalid value for option '" + option + "': '" + node.getKey() + "' is the name of a file here; take another");
+            throw new UsageError("Invalid value for option '" + option + "': '" + node.getKey()
+                    + "' is the name of a generated file; choose another name");
         }
         return new Node(node.getKey(), node.getValue());
     }
@@ -178,8 +179,8 @@ final class SetupCommand implements Callable<Integer> {
             for (String of : Stream.concat(Stream.of(node.name()), node.hosts().stream()).distinct().toList()) {
                 String other = taken.put(of, node.name());
                 if (other != null) {
-                    throw new UsageError("'" + of + "' is given for two machines, " + other + " and " + node.name() + "; each needs a name and"
-                            + " an address of its own");
+                    throw new UsageError("'" + of + "' is given for two machines, " + other + " and " + node.name()
+                            + "; each needs a unique name and address");
                 }
             }
         }

@@ -81,11 +81,11 @@ final class SetupFiles {
             }
         }
         if (!ClusterCertificates.areIn(directory)) {
-            throw new CtlError(directory + " holds other files, and nothing was written. Name a new directory with --dir");
+            throw new CtlError(directory + " contains other files, so nothing was written. Name a new directory with --dir");
         }
         if (!force) {
-            throw new CtlError(directory + " holds the files of a cluster, and nothing was written. Name a new directory with --dir, or add"
-                    + " --force to write the files anew with the same passwords and authorities");
+            throw new CtlError(directory + " contains the files of a cluster, so nothing was written. Name a new directory with --dir, or add"
+                    + " --force to rewrite the files with the same passwords and CAs");
         }
         return true;
     }
@@ -100,7 +100,7 @@ final class SetupFiles {
             try {
                 ConfigLoader.load(Optional.empty(), Map.of("PATRONI_CONFIGURATION", text));
             } catch (ConfigException e) {
-                throw new CtlError("no configuration can be made of this: " + e.getMessage());
+                throw new CtlError("these options do not give a valid configuration: " + e.getMessage());
             }
         }
         for (Node witness : plan.witnesses()) {
@@ -122,11 +122,11 @@ final class SetupFiles {
         try (Stream<Path> found = Files.list(directory)) {
             for (Path file : found.map(d -> d.resolve(CONFIGURATION)).filter(Files::exists).sorted().toList()) {
                 return Optional.of(Passwords.of(ConfigLoader.load(Optional.of(file), Map.of()).config())
-                        .orElseThrow(() -> new CtlError(file + " lacks a password, and nothing was written. Name a new directory with --dir")));
+                        .orElseThrow(() -> new CtlError(file + " lacks a password, so nothing was written. Name a new directory with --dir")));
             }
             return Optional.empty();
         } catch (ConfigException e) {
-            throw new CtlError("the passwords cannot be kept, and nothing was written: " + e.getMessage());
+            throw new CtlError("the existing passwords cannot be kept, so nothing was written: " + e.getMessage());
         }
     }
 

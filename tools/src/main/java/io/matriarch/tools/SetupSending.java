@@ -29,8 +29,9 @@ final class SetupSending {
             }
         }
         if (!left.isEmpty()) {
-            throw new CtlError("not sent to " + (left.size() == plan.voters().size() ? "any machine" : left.size() + " of " + plan.voters().size()
-                    + " machines") + ", for the reason above. To try again, type:\n" + String.join("\n", left));
+            throw new CtlError("the files were not sent to " + (left.size() == plan.voters().size() ? "any machine" : left.size() + " of "
+                    + plan.voters().size()
+                    + " machines") + ", for the reason above. To try again, run:\n" + String.join("\n", left));
         }
     }
 
@@ -39,7 +40,7 @@ final class SetupSending {
         try {
             return new ProcessBuilder("sh", "-c", line).inheritIO().start().waitFor() == 0;
         } catch (IOException e) {
-            throw new CtlError("no shell can be started: " + e.getMessage());
+            throw new CtlError("cannot start a shell: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

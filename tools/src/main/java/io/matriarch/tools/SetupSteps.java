@@ -21,26 +21,27 @@ final class SetupSteps {
 
     /** @param kept whether the passwords are those of before */
     String written(boolean kept) {
-        StringBuilder out = new StringBuilder("Written to ").append(directory).append(kept ? ", with the passwords and authorities of before" : "")
-                .append(". Who can read it owns the cluster.\n");
+        StringBuilder out = new StringBuilder("Written to ").append(directory).append(kept ? ", with the existing passwords and CAs" : "")
+                .append(". Read access to this directory gives full control of the cluster.\n");
         out.append(plan.postgres().map(found -> "PostgreSQL: " + found.version() + " in " + found.directory() + ", on every node")
-                .orElse("PostgreSQL: none here, each agent takes the one of its node")).append('\n');
+                .orElse("PostgreSQL: not installed on this machine; each agent uses the installation on its node")).append('\n');
         if (plan.clients().isEmpty()) {
-            out.append("Clients: PostgreSQL lets in the nodes alone. HAProxy or a program elsewhere: write again with --client 10.0.0.0/24 --force\n");
+            out.append("Clients: PostgreSQL accepts connections only from the nodes. For HAProxy or applications on other hosts, run setup again with"
+                    + " --client 10.0.0.0/24 --force\n");
         } else {
             out.append("Clients: through HAProxy, PostgreSQL sees only HAProxy's address. Restrict who can reach HAProxy with a firewall\n");
         }
         int voters = plan.voters().size();
         if (voters % 2 == 0) {
-            out.append("Votes: ").append(voters).append(voters == 2 ? " survive no loss" : " survive no more losses than " + (voters - 1))
-                    .append("; add a machine without PostgreSQL: write again with --witness NAME=ADDRESS --force\n");
+            out.append("Raft voters: ").append(voters).append(voters == 2 ? " tolerate no failure" : " tolerate no more failures than " + (voters - 1))
+                    .append("; to add a witness, run setup again with --witness NAME=ADDRESS --force\n");
         }
         return out.append('\n').toString();
     }
 
     /** For those who send the files themselves. */
     String toSend() {
-        StringBuilder out = new StringBuilder("Where Matriarch and PostgreSQL are installed on the nodes, send each its files:\n\n");
+        StringBuilder out = new StringBuilder("Install Matriarch and PostgreSQL on the nodes, then send each node its files:\n\n");
         plan.voters().forEach(node -> out.append("  ").append(sending(node)).append('\n'));
         return out.toString();
     }
@@ -48,7 +49,7 @@ final class SetupSteps {
     String toStart() {
         return "\nThen on each node, as root:\n\n  matriarch setup --check\n  systemctl enable --now matriarch\n"
                 + (plan.witnesses().isEmpty() ? "" : "\nand on a witness:\n\n  systemctl enable --now matriarch-witness\n")
-                + "\nhaproxy.cfg is for the machine with HAProxy. Certificates are good for a year: matriarch tls issue makes new ones.\n";
+                + "\nhaproxy.cfg is for the machine with HAProxy. Certificates are valid for a year; renew them with matriarch tls issue.\n";
     }
 
     /** What brings a machine its files. Those that are there already are kept, with ~ at the end of their names. */

@@ -91,7 +91,7 @@ public final class ClientCrowd implements AutoCloseable {
         long since = System.nanoTime();
         if (!Wait.until(() -> clients.stream().allMatch(client -> client.lastBegun - since > 0), PATIENCE)) {
             close();
-            throw cluster.failure("clients do not write; their errors: " + Set.copyOf(errors));
+            throw cluster.failure("the clients cannot write; their errors: " + Set.copyOf(errors));
         }
     }
 

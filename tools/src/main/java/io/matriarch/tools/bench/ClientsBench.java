@@ -72,10 +72,11 @@ public final class ClientsBench {
             awaitWhole(cluster);
             List<String> routers = RoutedCluster.routers(cluster, RoutedCluster.PRIMARY_PORT);
             Way way = new Way(tls ? "routers, TLS" : "routers", cluster, routers, Habit.RECONNECTING, tls);
-            measure(way, "5 s without work", QUIET_TIMES, () -> Wait.pause(QUIET));
+            measure(way, "5 s without an operation", QUIET_TIMES, () -> Wait.pause(QUIET));
             all(way);
             if (!tls) {
-                measure(new Way("routers, kept connections", cluster, routers, Habit.PERSISTENT, false), "switchover", switchovers, () -> switchOver(cluster));
+                measure(new Way("routers, persistent connections", cluster, routers, Habit.PERSISTENT, false), "switchover", switchovers,
+                        () -> switchOver(cluster));
                 haproxy(cluster);
             }
         }
@@ -92,14 +93,14 @@ public final class ClientsBench {
 
     private void haproxy(LocalCluster cluster) {
         if (!HaproxyProcess.isInstalled()) {
-            progress.accept("HAProxy is not installed, and left out");
+            progress.accept("HAProxy is not installed, so it is skipped");
             return;
         }
         Path socket = dir.resolve("haproxy.sock");
         try (HaproxyProcess haproxy = HaproxyProcess.start(home.resolve("etc/haproxy.cfg"), dir, cluster, text -> holding(text, socket))) {
             List<String> address = List.of("127.0.0.1:" + haproxy.writePort());
             all(new Way("HAProxy", cluster, address, Habit.RECONNECTING, false));
-            measure(new Way("HAProxy, told to hold", cluster, address, Habit.RECONNECTING, false), "switchover", switchovers, () -> {
+            measure(new Way("HAProxy, with a hold", cluster, address, Habit.RECONNECTING, false), "switchover", switchovers, () -> {
                 tell(socket, "experimental-mode on; set var proc.hold int(1)");
                 switchOver(cluster);
                 Wait.pause(HAPROXY_CHECKS);
@@ -156,7 +157,7 @@ public final class ClientsBench {
         LocalAgent primary = cluster.awaitPrimary(PATIENCE);
         Optional<RestDoor.Reply> reply = primary.rest().post("/switchover", Map.of("leader", primary.name()));
         if (reply.filter(answer -> answer.status() == 200).isEmpty()) {
-            throw cluster.failure("the switchover has failed: " + reply.map(RestDoor.Reply::text).orElse("no answer"));
+            throw cluster.failure("the switchover failed: " + reply.map(RestDoor.Reply::text).orElse("no answer"));
         }
     }
 
@@ -169,7 +170,7 @@ public final class ClientsBench {
         Path log = dir.resolve("roll.log");
         LocalAgent before = cluster.awaitPrimary(PATIENCE);
         if (Shell.logged(command, log, PATIENCE.toSeconds()) != 0 || cluster.awaitPrimary(PATIENCE).equals(before)) {
-            throw new DrillException("the roll has failed; see " + log);
+            throw new DrillException("the roll failed; see " + log);
         }
     }
 

@@ -101,7 +101,7 @@ public final class ConsoleBench {
 
     static long processorMillis(LocalAgent agent) {
         return ProcessHandle.of(agent.pid()).flatMap(process -> process.info().totalCpuDuration())
-                .orElseThrow(() -> new BenchException("the processor time of " + agent.name() + " cannot be read")).toMillis();
+                .orElseThrow(() -> new BenchException("the CPU time of " + agent.name() + " cannot be read")).toMillis();
     }
 
     /** The run time of the threads that work for a page. That of the whole process varies by more than a page costs. */

@@ -73,7 +73,7 @@ public final class FailoverBench {
             double seconds = outcome.longest().toNanos() / 1e9;
             costs.add(new FaultCost(fault, each.product(), seconds, each.writer().failedWrites() - writes, each.writer().failedRetries() - retries,
                     outcome.lost()));
-            narration.accept(each.product() + ", " + fault + ": no write for " + FaultCost.text(seconds));
+            narration.accept(each.product() + ", " + fault + ": no writes for " + FaultCost.text(seconds));
         }
     }
 

@@ -23,7 +23,7 @@ record FaultCost(String fault, String product, double seconds, long writes, long
     /** One line for each fault and product. The ratio is the median of a product over that of the first one; counts are sums. */
     static String table(List<FaultCost> costs) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("fault", "product", "times", "no write, median", "maximum", "ratio", "failed writes", "failed retries", "lost rows"));
+        rows.add(List.of("fault", "product", "times", "write outage, median", "maximum", "ratio", "failed writes", "failed retries", "lost rows"));
         for (List<FaultCost> ofFault : grouped(costs, FaultCost::fault)) {
             List<List<FaultCost>> products = grouped(ofFault, FaultCost::product);
             double base = FigureTable.median(gaps(products.get(0)));

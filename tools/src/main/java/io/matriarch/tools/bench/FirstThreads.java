@@ -28,7 +28,7 @@ final class FirstThreads {
             }
             return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() == 0;
         } catch (IOException e) {
-            throw new BenchException("cannot look at threads: " + e.getMessage(), e);
+            throw new BenchException("cannot list the threads: " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new BenchException("interrupted", e);

@@ -66,7 +66,7 @@ final class GrpcConnection implements StoreConnection {
 
                     @Override
                     public void onCompleted() {
-                        onEnd.accept(new IOException("the watch has ended"));
+                        onEnd.accept(new IOException("the watch was closed"));
                     }
                 });
         requests.onNext(new Proto().bytes(1, new Proto().bytes(1, key).done()).done());

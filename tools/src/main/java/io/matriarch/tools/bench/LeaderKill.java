@@ -28,7 +28,7 @@ final class LeaderKill {
             // the first that was sent after the kill and acknowledged ends the gap
             while (writer.lastSent.get() - killed < 0) {
                 if (System.nanoTime() - deadline > 0) {
-                    throw new BenchException(servers.name() + " takes no puts after the loss of its Raft leader");
+                    throw new BenchException(servers.name() + " accepts no puts after the loss of its Raft leader");
                 }
                 sleep(1);
             }

@@ -73,7 +73,7 @@ public final class LoadBench {
         try {
             clusters.forEach((product, cluster) -> {
                 observed.add(new ObservedCluster(product, cluster));
-                narration.accept(product + ": " + MEMBERS + " members run");
+                narration.accept(product + ": " + MEMBERS + " members are running");
             });
             pgbenches.forEach(Pgbench::fill);
             plan.phases().forEach(this::play);
@@ -138,7 +138,7 @@ public final class LoadBench {
     private void settle(ObservedCluster cluster) {
         cluster.awaitWrite();
         if (!cluster.isWholeInTime()) {
-            narration.accept(cluster.product() + " has fewer than " + (MEMBERS - 1) + " streaming replicas; going on");
+            narration.accept(cluster.product() + " has fewer than " + (MEMBERS - 1) + " streaming replicas; continuing");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.tools.bench;
 
+import io.matriarch.config.HumanUnits;
 import io.matriarch.tools.drill.AgentSite;
 import io.matriarch.tools.drill.GapMeter;
 import io.matriarch.tools.drill.LocalAgent;
@@ -41,7 +42,7 @@ final class ObservedCluster implements AutoCloseable {
         writer.prepare(primary);
         writer.waitForSlowCommits();
         writer.start();
-        looking = new Background("look at " + product, self -> {
+        looking = new Background("observe " + product, self -> {
             while (!self.isOverWithin(POLL.toNanos())) {
                 look();
             }
@@ -122,7 +123,7 @@ final class ObservedCluster implements AutoCloseable {
 
     private void awaitWrite(BooleanSupplier written) {
         if (!Wait.until(written, PATIENCE)) {
-            throw cluster.failure(product + ": no write was acknowledged for " + PATIENCE.toSeconds() + " s");
+            throw cluster.failure(product + ": no write was acknowledged for " + HumanUnits.duration(PATIENCE));
         }
     }
 

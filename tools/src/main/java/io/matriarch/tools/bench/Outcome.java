@@ -24,7 +24,7 @@ record Outcome(String phase, String product, List<Integer> failovers, int starts
     /** One line for each. */
     static String table(List<Outcome> outcomes) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("phase", "product", "failovers", "restarts", "no write, longest", "summed", "lost rows", "pgbench tps",
+        rows.add(List.of("phase", "product", "failovers", "restarts", "longest write outage", "summed", "lost rows", "pgbench tps",
                 "failovers in each minute"));
         outcomes.forEach(o -> rows.add(List.of(o.phase, o.product, String.valueOf(o.failovers.stream().mapToInt(Integer::intValue).sum()),
                 String.valueOf(o.starts), seconds(o.longest), seconds(o.summed), String.valueOf(o.lost),

@@ -28,8 +28,8 @@ public final class PatroniCluster {
     /** Writes the configuration files; starts nothing. @throws BenchException when Patroni cannot do what is planned */
     public static LocalCluster create(LocalCluster.Plan plan, PatroniPrograms programs) {
         if (plan.replication() == Replication.QUORUM && !programs.knowsQuorum()) {
-            throw new BenchException("Patroni " + programs.version() + " does not know synchronous_mode: quorum, which came with 4.0;"
-                    + " take --mode sync, or a newer one with --patroni FILE");
+            throw new BenchException("Patroni " + programs.version()
+                    + " does not support synchronous_mode: quorum, which needs 4.0; use --mode sync, or name a newer Patroni with --patroni FILE");
         }
         AgentLaunch launch = new AgentLaunch(List.of("/bin/sh", "-c", NODE, "node", programs.patroni().toString(), programs.etcd().toString()));
         LocalCluster cluster = LocalCluster.create(new LocalCluster.Plan(plan.size(), plan.dir(), plan.binDir(), plan.account(), launch,

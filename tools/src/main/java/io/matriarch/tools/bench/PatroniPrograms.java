@@ -20,16 +20,16 @@ public record PatroniPrograms(Path patroni, Path etcd, String version) {
     /** Looks at the programs. @throws BenchException when one is missing or does not work, with what to install */
     public static PatroniPrograms at(Path patroni, Path etcd) {
         if (!Files.isExecutable(patroni)) {
-            throw new BenchException("There is no Patroni at " + patroni
-                    + "; on Debian: apt-get install -y --no-install-recommends patroni python3-etcd python3-psycopg2");
+            throw new BenchException("Patroni was not found at " + patroni
+                    + "; on Debian, run: apt-get install -y --no-install-recommends patroni python3-etcd python3-psycopg2");
         }
         if (!Files.isExecutable(etcd)) {
-            throw new BenchException("There is no etcd at " + etcd + "; on Debian: apt-get install -y etcd-server");
+            throw new BenchException("etcd was not found at " + etcd + "; on Debian, run: apt-get install -y etcd-server");
         }
         String said = Shell.output(List.of(patroni.toString(), "--version"));
         Matcher m = VERSION.matcher(said);
         if (!m.find()) {
-            throw new BenchException(patroni + " --version tells no version of Patroni: " + said.strip());
+            throw new BenchException(patroni + " --version did not report a Patroni version: " + said.strip());
         }
         return new PatroniPrograms(patroni.toAbsolutePath(), etcd.toAbsolutePath(), m.group(1) + m.group(2));
     }

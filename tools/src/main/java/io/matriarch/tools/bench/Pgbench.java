@@ -30,8 +30,8 @@ final class Pgbench {
         this.cluster = cluster;
         this.program = binDir.resolve("pgbench");
         if (!Files.isExecutable(program)) {
-            throw new BenchException("There is no " + program + "; it comes with PostgreSQL's package (Debian: postgresql-VERSION,"
-                    + " Red Hat: postgresql-contrib)");
+            throw new BenchException(program + " was not found; it comes with PostgreSQL's package (Debian: postgresql-VERSION, Red Hat:"
+                    + " postgresql-contrib)");
         }
     }
 
@@ -81,7 +81,7 @@ final class Pgbench {
         Process process = start(host, port, Stream.concat(Stream.of("--no-vacuum", "--select-only"), options.stream()).toList());
         String said = said(process);
         if (process.onExit().join().exitValue() != 0) {
-            throw new BenchException("pgbench has failed at port " + port + ": " + said);
+            throw new BenchException("pgbench failed on port " + port + ": " + said);
         }
         return said;
     }

@@ -1,5 +1,6 @@
 package io.matriarch.tools.bench;
 
+import io.matriarch.config.HumanUnits;
 import io.matriarch.tools.drill.FigureTable;
 import io.matriarch.tools.drill.LocalCluster;
 import java.time.Duration;
@@ -79,16 +80,18 @@ public final class PlanBench {
         try (ObservedCluster observed = new ObservedCluster("the cluster", cluster)) {
             for (int i = 0; i < changes; i++) {
                 if (!observed.isWholeInTime()) {
-                    throw new BenchException("the cluster is not whole again after " + PATIENCE.toSeconds() + " s");
+                    throw new BenchException("the cluster has not recovered after " + HumanUnits.duration(PATIENCE));
                 }
                 cluster.awaitSynchronous(MEMBERS - 1, PATIENCE);
                 rows.add(i % 2 == 0 ? switchover(observed) : loss(observed));
             }
         }
-        List<List<String>> cells = new ArrayList<>(List.of(List.of("change", "leads, foretold", "leads", "no write, foretold", "no write", "ratio")));
+        List<List<String>> cells = new ArrayList<>(List.of(List.of("change", "predicted primary", "actual primary", "predicted outage", "actual outage",
+                "ratio")));
         rows.forEach(row -> cells.add(row.cells()));
         out.accept(FigureTable.aligned(cells));
-        out.accept("The foretold member leads in " + rows.stream().filter(Row::isRight).count() + " of " + changes + ", the time is right by a factor of two in "
+        out.accept("The predicted member became primary in " + rows.stream().filter(Row::isRight).count() + " of " + changes
+                + "; the outage was within a factor of two of the prediction in "
                 + rows.stream().filter(Row::isNear).count() + ".");
     }
 

@@ -31,7 +31,7 @@ record PoolPrograms(String classPath, Path nodeModules, String python, Path pgbo
                     + ". To get it: mvn dependency:copy -Dartifact=com.zaxxer:HikariCP:7.0.2 -DoutputDirectory=DIR");
         }
         if (!Files.isDirectory(nodeModules.resolve("pg"))) {
-            throw new BenchException("--pools: there is no " + nodeModules.resolve("pg") + ". To get it: npm install --prefix DIR pg");
+            throw new BenchException("--pools: " + nodeModules.resolve("pg") + " does not exist. To get it: npm install --prefix DIR pg");
         }
         jars.addAll(jars(home.resolve("lib"), "{postgresql,slf4j-api}-*.jar"));
         require("a JDK", "default-jdk-headless", Path.of(System.getProperty("java.home"), "bin/javac").toString(), "-version");

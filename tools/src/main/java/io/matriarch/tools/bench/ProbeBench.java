@@ -55,10 +55,10 @@ public final class ProbeBench {
         InetSocketAddress door = new InetSocketAddress(primary.site().host(), primary.site().restPort());
         load(door, WARM_SECONDS, new ConcurrentHashMap<>());
         if (!preferred) {
-            out.accept("  the clients may not run before others (root may, with chrt): they add their own delay");
+            out.accept("  the clients cannot raise their scheduling priority (chrt needs root), so they add their own delay");
         }
         try (FixedAnswer machine = new FixedAnswer()) {
-            measure("a fixed answer, for comparison", machine.address(), seconds);
+            measure("a static response, for comparison", machine.address(), seconds);
         } catch (IOException e) {
             throw new BenchException("cannot listen: " + e.getMessage(), e);
         }
@@ -74,7 +74,7 @@ public final class ProbeBench {
     /** Pauses the cluster, so that nobody ends a PostgreSQL that hangs. */
     static void pause(LocalAgent primary) {
         if (primary.rest().patchConfig(Map.of("pause", true)).map(RestDoor.Reply::status).orElse(0) != 200) {
-            throw new BenchException(primary.name() + " does not take the pause");
+            throw new BenchException(primary.name() + " did not accept the pause");
         }
     }
 

@@ -55,7 +55,7 @@ final class Proto implements MethodDescriptor.Marshaller<byte[]> {
                 }
                 at[0] += length;
             } else {
-                throw new BenchException("a field of kind " + kind + " in an answer");
+                throw new BenchException("a response has a field of unknown wire type " + kind);
             }
         }
     }

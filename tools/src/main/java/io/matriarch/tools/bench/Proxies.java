@@ -58,7 +58,7 @@ final class Proxies implements AutoCloseable {
                         server node1 %1$s:%3$d
                     """.formatted(site.host(), HAPROXY, site.postgresPort()))));
         } else {
-            progress.accept("HAProxy is not installed, and left out");
+            progress.accept("HAProxy is not installed, so it is skipped");
         }
         Optional<Path> pgbouncer = HaproxyProcess.program("pgbouncer");
         if (pgbouncer.isPresent()) {
@@ -73,7 +73,7 @@ final class Proxies implements AutoCloseable {
                     auth_file = %4$s
                     """.formatted(site.host(), PGBOUNCER, site.postgresPort(), file("users.txt", "\"postgres\" \"" + cluster.login().get("password") + "\"\n")))));
         } else {
-            progress.accept("PgBouncer is not installed, and left out");
+            progress.accept("PgBouncer is not installed, so it is skipped");
         }
         return List.copyOf(started);
     }

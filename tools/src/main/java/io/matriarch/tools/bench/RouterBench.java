@@ -111,7 +111,7 @@ public final class RouterBench {
         long[] after = ticks(way);
         Matcher rate = RATE.matcher(said);
         if (!rate.find()) {
-            throw new BenchException("pgbench names no rate: " + said);
+            throw new BenchException("pgbench reported no rate: " + said);
         }
         double each = MICROS_OF_A_TICK / Long.parseLong(rate.group(1));
         Path logs = Files.createTempDirectory(site.dir(), "latency");
@@ -144,7 +144,7 @@ public final class RouterBench {
                 socket.setSoTimeout((int) PATIENCE.toMillis());
                 socket.getOutputStream().write(ByteBuffer.allocate(Long.BYTES).putLong(SSL_REQUEST).array());
                 if (socket.getInputStream().read() != 'N') {
-                    throw new BenchException("connection " + sockets.size() + " did not get to PostgreSQL; is ulimit -Hn at least 16384?");
+                    throw new BenchException("connection " + sockets.size() + " did not reach PostgreSQL; is ulimit -Hn at least 16384?");
                 }
             }
             return ProcessTable.proportionalKib(way.pid()).orElseThrow() - before;
@@ -159,7 +159,7 @@ public final class RouterBench {
 
     private String table(Proxy direct) {
         List<List<String>> rows = new ArrayList<>(List.of(List.of("", "per second", "of direct", "added latency, p50 / p99",
-                "processor, own code / kernel", IDLE + " idle")));
+                "CPU, user / kernel", IDLE + " idle")));
         runs.forEach((way, own) -> {
             Function<ToDoubleBiFunction<Run, Run>, Double> median = figure -> FigureTable.median(IntStream.range(0, rounds)
                     .mapToObj(round -> figure.applyAsDouble(own.get(round), runs.get(direct).get(round))).toList());
@@ -170,7 +170,7 @@ public final class RouterBench {
                     String.format(Locale.ROOT, "%.1f / %.1f us", median.apply((run, base) -> run.user), median.apply((run, base) -> run.kernel)),
                     idleKib.containsKey(way) ? "+" + idleKib.get(way) / 1024 + " MiB" : ""));
         });
-        rows.add(List.of("to reach", "", "95 %", "100 / 500 us", "", "+64 MiB"));
+        rows.add(List.of("target", "", "95 %", "100 / 500 us", "", "+64 MiB"));
         return FigureTable.aligned(rows);
     }
 }

@@ -129,7 +129,7 @@ final class Servers implements AutoCloseable {
 
     private static String number(String json, String field) {
         java.util.regex.Matcher matcher = java.util.regex.Pattern.compile("\"" + field + "\"\\s*:\\s*\"(\\d+)\"").matcher(json);
-        return matcher.find() ? matcher.group(1) : field + " is not there";
+        return matcher.find() ? matcher.group(1) : field + " is missing";
     }
 
     void kill(int member) {
@@ -160,7 +160,7 @@ final class Servers implements AutoCloseable {
         try (Stream<Path> files = Files.walk(data(member))) {
             return files.filter(Files::isRegularFile).mapToLong(file -> file.toFile().length()).sum() >> 20;
         } catch (IOException e) {
-            throw new BenchException("cannot look into " + data(member) + ": " + e.getMessage(), e);
+            throw new BenchException("cannot read " + data(member) + ": " + e.getMessage(), e);
         }
     }
 

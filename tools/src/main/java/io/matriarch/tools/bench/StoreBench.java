@@ -66,7 +66,7 @@ public final class StoreBench implements AutoCloseable {
     /** @throws BenchException when a store does not start or refuses requests */
     public void run() {
         // whoever interrupts this shall not find servers left behind
-        Runtime.getRuntime().addShutdownHook(new Thread(this::close, "end of the bench"));
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close, "end of the benchmark"));
         etcd.startAll();
         ours.startAll();
         warmUp();
@@ -152,13 +152,13 @@ public final class StoreBench implements AutoCloseable {
         }
         String[] told = gaps.stream().map(list -> list.stream().sorted().toList())
                 .map(sorted -> sorted.get(sorted.size() / 2) + " / " + sorted.get(sorted.size() - 1)).toArray(String[]::new);
-        line("Raft leader killed " + plan.kills() + " times: no put for, ms, median / maximum", told[0], told[1], "");
+        line("Raft leader killed " + plan.kills() + " times: gap in puts, ms, median / maximum", told[0], told[1], "");
     }
 
     private void watchers() {
         for (Servers servers : List.of(etcd, ours)) {
             Watchers.Result result = Watchers.run(servers, WATCHERS, EVENTS, WATCH_SECONDS);
-            out.accept("  %-9s  %d watchers, %d events a second: %d put, %d told, p99 %.1f ms; memory of all members %d MiB"
+            out.accept("  %-9s  %d watchers, %d events a second: %d put, %d delivered, p99 %.1f ms; memory of all members %d MiB"
                     .formatted(servers.name(), WATCHERS, EVENTS, result.put(), result.told(), result.p99(), servers.memoryMiB()));
         }
     }
@@ -171,7 +171,7 @@ public final class StoreBench implements AutoCloseable {
         long before = System.nanoTime();
         ours.start(member);
         ours.await(member);
-        out.accept("  matriarch  %d puts of %d keys: %.0f per second, log directory %d MiB, memory of all members %d MiB, restart %.1f s"
+        out.accept("  matriarch  %d puts of %d keys: %.0f per second, Raft directory %d MiB, memory of all members %d MiB, restart %.1f s"
                 .formatted(plan.puts(), KEYS, result.perSecond(), ours.diskMiB(member), memory, (System.nanoTime() - before) / 1e9));
     }
 

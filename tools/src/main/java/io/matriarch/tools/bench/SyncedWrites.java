@@ -22,11 +22,11 @@ final class SyncedWrites {
     static void requireDisk(Path dir) {
         try {
             if (Files.getFileStore(dir).type().equals("tmpfs")) {
-                throw new BenchException(dir + " is in memory (tmpfs), where the phase disk measures nothing; take --dir DIR with a place on a disk,"
-                        + " or leave the phase out with --phase");
+                throw new BenchException(dir + " is in memory (tmpfs), so the phase disk would measure nothing; use --dir with a directory on a"
+                        + " disk, or omit the phase with --phase");
             }
         } catch (IOException e) {
-            throw new BenchException("cannot look at the file system of " + dir + ": " + e.getMessage(), e);
+            throw new BenchException("cannot inspect the file system of " + dir + ": " + e.getMessage(), e);
         }
     }
 

@@ -83,7 +83,7 @@ public final class TickBench {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (status != 200 || !cluster.agents().stream().allMatch(TickBench::hasAll)) {
             if (status != 200 || System.nanoTime() - deadline >= 0) {
-                throw new BenchException("the agents do not make " + SLOTS + " permanent slots");
+                throw new BenchException("the agents did not create " + SLOTS + " permanent slots");
             }
             pause();
         }

@@ -8,9 +8,9 @@ public enum Trouble {
     /** A disk that is slow because others write to it. */
     DISK("large synced writes to the disk of the data directories"),
     /** A virtual machine that gets no processor now and then. */
-    STALL("every process of the primary's node stands still for 1.5 s every ten seconds"),
+    STALL("every process of the primary's node is frozen for 1.5 s every ten seconds"),
     /** A virtual machine that is moved or saved. */
-    PAUSE("every process of the primary's node stands still for 4 s once a minute");
+    PAUSE("every process of the primary's node is frozen for 4 s once a minute");
 
     private final String description;
 

@@ -46,7 +46,7 @@ public final class VersionBench {
     public void run(int seconds) {
         clusters.forEach(LocalCluster::startAll);
         List<LocalAgent> primaries = clusters.stream().map(cluster -> cluster.awaitStreaming(MEMBERS - 1, PATIENCE)).toList();
-        out.accept(ROW.formatted("", "this version", "the other", "ratio"));
+        out.accept(ROW.formatted("", "this version", "other version", "ratio"));
         Wait.pause(SETTLING);
         idle(seconds);
 
@@ -66,7 +66,7 @@ public final class VersionBench {
         double[] before = meanOfAgents(ConsoleBench::processorMillis);
         Wait.pause(Duration.ofSeconds(seconds));
         double[] after = meanOfAgents(ConsoleBench::processorMillis);
-        row("an idle agent: processor, % of a core", IntStream.range(0, after.length).mapToDouble(i -> (after[i] - before[i]) / (10.0 * seconds)).toArray());
+        row("an idle agent: CPU, % of a core", IntStream.range(0, after.length).mapToDouble(i -> (after[i] - before[i]) / (10.0 * seconds)).toArray());
         row("an idle agent: memory (PSS), MiB", meanOfAgents(agent -> ProcessTable.proportionalKib(agent.pid())
                 .orElseThrow(() -> new BenchException("the memory of " + agent.name() + " cannot be read")) / 1024.0));
     }

@@ -45,7 +45,7 @@ final class Watchers {
                 sleep(10);
             }
             if (failure.get() != null) {
-                throw new BenchException("a watch of " + servers.name() + " broke: " + failure.get(), failure.get());
+                throw new BenchException("a watch on " + servers.name() + " failed: " + failure.get(), failure.get());
             }
             long[] sorted = delays.stream().mapToLong(Long::longValue).sorted().toArray();
             return new Result(put, sorted.length, Load.percentile(sorted, 99) / 1e6);

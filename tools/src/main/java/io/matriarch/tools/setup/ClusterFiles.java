@@ -44,7 +44,7 @@ public final class ClusterFiles {
         boolean redHat = plan.postgres().filter(programs -> programs.directory().startsWith("/usr/pgsql-")).isPresent();
         values.put("data", redHat ? "/var/lib/pgsql/matriarch/main" : "/var/lib/postgresql/matriarch/main");
         values.put("bin", plan.postgres().map(programs -> "# PostgreSQL " + programs.version() + "\n  bin_dir: " + YamlScalar.of(programs.directory()))
-                .orElse("# Where initdb and postgres are. Without it: the search path, then the usual places.\n  # bin_dir: /usr/lib/postgresql/17/bin"));
+                .orElse("# The directory of initdb and postgres. Default: PATH, then the standard locations.\n  # bin_dir: /usr/lib/postgresql/17/bin"));
         values.put("hba", loginRules.stream().map(line -> "\n        - " + line).collect(Collectors.joining()));
         return Template.filled(ClusterFiles.class, "matriarch.yml", values);
     }

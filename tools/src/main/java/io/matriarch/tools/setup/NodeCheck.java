@@ -3,6 +3,7 @@ package io.matriarch.tools.setup;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.config.KeyFiles;
 import io.matriarch.config.PeerTls;
 import io.matriarch.config.PostgresqlConfig;
@@ -113,7 +114,7 @@ public final class NodeCheck {
 
     private void password(String key, Optional<Secret> password, Path file) {
         if (password.filter(secret -> SAMPLE_PASSWORD.matcher(secret.reveal()).matches()).isPresent()) {
-            findings.add(key + ": this is a published sample password. Set your own on every node, before the first start; type: editor " + quoted(file));
+            findings.add(key + ": this is a published sample password. Set your own on every node, before the first start; run: editor " + quoted(file));
         }
     }
 
@@ -126,24 +127,24 @@ public final class NodeCheck {
         Optional.ofNullable(parameters.get("ssl_cert_file")).map(Path::of).filter(Path::isAbsolute).ifPresent(this::readable);
         key.ifPresent(this::readable);
         key.flatMap(machine::permissions).filter(found -> (found.mode() & (found.ownedByRoot() ? REFUSED_FOR_KEY_OF_ROOT : REFUSED_FOR_KEY)) != 0)
-                .ifPresent(found -> findings.add("postgresql.parameters.ssl_key_file: other users have access to the key, so PostgreSQL refuses to start;"
-                        + " type: chmod " + (found.ownedByRoot() ? "0640 " : "0600 ") + quoted(key.get())));
+                .ifPresent(found -> findings.add("postgresql.parameters.ssl_key_file: other users have access to the key, so PostgreSQL refuses to start; run:"
+                        + " chmod " + (found.ownedByRoot() ? "0640 " : "0600 ") + quoted(key.get())));
     }
 
     private void dataPermissions(Path directory) {
         if (machine.content(directory).postgres().isEmpty()) {
             // A new data directory is prepared next to its place, and then renamed.
             machine.unwritableAbove(directory).ifPresent(above -> findings.add("postgresql.data_dir: the agent cannot write to " + above
-                    + ", so it cannot create " + directory + ". Use a data_dir inside a directory that belongs to postgres; to make one, type:"
-                    + " install -d -o postgres -g postgres DIRECTORY"));
+                    + ", so it cannot create " + directory + ". Use a data_dir inside a directory that belongs to postgres; to create one, run: install -d -o"
+                    + " postgres -g postgres DIRECTORY"));
             return;
         }
         machine.permissions(directory).ifPresent(found -> {
             if (found.ownedByRoot()) {
-                findings.add("postgresql.data_dir: root owns the directory, so PostgreSQL refuses to start; type: chown -R postgres: " + quoted(directory));
+                findings.add("postgresql.data_dir: root owns the directory, so PostgreSQL refuses to start; run: chown -R postgres: " + quoted(directory));
             }
             if ((found.mode() & REFUSED_FOR_DATA) != 0) {
-                findings.add("postgresql.data_dir: other users have access to the directory, so PostgreSQL refuses to start; type: chmod 0700 "
+                findings.add("postgresql.data_dir: other users have access to the directory, so PostgreSQL refuses to start; run: chmod 0700 "
                         + quoted(directory));
             }
         });
@@ -159,17 +160,17 @@ public final class NodeCheck {
         if (forAgent.isEmpty()) {
             findings.add(file + " does not exist; run the commands that matriarch setup printed, on the machine where it wrote the files");
         } else if (!forAgent.get()) {
-            findings.add(file + " can be read only by root, and the agent runs as postgres; type: chown -R postgres: " + quoted(file.getParent()));
+            findings.add(file + " can be read only by root, and the agent runs as postgres; run: chown -R postgres: " + quoted(file.getParent()));
         }
     }
 
     private void free(String key, HostPort address) {
         Listening listening = machine.listen(address);
         if (listening == Listening.TAKEN) {
-            findings.add(key + ": port " + address.port() + " is taken; see by whom with: ss -ltnp 'sport = :" + address.port() + "'"
+            findings.add(key + ": port " + address.port() + " is in use; find the process with: ss -ltnp 'sport = :" + address.port() + "'"
                     + (key.startsWith("postgresql") ? " (stop Debian's default server with: systemctl disable --now postgresql)" : ""));
         } else if (listening == Listening.NOT_OURS) {
-            findings.add(key + ": " + address.host() + " is not an address of this machine; see its addresses with: ip -brief address");
+            findings.add(key + ": " + address.host() + " is not an address of this machine; list its addresses with: ip -brief address");
         }
     }
 
@@ -177,8 +178,8 @@ public final class NodeCheck {
     private OptionalInt programs(Optional<Path> binDir) {
         OptionalInt version = machine.postgres(binDir);
         if (version.isEmpty()) {
-            findings.add("no PostgreSQL of version 13 or newer is " + binDir.map(dir -> "in " + dir + " (postgresql.bin_dir)").orElse("here")
-                    + "; type: apt-get install postgresql");
+            findings.add("PostgreSQL 13 or newer is not installed " + binDir.map(dir -> "in " + dir + " (postgresql.bin_dir)").orElse("on this machine")
+                    + "; run: apt-get install postgresql");
         }
         return binDir.isPresent() ? version : OptionalInt.empty();
     }
@@ -188,27 +189,29 @@ public final class NodeCheck {
         Content content = machine.content(directory);
         if (postmaster.isPresent() && !inService) {
             findings.add("PostgreSQL is running in " + directory + " (process " + postmaster.getAsLong()
-                    + "), and the agent would adopt it; to stop it type: runuser -u postgres -- pg_ctl -D " + quoted(directory) + " stop");
+                    + "), and the agent would adopt it; to stop it, run: runuser -u postgres -- pg_ctl -D " + quoted(directory) + " stop");
         } else if (!content.empty() && content.postgres().isEmpty()) {
-            findings.add(directory + " holds files that are not PostgreSQL's; type: mv " + quoted(directory) + " " + quoted(directory.resolveSibling(directory.getFileName() + ".old")));
+            findings.add(directory + " is not empty and is not a PostgreSQL data directory; run: mv " + quoted(directory) + " "
+                    + quoted(directory.resolveSibling(directory.getFileName() + ".old")));
         }
         if (content.postgres().isPresent() && version.isPresent() && !content.postgres().equals(version)) {
-            findings.add(directory + " holds data of PostgreSQL " + content.postgres().getAsInt() + ", and the binaries are version "
-                    + version.getAsInt() + " (postgresql.bin_dir); type: apt-get install postgresql-" + content.postgres().getAsInt());
+            findings.add(directory + " contains data of PostgreSQL " + content.postgres().getAsInt() + ", but the binaries are version "
+                    + version.getAsInt() + " (postgresql.bin_dir); run: apt-get install postgresql-" + content.postgres().getAsInt());
         }
     }
 
     private void room(String key, Path path, long needed) {
         long room = machine.room(path);
         if (room < needed) {
-            findings.add(key + ": " + room / MIB + " MiB are left for " + path + ", and " + needed / MIB + " are needed; see the disks with: df -h");
+            findings.add(key + ": " + path + " has " + HumanUnits.size(room) + " of free space, but needs " + HumanUnits.size(needed)
+                    + "; check the disks with: df -h");
         }
     }
 
     private void clock() {
         if (machine.hasExactClock().filter(exact -> !exact).isPresent()) {
-            findings.add("the clock of this machine is not synchronized; type: timedatectl set-ntp true (where that is not supported, first:"
-                    + " apt-get install systemd-timesyncd)");
+            findings.add("the clock of this machine is not synchronized; run: timedatectl set-ntp true (if that is not supported, first run: apt-get install"
+                    + " systemd-timesyncd)");
         }
     }
 
@@ -216,7 +219,7 @@ public final class NodeCheck {
         for (HostPort partner : partners(raft)) {
             for (int port : new int[] {rest, postgres}) {
                 if (machine.reach(new HostPort(partner.host(), port)) == Answer.SILENT) {
-                    closed(new HostPort(partner.host(), port), ". A witness does not need it");
+                    closed(new HostPort(partner.host(), port), ". A witness does not need this port");
                 }
             }
             machine.neighbour(new HostPort(partner.host(), rest)).ifPresent(neighbour -> compare(neighbour, version));
@@ -225,12 +228,12 @@ public final class NodeCheck {
 
     private void compare(Neighbour neighbour, OptionalInt version) {
         if (neighbour.ahead().abs().compareTo(EXACT) > 0) {
-            findings.add("the clock of " + neighbour.name() + " is " + neighbour.ahead().abs().toSeconds() + " s "
-                    + (neighbour.ahead().isNegative() ? "behind" : "ahead") + "; type on both machines: timedatectl set-ntp true");
+            findings.add("the clock of " + neighbour.name() + " is " + HumanUnits.duration(Duration.ofSeconds(neighbour.ahead().abs().toSeconds())) + " "
+                    + (neighbour.ahead().isNegative() ? "behind" : "ahead") + "; on both machines, run: timedatectl set-ntp true");
         }
         if (neighbour.postgres().isPresent() && version.isPresent() && !neighbour.postgres().equals(version)) {
-            findings.add(neighbour.name() + " runs PostgreSQL " + neighbour.postgres().getAsInt() + ", and here is " + version.getAsInt()
-                    + "; type: apt-get install postgresql-" + neighbour.postgres().getAsInt());
+            findings.add(neighbour.name() + " runs PostgreSQL " + neighbour.postgres().getAsInt() + ", but this node has " + version.getAsInt()
+                    + "; run: apt-get install postgresql-" + neighbour.postgres().getAsInt());
         }
     }
 
@@ -240,7 +243,7 @@ public final class NodeCheck {
         List<HostPort> reached = new ArrayList<>();
         for (HostPort partner : raft.partnerAddrs()) {
             if (machine.addresses(partner.host()).isEmpty()) {
-                findings.add("raft.partner_addrs: the name " + partner.host() + " cannot be resolved; type, with its address: echo 'ADDRESS "
+                findings.add("raft.partner_addrs: the name " + partner.host() + " cannot be resolved; with its address, run: echo 'ADDRESS "
                         + partner.host() + "' >>/etc/hosts");
             } else if (!oneMachine && isLoopback(partner.host())) {
                 findings.add("raft.partner_addrs: " + partner.host() + " resolves to this machine; correct its line with: editor /etc/hosts");
@@ -258,7 +261,7 @@ public final class NodeCheck {
     }
 
     private void closed(HostPort address, String remark) {
-        findings.add(address + " does not answer; if that machine runs, type there: ufw allow " + address.port() + "/tcp (or: firewall-cmd"
+        findings.add(address + " does not respond; if that machine is up, run there: ufw allow " + address.port() + "/tcp (or: firewall-cmd"
                 + " --permanent --add-port=" + address.port() + "/tcp && firewall-cmd --reload)" + remark);
     }
 

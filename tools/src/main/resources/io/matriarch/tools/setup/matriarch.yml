@@ -1,4 +1,4 @@
-# Matriarch on {{name}}. This file holds passwords: only the user of the agent may read it.
+# Matriarch on {{name}}. This file contains passwords: only the agent's user may read it.
 # Check it on that machine with: matriarch agent --validate-config {{at}}/matriarch.yml
 
 # The PostgreSQL cluster. All members use the same scope, and each has a unique name.
@@ -23,7 +23,7 @@ restapi:
   certfile: {{at}}/node.crt
   keyfile: {{at}}/node.key
   cafile: {{at}}/ca.crt
-  # Health checks need no certificate. Changes need one, and these credentials.
+  # Health checks need no certificate. Changes need a certificate and these credentials.
   verify_client: optional
   authentication:
     username: matriarch
@@ -37,7 +37,7 @@ ctl:
   keyfile: {{at}}/node.key
   cacert: {{at}}/ca.crt
 
-# For etcdctl, patronictl, vip-manager and confd, on this machine only. Writing needs a certificate of the cluster.
+# For etcdctl, patronictl, vip-manager and confd, on this machine only. Writes need a certificate from the cluster's CA.
 # Matriarch itself does not need it: "etcd_adapter: off" in place of the section closes the port.
 etcd_adapter:
   listen: 127.0.0.1:2379
@@ -79,7 +79,7 @@ bootstrap:
       use_pg_rewind: true
       parameters:
         max_connections: 100
-      # Who may connect: local clients, the members and the listed clients, always with a password.
+      # Allows local clients, the members and the listed clients. TCP connections need a password.
       pg_hba:
         - local all all peer
         - local replication all peer

@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.charset.StandardCharsets;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,23 @@ class AgentPriorityTest {
     private static OptionalInt permitted(String limit) {
         return AgentPriority.permitted("Max file locks            unlimited            unlimited            locks     \n"
                 + "Max nice priority         " + limit + "                   " + limit + "                   \n", "CapEff:\t0000000000000000\n");
+    }
+
+    @Test
+    void aThreadThatExitsWhileChrtRunsDoesNotPreventTheRaise() throws Exception {
+        assertEquals("renice -n -10 -p 7 8", raise("chrt() { calls=x$calls; [ $calls = xxx ]; }"));
+    }
+
+    @Test
+    void nothingIsRaisedIfChildrenWouldInheritThePriority() throws Exception {
+        assertEquals("", raise("chrt() { false; }"));
+    }
+
+    /** Runs the script with a shell function in place of {@code chrt}, and returns the call of {@code renice}. */
+    private static String raise(String chrt) throws Exception {
+        String script = chrt + "; renice() { echo renice \"$@\"; }; " + AgentPriority.RAISE;
+        Process shell = new ProcessBuilder("/bin/sh", "-c", script, "sh", "-10", "7", "7", "8").redirectErrorStream(true).start();
+        return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     }
 
     @Test

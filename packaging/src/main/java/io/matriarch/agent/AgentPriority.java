@@ -38,9 +38,9 @@ final class AgentPriority {
     private static final Duration AT_FIRST = Duration.ofSeconds(5);
     private static final int LOOKS_AT_FIRST = 12;
     private static final Duration LATER = Duration.ofMinutes(10);
-    /** What a thread starts, and new threads too, begins with the usual priority. */
-    private static final String RAISE = "nice=$1; process=$2; shift 2;"
-            + " chrt --all-tasks --reset-on-fork --other --pid 0 \"$process\" && renice -n \"$nice\" -p \"$@\"";
+    /** Child processes and new threads begin with the usual priority. {@code chrt} fails if a thread exits while it runs, so it is retried. */
+    static final String RAISE = "nice=$1; process=$2; shift 2; for attempt in 1 2 3 4 5; do"
+            + " if chrt --all-tasks --reset-on-fork --other --pid 0 \"$process\"; then renice -n \"$nice\" -p \"$@\"; break; fi; done";
 
     private final int nice;
     private final Set<String> raised = new HashSet<>();

@@ -39,7 +39,6 @@ final class Gateway {
     private static final int DEADLINE_EXCEEDED = 4;
     private static final int INTERNAL = 13;
     private static final int UNAVAILABLE = 14;
-    private static final String NO_ANSWER = "no answer";
 
     private final HttpClient http;
     private final UrlHosts hosts;
@@ -171,7 +170,7 @@ final class Gateway {
             URI endpoint = only.orElseGet(endpoints::current);
             Duration left = left();
             if (left.toMillis() < 1) {
-                giveUp("no answer from etcd in time");
+                giveUp("no answer from etcd in time", Told.REASON);
                 return;
             }
             attempts++;
@@ -197,10 +196,10 @@ final class Gateway {
                 attempt();
             } else if (refused.isByLearner()) {
                 endpoints.failed(endpoint);
-                next(true, refused.text());
+                next(true, refused.text(), Told.REASON);
             } else if (saysNothing(refused)) {
                 endpoints.failed(endpoint);
-                next(repeat == Repeat.FREELY, refused.text());
+                next(repeat == Repeat.FREELY, refused.text(), Told.REASON);
             } else {
                 result.complete(refused);
             }
@@ -210,25 +209,25 @@ final class Gateway {
             LOG.debug("no answer from {}", endpoint, failure);
             endpoints.failed(endpoint);
             boolean unsent = failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException;
-            String why = failure instanceof TimeoutException ? NO_ANSWER
+            String why = failure instanceof TimeoutException ? "no answer"
                     : unsent ? "not reachable" : Optional.ofNullable(failure.getMessage()).orElseGet(failure::toString);
-            next(unsent || repeat == Repeat.FREELY, endpoint + ": " + why);
+            next(unsent || repeat == Repeat.FREELY, endpoint + ": " + why, failure instanceof TimeoutException ? Told.SILENCE : Told.REASON);
         }
 
-        private void next(boolean again, String why) {
+        private void next(boolean again, String why, Told kind) {
             if (!again || left().toMillis() < 1) {
-                giveUp(why);
+                giveUp(why, kind);
             } else if (attempts % endpoints.size() == 0 || only.isPresent()) {
                 Duration pause = left().compareTo(BETWEEN_ROUNDS) < 0 ? left() : BETWEEN_ROUNDS;
                 Executor later = CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS, threads());
                 CompletableFuture.runAsync(() -> {
                     if (left().toMillis() < 1) {
-                        giveUp(why);
+                        giveUp(why, kind);
                     } else {
                         attempt();
                     }
                 }, later).exceptionally(failure -> {
-                    giveUp(why + "; then " + failure);
+                    giveUp(why + "; then " + failure, Told.REASON);
                     return null;
                 });
             } else {
@@ -240,9 +239,9 @@ final class Gateway {
             return told.getAndAccumulate(now, (was, next) -> was.compareTo(next) > 0 ? was : next).compareTo(now) < 0;
         }
 
-        private void giveUp(String why) {
+        private void giveUp(String why, Told kind) {
             // one member that does not answer is no news, since others may
-            if (only.isEmpty() && isNews(why.endsWith(NO_ANSWER) ? Told.SILENCE : Told.REASON)) {
+            if (only.isEmpty() && isNews(kind)) {
                 LOG.warn("etcd does not answer: {}; tried: {}. The agent keeps retrying; check etcd, the network and the configured addresses", why,
                         endpoints.all());
             }

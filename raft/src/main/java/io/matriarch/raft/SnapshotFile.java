@@ -42,7 +42,7 @@ record SnapshotFile(RecentCalls calls, LastBatches batches, Store store) {
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(source), 1 << 16))) {
             int version = in.readInt() == MAGIC ? in.readInt() : 0;
             if (version != VERSION && version != FORMER_VERSION) {
-                throw new IOException("not a snapshot of this version: " + source);
+                throw new UnknownFormatException("not a snapshot of this version: " + source);
             }
             RecentCalls calls = RecentCalls.read(in);
             LastBatches batches = version == FORMER_VERSION ? new LastBatches() : LastBatches.read(in);
@@ -53,6 +53,16 @@ record SnapshotFile(RecentCalls calls, LastBatches batches, Store store) {
     static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
+        }
+    }
+
+    /** The file does not begin as a snapshot of this version does. */
+    static final class UnknownFormatException extends IOException {
+
+        private static final long serialVersionUID = 1L;
+
+        UnknownFormatException(String message) {
+            super(message);
         }
     }
 }

@@ -45,7 +45,7 @@ final class StartFailure {
                 && Stream.of(cause.getStackTrace()).anyMatch(at -> at.getClassName().startsWith(LOG_CLASSES));
         return find(e, ChecksumException.class) != null || find(e, CorruptedFileException.class) != null || inTheLog
                 || cause instanceof EOFException || message.contains("not found in properties")
-                || message.contains("did not match stored MD5") || message.contains("not a snapshot of this version");
+                || message.contains("did not match stored MD5") || cause instanceof SnapshotFile.UnknownFormatException;
     }
 
     private static <T extends Throwable> T find(Throwable e, Class<T> type) {

@@ -244,6 +244,27 @@ class ExaminationTest {
     }
 
     @Test
+    void aPauseIsNoReasonWhyNoMemberCanTakeOver() {
+        Patient patient = new Patient();
+        patient.pause();
+        assertEquals(List.of(), patient.examine());
+    }
+
+    @Test
+    void everyPossiblePrimaryNeedsAFreeSlotForTheDrainFlag() {
+        for (String member : List.of("a", "c")) {
+            Patient patient = new Patient();
+            patient.plant(member, "server.slots", List.of("s1", "s2", "s3", "s4").stream()
+                    .map(name -> Map.of("name", name, "active", true, "status", "reserved")).toList());
+            patient.plant(member, "server.settings.max_replication_slots", "5");
+            assertEquals(List.of(), membersWith(Check.SENDERS_FEW, patient));
+            patient.plant(member, "server.settings.max_replication_slots", "4");
+            assertEquals(List.of(member), membersWith(Check.SENDERS_FEW, patient));
+            assertTrue(patient.examine().stream().anyMatch(finding -> finding.meaning().contains("drain flag")));
+        }
+    }
+
+    @Test
     void theSlotOfAnAbsentMemberIsNotUnbounded() {
         Patient patient = new Patient();
         patient.plant("a", "server.slots.0.name", "d");

@@ -137,6 +137,13 @@ final class Patient {
                 Optional.of(replicationState).filter(state -> !state.isEmpty()), r.timeline(), false, tags, extra));
     }
 
+    /** Pauses the cluster, and has every member confirm that in its key. */
+    void pause() {
+        config.put("pause", true);
+        records.replaceAll((name, r) -> new MemberRecord(r.connUrl(), r.apiUrl(), r.state(), r.role(), r.version(), r.xlogLocation(), r.receiveLsn(),
+                r.replayLsn(), r.replicationState(), r.timeline(), true, r.tags(), r.extra()));
+    }
+
     /** Has the PostgreSQL of a member be at another address. */
     void moveTo(String member, String address) {
         records.compute(new MemberName(member), (name, r) -> new MemberRecord(Optional.of("postgres://" + address + "/postgres"), r.apiUrl(), r.state(),

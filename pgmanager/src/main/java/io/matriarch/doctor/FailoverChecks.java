@@ -3,6 +3,7 @@ package io.matriarch.doctor;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.Member;
+import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Tags;
 import io.matriarch.config.DynamicNumber;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Whether another member could lead, and how soon. */
@@ -50,7 +52,13 @@ final class FailoverChecks {
     private static ClusterView unpaused(ClusterView view) {
         Map<String, Object> document = new HashMap<>(view.config().document());
         document.remove("pause");
-        return new ClusterView(view.revision(), view.initialize(), view.leader(), view.members(),
+        TreeMap<MemberName, Member> members = new TreeMap<>();
+        view.members().forEach((name, member) -> {
+            MemberRecord r = member.record();
+            members.put(name, new Member(name, member.modified(), new MemberRecord(r.connUrl(), r.apiUrl(), r.state(), r.role(), r.version(),
+                    r.xlogLocation(), r.receiveLsn(), r.replayLsn(), r.replicationState(), r.timeline(), false, r.tags(), r.extra())));
+        });
+        return new ClusterView(view.revision(), view.initialize(), view.leader(), members,
                 new DynamicConfig(document, view.config().modified()),
                 view.failover(), view.history(), view.status(), view.sync(), view.failsafe());
     }
@@ -58,7 +66,7 @@ final class FailoverChecks {
     private static void nobody(ClusterFacts cluster, Map<MemberName, String> obstacles, Findings found) {
         String reasons = obstacles.entrySet().stream().map(e -> e.getKey() + ": " + e.getValue()).collect(Collectors.joining("; "));
         String what = cluster.leader().map(name -> "If " + name + " is lost now, nobody can take over")
-                .orElse("The cluster has no primary, and nobody can take over");
+                .orElse("No member holds the leader lock, and nobody can take over");
         boolean meant = cluster.view().members().size() == 1; // who runs one server knows it
         found.add(Check.FAILOVER_NOBODY, meant ? Severity.WARNING : Severity.CRITICAL, what
         + (reasons.isEmpty() ? ": there is no other member." : " (" + reasons + ")."),

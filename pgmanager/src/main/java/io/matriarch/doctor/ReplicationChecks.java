@@ -38,6 +38,7 @@ final class ReplicationChecks {
             cluster.servers((name, server) -> less(name, server, primary, found));
             MemberName leader = cluster.leader().orElseThrow();
             senders(cluster, leader, primary, found);
+            cluster.servers((name, server) -> freeSlot(cluster, name, server, found));
             logical(cluster, leader, primary, found);
         });
         cluster.servers((name, server) -> rewind(cluster, name, server, found));
@@ -94,15 +95,19 @@ final class ReplicationChecks {
         if (senders < needed) {
             few(leader, "max_wal_senders", senders, "its standbys and one copy need " + needed, needed + FOR_A_COPY, found);
         }
-        long slots = primary.number("max_replication_slots").orElse(Long.MAX_VALUE);
-        long used = Math.max(replicas, primary.slots().size());
+    }
+
+    /** Checks the replicas too, because each may become the primary. */
+    private static void freeSlot(ClusterFacts cluster, MemberName name, ServerFacts server, Findings found) {
+        long slots = server.number("max_replication_slots").orElse(Long.MAX_VALUE);
+        long used = Math.max(cluster.view().members().size() - 1L, server.slots().size());
         if (slots <= used && used > 0) {
-            few(leader, "max_replication_slots", slots, used + " are in use", used + FOR_A_COPY, found);
+            few(name, "max_replication_slots", slots, used + " are in use, so none is free for the drain flag or a new replica", used + FOR_A_COPY, found);
         }
     }
 
-    private static void few(MemberName leader, String setting, long is, String why, long better, Findings found) {
-        found.add(Check.SENDERS_FEW, Severity.WARNING, leader, setting + " is " + is + ", and " + why + ".",
+    private static void few(MemberName member, String setting, long is, String why, long better, Findings found) {
+        found.add(Check.SENDERS_FEW, Severity.WARNING, member, setting + " is " + is + ", and " + why + ".",
                 Remedy.run("matriarch edit-config -p " + setting + "=" + better + " && matriarch roll restart"));
     }
 

@@ -83,6 +83,24 @@ class ChronicleTest {
     }
 
     @Test
+    void everyCrashThatEndsALeadershipIsTold() {
+        for (int time = 0; time < 2; time++) {
+            assertEquals("LEADING", name(Situation.leading()));
+            assertEquals("START_PRIMARY", name(Situation.leading().postgres(Situation.stopped(PostgresRole.PRIMARY, "in production", false))));
+        }
+    }
+
+    @Test
+    void aLeaderRecordsWhetherItHasAGuard() {
+        for (GuardState guard : List.of(GuardState.NONE, GuardState.OFF)) {
+            Situation leading = Situation.leading();
+            leading.postgres = leading.postgres.with(facts -> facts.guard = guard);
+            JournalEvent event = new Chronicle().tell(leading.seen(), leading.decision(), Optional.empty(), Optional.empty()).orElseThrow();
+            assertEquals(guard.equals(GuardState.OFF), event.facts().containsKey("guarded"));
+        }
+    }
+
+    @Test
     void whatHappensAgainAndAgainIsToldOnceInTenMinutes() {
         assertEquals("", name(Situation.following()));
         assertEquals("STORE_UNREACHABLE", name(Situation.following().storeSilent()));

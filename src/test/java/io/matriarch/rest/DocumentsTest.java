@@ -10,14 +10,15 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Revision;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.Stalls;
+import io.matriarch.loop.NodeStatus;
 import io.matriarch.rest.Situations.Cluster;
 import io.matriarch.rest.Situations.Node;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,6 +103,21 @@ class DocumentsTest {
         n.worst = Optional.of(new Stalls.Stall(Instant.parse("2026-03-01T12:00:00.5Z"), Duration.ofMillis(4400), Stalls.Cause.STOOD_STILL));
         assertTrue(status(n).endsWith("\"leader_lease\": 5.5, \"leader_lease_reason\": "
                 + "\"this machine stalled for up to 4.4 s at 2026-03-01T12:00:00Z\"}}"), status(n));
+    }
+
+    @Test
+    void aLockThatWasNotRenewedInTimeIsReported() {
+        String later = documents.of(Optional.of(Situations.primary().status()), Optional.empty(), Situations.NOW.plus(Duration.ofSeconds(20)));
+        assertTrue(later.endsWith("\"lock_expired\": true}}"), later);
+    }
+
+    @Test
+    void backendsThatOutliveThePostmasterAreReported() {
+        NodeStatus was = Situations.primary().status();
+        NodeStatus crashed = new NodeStatus(was.taken(), was.cluster(), was.clusterSeen(), was.dcsLastSeen(), was.lock(), was.promised(),
+                was.postgres().with(facts -> facts.alive = false), was.task(), was.settings(), was.tags(), was.decision(), was.nextTick());
+        String text = documents.of(Optional.of(crashed), Optional.empty(), Situations.NOW);
+        assertTrue(text.endsWith("\"orphaned_backends\": true}}"), text);
     }
 
     @Test

@@ -162,6 +162,8 @@ class ExplainCommandTest {
     void noPrimaryAndNobodyWhoMayLead() {
         world.leader = Optional.empty();
         world.config.put("maximum_lag_on_failover", 1000);
+        world.journals.put("b", new MemberApi.Reply(200, JournalEvent.newest(List.of(
+                new JournalEvent(FakeWorld.NOW.minusSeconds(900), new MemberName("a"), "LEADING", "leads", Map.of("guarded", true))), 1000)));
         world.replies.put("a", silent());
         world.replies.put("b", replica(POSITION - 9000, ""));
         world.replies.put("c", replica(POSITION - 5000, ""));

@@ -8,11 +8,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SyncState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.Test;
 class ExplainFaultsTest {
 
     private static final long END = 0x3000060;
+    private static final Map<String, Object> GUARDED = Map.of("guarded", true);
     private final FakeWorld world = new FakeWorld();
     private final List<JournalEvent> events = new ArrayList<>();
 
@@ -126,7 +130,7 @@ class ExplainFaultsTest {
     void aPausedReplayIsAFaultAndCountsAsLag() {
         answer("c", "\"state\": \"running\", \"role\": \"replica\", \"replication_state\": \"streaming\", \"xlog\": {\"received_location\": " + (END - 168)
                 + ", \"replayed_location\": " + (END - (40 << 20)) + ", \"paused\": true}");
-        assertExplains(1, List.of("c  streaming, replay paused, 40 MB behind", "matriarch query batman --member c --command 'SELECT pg_wal_replay_resume()'"));
+        assertExplains(1, List.of("c  streaming, replay paused, 40 MB behind", "matriarch query batman --member c --superuser --strict --command 'SELECT pg_wal_replay_resume()'"));
     }
 
     @Test
@@ -230,8 +234,56 @@ class ExplainFaultsTest {
     void aPrimaryThatMissedTheEndOfAPauseMayStillAcceptWrites() {
         world.leader = Optional.empty();
         unreachable("a");
-        event(900, "a", "LEADING", Map.of());
+        event(900, "a", "LEADING", GUARDED);
+        assertExplains(2, List.of("NO PRIMARY"));
         event(30, "b", "RACE_AWAITS_RESUME", renewed(40));
+        assertExplains(3, List.of("may still be a primary"), "Writes fail");
+    }
+
+    @Test
+    void aPrimaryWithoutAGuardMayOutliveItsLock() {
+        world.leader = Optional.empty();
+        unreachable("a");
+        event(900, "a", "LEADING", GUARDED);
+        assertExplains(2, List.of("NO PRIMARY"));
+        event(800, "a", "LEADING", Map.of());
+        assertExplains(3, List.of("may still be a primary"), "Writes fail");
+    }
+
+    @Test
+    void aSynchronousPrimaryOutlivesItsLockUntilTheDeadlineOfItsGuard() {
+        world.leader = Optional.empty();
+        world.sync = Optional.of(new SyncState(Optional.of(new MemberName("a")), 0, Set.of(new MemberName("c")), new Revision(4)));
+        unreachable("a");
+        unreachable("c");
+        answer("b", "\"state\": \"running\", \"role\": \"replica\", \"xlog\": {\"replayed_location\": " + END + "}");
+        event(900, "a", "LEADING", GUARDED);
+        event(5, "b", "RACE_ASKS", renewed(8));
+        assertExplains(3, List.of("may still be a primary"), "Writes fail");
+        events.remove(1);
+        event(15, "b", "RACE_ASKS", renewed(18));
+        assertExplains(2, List.of("NO PRIMARY"));
+    }
+
+    @Test
+    void orphanedBackendsMayStillAcknowledgeCommits() {
+        world.replies.put("a", new MemberApi.Reply(200, "{\"state\": \"crashed\", \"role\": \"primary\", \"matriarch\": {\"orphaned_backends\": true}}"));
+        assertExplains(3, List.of("UNKNOWN"), "Writes fail");
+    }
+
+    @Test
+    void aPrimaryWhoseLockHasExpiredMayHaveBeenFenced() {
+        world.replies.put("a", new MemberApi.Reply(200, "{\"state\": \"running\", \"role\": \"primary\", \"xlog\": {\"location\": " + END
+                + "}, \"matriarch\": {\"lock_expired\": true}}"));
+        assertExplains(3, List.of("UNKNOWN"), "works");
+    }
+
+    @Test
+    void aPrimaryThatWasReplacedInAPauseMayStillAcceptWrites() {
+        world.leader = Optional.empty();
+        unreachable("a");
+        event(900, "a", "LEADING", GUARDED);
+        event(800, "b", "LEADING", Map.of("paused", true));
         assertExplains(3, List.of("may still be a primary"), "Writes fail");
     }
 

@@ -253,6 +253,16 @@ class MemberCommandsTest {
     }
 
     @Test
+    void aStrictQueryFailsWithoutAConnection() {
+        assertEquals("Error: No connection to member x is available\n", refusal("query", "-m", "x", "--strict", "-c", "SELECT 1"));
+    }
+
+    @Test
+    void theSuperuserIsNotMixedWithOtherCredentials() {
+        assertEquals("Error: --superuser excludes --username and --password\n", refusal("query", "--superuser", "-U", "u", "-c", "SELECT 1"));
+    }
+
+    @Test
     void queryNeedsOneText() {
         assertEquals("Error: You need to specify either --command or --file\n", refusal("query"));
         FakeWorld both = new FakeWorld();

@@ -15,7 +15,7 @@ import java.util.Optional;
  * <p>An event has {@code time}, {@code member} (who saw it), {@code event} (a rule in capitals, or what an operator did in small letters),
  * {@code text} and {@code facts}, which differ by event: {@code leader}, {@code epoch}, {@code timeline}, {@code position},
  * {@code last_position} (of the former primary, as the store had it), {@code synchronous}, {@code others}, {@code votes}, {@code notes},
- * {@code renewed} (when the lock was last renewed), {@code by} and {@code from}.
+ * {@code renewed} (when the lock was last renewed), {@code guarded}, {@code paused}, {@code by} and {@code from}.
  */
 final class EventsEndpoint {
 

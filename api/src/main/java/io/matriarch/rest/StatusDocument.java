@@ -54,7 +54,7 @@ public final class StatusDocument {
         agent.put("scope", scope);
         agent.put("name", name);
         doc.put("patroni", agent);
-        program.ifPresent(own -> doc.put("matriarch", own(own, status)));
+        program.ifPresent(own -> doc.put("matriarch", own(own, status, now)));
         restart.ifPresent(r -> doc.put("scheduled_restart", r.document()));
         if (status.flatMap(s -> s.postgres().guard().trouble()).isPresent()) {
             doc.put("watchdog_failed", true);
@@ -63,7 +63,7 @@ public final class StatusDocument {
     }
 
     /** What this program says beyond Patroni's fields. */
-    private static Map<String, Object> own(String version, Optional<NodeStatus> status) {
+    private static Map<String, Object> own(String version, Optional<NodeStatus> status, Tick now) {
         Map<String, Object> own = new LinkedHashMap<>();
         own.put("version", version);
         status.map(NodeStatus::lease).ifPresent(lease -> {
@@ -76,6 +76,12 @@ public final class StatusDocument {
         }
         if (stalls.stalledRecently()) {
             own.put("stalled_recently", true);
+        }
+        if (status.filter(known -> known.lock().lock().isPresent() && !known.isLeaderAt(now)).isPresent()) {
+            own.put("lock_expired", true);
+        }
+        if (status.map(NodeStatus::postgres).filter(postgres -> postgres.mayWrite() && !postgres.alive()).isPresent()) {
+            own.put("orphaned_backends", true);
         }
         status.map(NodeStatus::postgres).filter(PostgresStatus::isRunningReplica)
                 .ifPresent(replica -> own.put("logical_slots", replica.handover().slotCopies()));

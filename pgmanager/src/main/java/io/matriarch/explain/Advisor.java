@@ -4,6 +4,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
+import io.matriarch.doctor.Remedy;
 import io.matriarch.doctor.Words;
 import io.matriarch.explain.Advice.Kind;
 import io.matriarch.explain.Assessment.Outlook;
@@ -89,8 +90,8 @@ final class Advisor {
                 member.ifPresent(this::investigate);
             }
             case UNCHECKED -> steps.add(Advice.of(Kind.RUN_DOCTOR, "matriarch doctor"));
-            case REPLAY_PAUSED -> member.ifPresent(name -> steps.add(Advice.about(Kind.RESUME_REPLAY, name,
-                    "matriarch query " + cluster + " --member " + Words.shell(name.value()) + " --command 'SELECT pg_wal_replay_resume()'", Optional.empty())));
+            case REPLAY_PAUSED -> member.ifPresent(name -> steps.add(new Advice(Kind.RESUME_REPLAY, member,
+                    Remedy.query("", seen.cluster(), name, "SELECT pg_wal_replay_resume()").command(), Optional.empty(), Optional.empty())));
             case REPLAY_BACKLOG, CLONING, REWINDING, TOO_FAR_BEHIND -> { }
         }
     }

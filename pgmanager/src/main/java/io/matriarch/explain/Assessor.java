@@ -2,7 +2,6 @@ package io.matriarch.explain;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.FailoverRequest;
-import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
@@ -14,7 +13,6 @@ import io.matriarch.explain.Assessment.Outlook;
 import io.matriarch.explain.Assessment.Situation;
 import io.matriarch.explain.Assessment.Statement;
 import io.matriarch.ha.PeerReport;
-import io.matriarch.ha.Rule;
 import io.matriarch.ha.Succession;
 import io.matriarch.ha.Tick;
 import java.time.Duration;
@@ -37,8 +35,6 @@ public final class Assessor {
     private static final Duration RECENT = Duration.ofDays(1);
     /** A switchover that stops writes for longer is an outage. */
     private static final Duration LONGEST_SWITCHOVER = Duration.ofSeconds(15);
-    /** The latest deadline of the guard in the synchronous modes, with a margin. */
-    private static final Duration LONGEST_LAPSE = Duration.ofSeconds(12);
     private static final Set<Check> STOP_WRITES = EnumSet.of(Check.DISK_DATA, Check.DATA_UNUSABLE, Check.POSTMASTER_SILENT, Check.RAFT_FSYNC,
             Check.SYNC_MISSING);
 
@@ -94,52 +90,29 @@ public final class Assessor {
         if (seen.view().members().isEmpty() && seen.holder().isEmpty()) {
             return seen.current() ? Situation.NO_MEMBERS : Situation.NOTHING_KNOWN;
         }
-        if (seen.holder().filter(this::isSilent).isPresent()) {
+        if (seen.holder().filter(seen::isSilent).isPresent()) {
             return Situation.PRIMARY_SILENT;
         }
+        FormerPrimaries former = new FormerPrimaries(seen);
         if (!seen.current()) {
-            return seen.unreachable().isEmpty() ? Situation.NO_MAJORITY : Situation.MINORITY;
+            return !seen.unreachable().isEmpty() ? Situation.MINORITY : former.mayAcceptWrites() ? Situation.UNFENCED : Situation.NO_MAJORITY;
         }
-        if (seen.holder().isPresent()) {
-            PeerReport holder = seen.reports().get(seen.holder().get());
-            if (holder != null && mayFormerLeaderRun()) {
-                return Situation.UNFENCED;
-            }
-            return holder == null ? Situation.HOLDER_UNREACHABLE : holder.running() ? Situation.PROMOTING : Situation.HOLDER_NOT_READY;
+        if (seen.holder().filter(holder -> !seen.reports().containsKey(holder)).isPresent()) {
+            return Situation.HOLDER_UNREACHABLE;
         }
-        boolean unfenced = seen.view().isPaused() || seen.survey().statuses().values().stream().anyMatch(MemberStatus::failsafe) || isLapse()
-                || isRaceHeldBack();
-        return unfenced && !seen.unreachable().isEmpty() ? Situation.UNFENCED : Situation.NO_LEADER;
-    }
-
-    /** Returns whether the members wait for a former primary that may have missed the end of a pause, or from which WAL still arrives. */
-    private boolean isRaceHeldBack() {
-        List<JournalEvent> events = seen.events().subList(seen.lastLeader().map(seen.events()::lastIndexOf).orElse(-1) + 1, seen.events().size());
-        Map<MemberName, JournalEvent> latest = new TreeMap<>();
-        events.forEach(event -> latest.put(event.member(), event));
-        return isFormerLeaderUnreachable() && (events.stream().anyMatch(event -> LeaderChanges.is(event, Rule.RACE_AWAITS_RESUME))
-                || latest.values().stream().anyMatch(event -> LeaderChanges.is(event, Rule.RACE_AWAITS_PRIMARY)));
-    }
-
-    /** Returns whether the former primary may accept writes although another member has taken the lock: in a pause, or until its standbys are cut. */
-    private boolean mayFormerLeaderRun() {
-        return isFormerLeaderUnreachable() && (seen.view().isPaused() || isRaceHeldBack() || (seen.view().sync().isPresent()
-                && LeaderChanges.outageStart(seen.events()).filter(seen.now().minus(LONGEST_LAPSE)::isBefore).isPresent()));
-    }
-
-    private boolean isFormerLeaderUnreachable() {
-        return seen.lastLeader().map(JournalEvent::member).filter(seen.unreachable()::contains).isPresent();
-    }
-
-    /** Returns whether a synchronous primary may have outlived its lock. It commits while a standby streams, until its guard kills it. */
-    private boolean isLapse() {
-        return seen.view().sync().isPresent() && seen.survey().statuses().values().stream().anyMatch(MemberStatus::isStreaming)
-                && LeaderChanges.outageStart(seen.events()).filter(seen.now().minus(LONGEST_LAPSE)::isAfter).isEmpty();
+        if (former.mayAcceptWrites()) {
+            return Situation.UNFENCED;
+        }
+        return seen.holder().map(holder -> seen.reports().get(holder).running() ? Situation.PROMOTING : Situation.HOLDER_NOT_READY)
+                .orElse(Situation.NO_LEADER);
     }
 
     private Situation ofPrimary(MemberName primary) {
         if (seen.reports().get(primary).role() != PostgresRole.PRIMARY) {
             return Situation.STANDBY_LEADER;
+        }
+        if (seen.status(primary).filter(MemberStatus::expired).isPresent()) {
+            return Situation.PRIMARY_WITHOUT_LOCK;
         }
         if (seen.status(primary).filter(status -> status.is(PostgresState.STOPPING, PostgresState.RESTARTING)).isPresent()) {
             return Situation.PRIMARY_STOPPING;
@@ -149,12 +122,6 @@ public final class Assessor {
             return Situation.PRIMARY_IMPAIRED;
         }
         return seen.survey().unchecked().containsKey(primary) ? Situation.PRIMARY_UNCHECKED : Situation.PRIMARY;
-    }
-
-    /** Returns whether a member answers without a WAL position, although it does not report that its PostgreSQL is down. */
-    private boolean isSilent(MemberName name) {
-        return seen.reports().containsKey(name) && !seen.reports().get(name).running()
-                && seen.status(name).filter(status -> status.is(PostgresState.RUNNING) || status.state().equals("unknown")).isPresent();
     }
 
     private Optional<MemberName> anyPrimary() {

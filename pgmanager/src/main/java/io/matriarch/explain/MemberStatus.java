@@ -15,10 +15,12 @@ import java.util.stream.Stream;
  * @param problem     why its PostgreSQL cannot be used
  * @param unlocked    whether its agent sees no leader lock, which includes an agent that cannot read the store
  * @param failsafe    whether it knows of a primary that runs in failsafe mode
+ * @param expired     whether the leader lock that it holds has not been renewed in time
+ * @param orphans     whether backends that may acknowledge commits have outlived its postmaster
  */
 @Internal
 public record MemberStatus(String state, Optional<String> replication, Optional<String> problem, boolean replayPaused, boolean unlocked,
-                           boolean failsafe, Optional<Work> work) {
+                           boolean failsafe, boolean expired, boolean orphans, Optional<Work> work) {
 
     /** A long operation on a replica. */
     public enum Work { CLONE, REWIND, REPLAY }
@@ -27,21 +29,22 @@ public record MemberStatus(String state, Optional<String> replication, Optional<
     public static Optional<MemberStatus> of(Map<?, ?> document) {
         return text(document, "state").map(state -> new MemberStatus(state, text(document, "replication_state"), text(document, "problem"),
                 document.get("xlog") instanceof Map<?, ?> wal && Boolean.TRUE.equals(wal.get("paused")),
-                Boolean.TRUE.equals(document.get("cluster_unlocked")), Boolean.TRUE.equals(document.get("failsafe_mode_is_active")), work(state)));
+                Boolean.TRUE.equals(document.get("cluster_unlocked")), Boolean.TRUE.equals(document.get("failsafe_mode_is_active")),
+                isSet(document, "lock_expired"), isSet(document, "orphaned_backends"), work(state)));
     }
 
     /** Returns what the member last published in the store. */
     static MemberStatus published(Member member) {
         return new MemberStatus(member.record().state(), member.record().replicationState(), text(member.record().extra(), "problem"), false, false,
-                false, work(member.record().state()));
+                false, false, false, work(member.record().state()));
     }
 
     public MemberStatus busyWith(Work operation) {
-        return new MemberStatus(state, replication, problem, replayPaused, unlocked, failsafe, Optional.of(operation));
+        return new MemberStatus(state, replication, problem, replayPaused, unlocked, failsafe, expired, orphans, Optional.of(operation));
     }
 
     MemberStatus withProblem(String error) {
-        return new MemberStatus(state, replication, Optional.of(error), replayPaused, unlocked, failsafe, work);
+        return new MemberStatus(state, replication, Optional.of(error), replayPaused, unlocked, failsafe, expired, orphans, work);
     }
 
     boolean is(PostgresState... states) {
@@ -58,5 +61,9 @@ public record MemberStatus(String state, Optional<String> replication, Optional<
 
     private static Optional<String> text(Map<?, ?> document, String field) {
         return document.get(field) instanceof String text ? Optional.of(text) : Optional.empty();
+    }
+
+    private static boolean isSet(Map<?, ?> document, String field) {
+        return document.get("matriarch") instanceof Map<?, ?> own && Boolean.TRUE.equals(own.get(field));
     }
 }

@@ -7,12 +7,12 @@ import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.Internal;
 import io.matriarch.doctor.Finding;
 import io.matriarch.ha.PeerReport;
-import io.matriarch.ha.Rule;
 import io.matriarch.ha.SlotName;
 import io.matriarch.ha.StandbyCluster;
 import java.time.Instant;
@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -60,18 +61,21 @@ public record Observations(String cluster, ClusterView view, boolean current, Ma
                 || (current && (reports.get(name).role() == PostgresRole.STANDBY_LEADER || StandbyCluster.of(view.config().document()).isPresent())));
     }
 
-    /** Returns the members whose key has expired while the cluster still keeps a replication slot for them. */
+    /** Returns the members whose key has expired while the cluster still keeps a replication slot for them, or may have returned since the view. */
     public List<MemberName> departed() {
+        return keyless(event -> hasSlot(view, event.member()) || (!current && FormerPrimaries.showsRole(event)));
+    }
+
+    /** Returns the unreachable members, and those that only the journals still name. */
+    List<MemberName> absent() {
+        return Stream.concat(unreachable().stream(), keyless(FormerPrimaries::showsRole).stream()).distinct().toList();
+    }
+
+    private List<MemberName> keyless(Predicate<JournalEvent> evidence) {
         if (survey.group().isComplete() && survey.group().voters().stream().allMatch(voter -> voter.member().isPresent())) {
             return List.of(); // a member without a key was removed on purpose
         }
-        return events.stream().map(JournalEvent::member).distinct()
-                .filter(name -> view.member(name).isEmpty() && hasSlot(view, name)).sorted().toList();
-    }
-
-    /** Returns the last event in which a member began to lead. */
-    Optional<JournalEvent> lastLeader() {
-        return events.stream().filter(event -> LeaderChanges.is(event, Rule.LEADING, Rule.LEADING_STANDBY)).reduce((first, second) -> second);
+        return events.stream().filter(evidence).map(JournalEvent::member).distinct().filter(name -> view.member(name).isEmpty()).sorted().toList();
     }
 
     /** Returns all members that did not answer, with or without a key. */
@@ -82,6 +86,12 @@ public record Observations(String cluster, ClusterView view, boolean current, Ma
     /** Returns the unreachable members that no other member reaches either. */
     List<MemberName> missing() {
         return unreachable().stream().filter(name -> survey.whoReaches(name).isEmpty()).toList();
+    }
+
+    /** Returns whether a member answers without a WAL position, although it does not report that all processes of its PostgreSQL are gone. */
+    boolean isSilent(MemberName name) {
+        return reports.containsKey(name) && !reports.get(name).running()
+                && status(name).filter(status -> status.is(PostgresState.RUNNING) || status.state().equals("unknown") || status.orphans()).isPresent();
     }
 
     Optional<MemberStatus> status(MemberName name) {

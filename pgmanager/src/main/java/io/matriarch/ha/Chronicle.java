@@ -57,6 +57,9 @@ public final class Chronicle {
         }
         boolean begins = LEADS.contains(rule) && !leads;
         leads |= begins;
+        if (begins) {
+            told.clear(); // the next outage needs its own events
+        }
         boolean weighs = !LEADS.contains(rule) && decision.effects().stream().anyMatch(Chronicle::weighs);
         boolean changes = rule != before && (weighs || TELLING.contains(rule));
         boolean demotes = demotion(seen, decision).isPresent();
@@ -123,6 +126,12 @@ public final class Chronicle {
         }
         if (Election.key(new Facts(seen, seen.memory())).isPresent()) {
             facts.put("synchronous", true);
+        }
+        if (seen.lock().lock().isPresent() && seen.postgres().guard().watch() != GuardState.Watch.NONE) {
+            facts.put("guarded", true);
+        }
+        if (decision.memory().paused()) {
+            facts.put("paused", true);
         }
         boolean free = seen.cluster().isPresent() && lock.isEmpty();
         if (free) {

@@ -63,7 +63,7 @@ final class ClusterFixture {
         replica("node2", END);
         replica("node3", END);
         follow("node1", "node2", "node3");
-        event("2026-12-21T09:30:00.000", "node1", "LEADING", "is the primary: writes are accepted", Map.of());
+        event("2026-12-21T09:30:00.000", "node1", "LEADING", "is the primary: writes are accepted", Map.of("guarded", true));
     }
 
     Node node(String name) {

@@ -1,5 +1,7 @@
 package io.matriarch.tools;
 
+import io.matriarch.config.Credentials;
+import io.matriarch.config.Secret;
 import java.math.BigDecimal;
 import java.net.SocketTimeoutException;
 import java.sql.Connection;
@@ -10,6 +12,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +40,13 @@ final class MemberSql {
         this.user = user;
         this.password = password;
         this.database = database;
+    }
+
+    /** Returns a login with configured credentials, whose TLS options take precedence over the environment. */
+    static MemberSql of(Map<String, String> environment, Credentials login, String database) {
+        Map<String, String> merged = new HashMap<>(environment);
+        VARIABLES.forEach((variable, option) -> Optional.ofNullable(login.options().get(option)).ifPresent(value -> merged.put(variable, value)));
+        return new MemberSql(merged, Optional.of(login.username()), login.password().map(Secret::reveal), Optional.of(database));
     }
 
     /** PostgreSQL did not carry a query out; the message is its code, or what went wrong. */

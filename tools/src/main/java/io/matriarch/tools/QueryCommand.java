@@ -1,10 +1,12 @@
 package io.matriarch.tools;
 
+import io.matriarch.config.ConfigException;
+import io.matriarch.config.ConfigLoader;
+import io.matriarch.config.PostgresqlConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -39,6 +41,12 @@ final class QueryCommand implements Runnable {
     @Option(names = "--password", description = "Prompt for the password.")
     private boolean password;
 
+    @Option(names = "--superuser", description = "Log in with postgresql.authentication.superuser of the agent's configuration file.")
+    private boolean superuser;
+
+    @Option(names = "--strict", description = "Exit with 1 if there is no connection or the query fails.")
+    private boolean strict;
+
     @Option(names = {"--role", "-r"}, paramLabel = "ROLE", converter = MemberRole.Converter.class,
             description = "A member of this role: leader, primary, standby-leader, replica, standby or any.")
     private Optional<MemberRole> role;
@@ -72,12 +80,25 @@ final class QueryCommand implements Runnable {
             throw new CtlError(file.isPresent() ? "--file and --command are mutually exclusive options"
                     : "You need to specify either --command or --file");
         }
+        if (superuser && (user.isPresent() || password)) {
+            throw new CtlError("--superuser excludes --username and --password");
+        }
         file.ifPresent(QueryCommand::requireReadable);
         try (CtlSession session = CtlSession.open(root, cluster)) {
             Optional<String> secret = password ? Optional.of(session.terminal().askSecret("Password")) : Optional.empty();
             String sql = command.orElseGet(() -> session.terminal().content(file.orElseThrow()));
-            MemberSql login = new MemberSql(root.context().environment(), user, secret, database);
+            MemberSql login = superuser ? asSuperuser() : new MemberSql(root.context().environment(), user, secret, database);
             repeat.runOn(() -> session.terminal().print(rows(session, login, sql).render(format, delimiter)));
+        }
+    }
+
+    private MemberSql asSuperuser() {
+        try {
+            PostgresqlConfig postgres = ConfigLoader.load(root.file(), root.context().environment()).config().postgresql();
+            return MemberSql.of(root.context().environment(), postgres.authentication().superuser(), database.orElse(postgres.tools().database()));
+        } catch (ConfigException e) {
+            throw new CtlError("--superuser needs the configuration file of an agent: " + e.problems().get(0)
+                    + ". Run the command on a database node, or use --username and --password");
         }
     }
 
@@ -96,10 +117,18 @@ final class QueryCommand implements Runnable {
                 : Optional.of(role.get() == MemberRole.REPLICA || role.get() == MemberRole.STANDBY || role.get() == MemberRole.STANDBY_LEADER);
         try {
             Optional<QueryRows> rows = address.flatMap(a -> login.ask(a, recovering, sql));
-            return rows.orElseGet(() -> QueryRows.message(stamp(), nobody()));
+            return rows.orElseGet(() -> failure(nobody()));
         } catch (MemberSql.Refused e) {
-            return QueryRows.message(stamp(), "ERROR, SQLSTATE: " + e.getMessage());
+            return failure("ERROR, SQLSTATE: " + e.getMessage());
         }
+    }
+
+    /** Returns an error as a row, as {@code patronictl} does, unless the query is strict. */
+    private QueryRows failure(String message) {
+        if (strict) {
+            throw new CtlError(message);
+        }
+        return QueryRows.message(stamp(), message);
     }
 
     private String nobody() {

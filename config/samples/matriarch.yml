@@ -96,7 +96,7 @@ postgresql:
   # NODE: where members and clients reach this server.
   connect_address: 192.0.2.11:5432
   data_dir: /var/lib/postgresql/matriarch/main
-  # Where initdb, postgres, pg_basebackup and pg_rewind are. Without it: the search path, then the usual places.
+  # The directory of initdb, postgres, pg_basebackup and pg_rewind. Default: PATH, then the standard locations.
   # bin_dir: /usr/lib/postgresql/15/bin
   pgpass: /var/lib/postgresql/.pgpass.matriarch
   authentication:
@@ -118,9 +118,9 @@ postgresql:
     logging_collector: on
   # Commands that run, one at a time, when the server's state changes. Their arguments are action, role and scope.
   # callbacks:
-  #   on_start: /etc/matriarch/tell.sh
-  #   on_stop: /etc/matriarch/tell.sh
-  #   on_role_change: /etc/matriarch/tell.sh
+  #   on_start: /etc/matriarch/notify.sh
+  #   on_stop: /etc/matriarch/notify.sh
+  #   on_role_change: /etc/matriarch/notify.sh
   # If this command fails, the member is not promoted.
   # pre_promote: /etc/matriarch/may-lead.sh
 

@@ -1,7 +1,7 @@
-# One member: the agent, and below it Debian's PostgreSQL. From the top of the sources:
+# One member: the agent, which runs Debian's PostgreSQL. From the root of the source tree:
 #   mvn -q -DskipTests package -Ppackages
 #   docker build -t matriarch -f packaging/container/Dockerfile .
-# compose.yaml beside this file starts three of them with HAProxy.
+# compose.yaml next to this file starts three of them with HAProxy.
 ARG BASE=debian:trixie-slim
 
 # docker build --target haproxy: HAProxy with the sample of the packages, which finds node1, node2 and node3 here.
@@ -13,7 +13,7 @@ CMD ["haproxy", "-W", "-f", "/etc/haproxy/haproxy.cfg"]
 
 FROM ${BASE}
 ENV LANG=C.UTF-8 PATH=/opt/matriarch/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-# The numbers of the user are fixed: the data on a volume belong to them, whichever image comes next.
+# The UID and GID are fixed, so that later images can use the data on an existing volume.
 RUN groupadd --system --gid 999 postgres \
     && useradd --system --uid 999 --gid postgres --home-dir /var/lib/postgresql --shell /bin/bash postgres \
     && mkdir -p /etc/postgresql-common/createcluster.d \
@@ -21,7 +21,7 @@ RUN groupadd --system --gid 999 postgres \
     && apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends curl postgresql && rm -rf /var/lib/apt/lists/*
 ADD packaging/target/packages/matriarch-*.tar.gz /opt/
 COPY packaging/container/matriarch.yml /etc/matriarch/
-# All that has to last lies on one volume, also for a matriarch.yml that names the places of the packages.
+# All persistent data is on one volume, even with a matriarch.yml that uses the paths of the Debian package.
 RUN cd /opt && ln -s matriarch-* matriarch && record-classes --quiet \
     && install -d -o postgres -g postgres -m 0700 /var/lib/matriarch && install -d -o postgres -g postgres /run/postgresql \
     && ln -s /var/lib/matriarch /var/lib/postgresql/matriarch \
@@ -30,7 +30,7 @@ RUN cd /opt && ln -s matriarch-* matriarch && record-classes --quiet \
 USER postgres
 VOLUME /var/lib/matriarch
 EXPOSE 2380 5432 8008
-# An engine may replace what is unhealthy, so this asks for the agent alone: a replica that is still being copied is well. Port 8008
+# An engine may replace an unhealthy container, so this checks only the agent: a replica that is being cloned is healthy. Port 8008
 # may be open on one address of the container only.
 HEALTHCHECK --start-period=1m CMD for address in 127.0.0.1 $(hostname -I); do for scheme in http https; do \
         curl -sfk -m 5 -o /dev/null "$scheme://$address:8008/liveness" && exit; done; done; exit 1

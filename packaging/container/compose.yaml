@@ -1,6 +1,6 @@
-# Three members and HAProxy on one machine. From the top of the sources, once the packages are built:
+# Three members and HAProxy on one machine. From the root of the source tree, once the packages are built:
 #   docker compose -f packaging/container/compose.yaml up --detach --build --wait
-#   psql -h localhost -p 5000 -U postgres       # the primary; port 5001 leads to the replicas
+#   psql -h localhost -p 5000 -U postgres       # the primary; port 5001 routes to the replicas
 
 x-member: &member
   image: matriarch
@@ -8,12 +8,12 @@ x-member: &member
     context: ../..
     dockerfile: packaging/container/Dockerfile
   restart: unless-stopped
-  # Names that need no name server: a failover would wait for one that does not answer.
+  # Static host names: an unresponsive DNS server would delay a failover.
   extra_hosts: &hosts
     node1: &node1 10.77.32.11
     node2: &node2 10.77.32.12
     node3: &node3 10.77.32.13
-  # A primary stops PostgreSQL in order, and another member takes over. Docker would kill it after ten seconds.
+  # A primary stops PostgreSQL cleanly, and another member takes over. Docker would kill it after ten seconds.
   stop_grace_period: 2m
   # Parallel queries may need more than Docker's 64 MB.
   shm_size: 1gb

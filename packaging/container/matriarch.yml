@@ -1,5 +1,5 @@
-# What a member in a container is told. Variables win over it, as PATRONI_SCOPE over "scope"; compose.yaml has those that every member
-# needs. A whole matriarch.yml may be mounted in its place.
+# The configuration of a member in a container. Environment variables take precedence, such as PATRONI_SCOPE over "scope"; compose.yaml
+# sets the variables that every member needs. You can mount a complete matriarch.yml instead.
 scope: main
 restapi:
   listen: 0.0.0.0:8008
@@ -15,5 +15,5 @@ bootstrap:
   dcs:
     postgresql: {use_pg_rewind: true}
   initdb: [{encoding: UTF8}, {locale: C.UTF-8}, data-checksums, {auth-local: peer}, {auth-host: scram-sha-256}]
-  # Which addresses can connect is a matter of the container's networks and published ports.
+  # The container's networks and published ports determine which addresses can connect.
   pg_hba: [host replication replicator all scram-sha-256, host all all all scram-sha-256]

@@ -387,7 +387,7 @@ static void take_lock(void) {
     for (; flock(lock, LOCK_EX | LOCK_NB) != 0; waited += 2) {
         if (waited >= LOCK_PATIENCE)
             die(EXIT_LOCKED, "another guard watches this data directory; "
-                    "if the agent does not find it, look for PrivateUsers= in its unit");
+                    "if the agent does not find it, check for PrivateUsers= in its unit");
         usleep(2000);
     }
 }
@@ -456,7 +456,7 @@ int main(int argc, char **argv) {
     if (!run || !named || !command == !postmaster) die(EXIT_USAGE, "usage: see the head of matriarch-guard.c");
     setsid();
     proc = opendir("/proc");
-    if (!proc || stat(".", &data) != 0) die(1, "/proc or the working directory");
+    if (!proc || stat(".", &data) != 0) die(1, "cannot open /proc or the working directory");
     take_lock();
     sigset_t mask, before;
     sigemptyset(&mask);
@@ -482,7 +482,7 @@ int main(int argc, char **argv) {
         char pid[16];
         snprintf(pid, sizeof pid, "%d", postmaster);
         adopted = syscall(SYS_pidfd_open, postmaster, 0);
-        if (adopted < 0 || !is_server(pid)) die(1, "there is no such server to adopt");
+        if (adopted < 0 || !is_server(pid)) die(1, "cannot adopt the process: it is not a PostgreSQL server of this data directory");
     }
     start_twin();
     if (command) start_server(command, &before);

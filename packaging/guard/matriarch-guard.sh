@@ -17,7 +17,7 @@ while [ $# -gt 0 ]; do
     case $1 in
         --version)
             for program in flock mkfifo setsid; do
-                command -v $program >/dev/null || die 1 "needs the program $program"
+                command -v $program >/dev/null || die 1 "the shell guard needs $program, which is not in PATH"
             done
             echo "matriarch-guard 1 shell"
             exit 0
@@ -194,18 +194,18 @@ order() { # verb epoch incarnation deadline anything-else
     esac
 }
 
-[ -d "$run" ] || mkdir -m 700 "$run" || die 1 "cannot make $run"
+[ -d "$run" ] || mkdir -m 700 "$run" || die 1 "cannot create $run"
 exec 9>>"$run/lock"
-flock -w 10 9 || die 4 "another guard watches this data directory; if the agent does not find it, look for PrivateUsers= in its unit"
+flock -w 10 9 || die 4 "another guard watches this data directory; if the agent does not find it, check for PrivateUsers= in its unit"
 for fifo in feed reply; do
-    [ -p "$run/$fifo" ] || mkfifo -m 600 "$run/$fifo" || die 1 "cannot make $run/$fifo"
+    [ -p "$run/$fifo" ] || mkfifo -m 600 "$run/$fifo" || die 1 "cannot create $run/$fifo"
 done
 exec 7<>"$run/feed" 8<>"$run/reply"
 trap '' TERM INT HUP QUIT USR1 USR2 PIPE ALRM
 if [ $armed = 1 ]; then wd_on || die 3 "$wd_state"; fi
 if [ -n "$adopt" ]; then
     postmaster=$adopt
-    is_server "$postmaster" || die 1 "there is no such server to adopt"
+    is_server "$postmaster" || die 1 "cannot adopt the process: it is not a PostgreSQL server of this data directory"
 fi
 exec 5<> <(:) # nothing ever comes from there: a way to wait without a program
 exec 6> >(twin)

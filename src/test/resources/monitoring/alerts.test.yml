@@ -16,7 +16,7 @@ tests:
           - exp_labels: {scope: main, severity: critical}
             exp_annotations:
               summary: "Cluster main has no primary, and writes fail"
-              description: "Why, and what to do: matriarch explain"
+              description: "For the cause and the fix, run: matriarch explain"
   - name: PostgresTwoPrimaries, both say so for longer than a scrape
     interval: 15s
     input_series:
@@ -28,8 +28,8 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, severity: critical}
             exp_annotations:
-              summary: "2 members of cluster main say that they are its primary"
-              description: "Who holds the lock: matriarch list. Stop PostgreSQL on the others."
+              summary: "2 members of cluster main report that they are the primary (split brain)"
+              description: "Find the holder of the leader lock with matriarch list, and stop PostgreSQL on the other primaries."
   - name: PostgresNobodyCouldTakeOver, the only replica is tagged nofailover
     interval: 15s
     input_series:
@@ -46,7 +46,7 @@ tests:
           - exp_labels: {scope: main, severity: critical}
             exp_annotations:
               summary: "No replica could take over if the primary of cluster main were lost now"
-              description: "What keeps each member from it: matriarch explain"
+              description: "To see what prevents each member's promotion, run: matriarch explain"
   - name: PostgresMemberDown
     interval: 15s
     input_series:
@@ -57,8 +57,8 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, severity: warning}
             exp_annotations:
-              summary: "PostgreSQL does not run on node2 of cluster main"
-              description: "Why: matriarch explain node2"
+              summary: "PostgreSQL is not running on node2 of cluster main"
+              description: "For the cause, run: matriarch explain node2"
   - name: PostgresReplicaNotStreaming, the other replica reads an archive
     interval: 15s
     input_series:
@@ -74,8 +74,8 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, severity: warning}
             exp_annotations:
-              summary: "Replica node2 of cluster main gets no log from the primary"
-              description: "Why: matriarch explain node2. To make it anew: matriarch reinit main node2"
+              summary: "Replica node2 of cluster main receives no WAL from the primary"
+              description: "For the cause, run: matriarch explain node2. To reinitialize the replica: matriarch reinit main node2"
   - name: PostgresReplicaLags
     interval: 15s
     input_series:
@@ -92,7 +92,7 @@ tests:
           - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, severity: warning}
             exp_annotations:
               summary: "Replica node2 of cluster main is 64MiB behind"
-              description: "maximum_lag_on_failover, 1 MB by default, may keep it from taking over: matriarch explain"
+              description: "maximum_lag_on_failover, 1 MB by default, may prevent its promotion. To check, run: matriarch explain"
   - name: PostgresTimelineBehind
     interval: 15s
     input_series:
@@ -104,8 +104,8 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, severity: warning}
             exp_annotations:
-              summary: "node2 of cluster main is on timeline 4, which the others have left"
-              description: "Why it does not follow: matriarch explain node2"
+              summary: "node2 of cluster main is on timeline 4, behind the other members"
+              description: "For the cause, run: matriarch explain node2"
   - name: PostgresReplayPaused
     interval: 1m
     input_series:
@@ -116,8 +116,8 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, severity: warning}
             exp_annotations:
-              summary: "The replay of node2 of cluster main has been paused for an hour"
-              description: "On that server, when nobody needs the pause: select pg_wal_replay_resume()"
+              summary: "WAL replay on node2 of cluster main has been paused for an hour"
+              description: "If the pause is no longer needed, run on that server: select pg_wal_replay_resume()"
   - name: PostgresFailover, for some minutes after it
     interval: 15s
     input_series:
@@ -129,8 +129,8 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, severity: info}
             exp_annotations:
-              summary: "Cluster main has another primary, on timeline 5"
-              description: "What happened: matriarch explain failover"
+              summary: "Cluster main has a new primary, on timeline 5"
+              description: "For the details, run: matriarch explain failover"
   - name: PostgresPauseForgotten
     interval: 1m
     input_series:
@@ -141,8 +141,8 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, severity: warning}
             exp_annotations:
-              summary: "Cluster main has been paused for an hour, and nobody takes over meanwhile"
-              description: "To end it: matriarch resume main"
+              summary: "Cluster main has been paused for an hour, so there is no automatic failover"
+              description: "To resume it, run: matriarch resume main"
   - name: PostgresRestartPending
     interval: 15m
     input_series:
@@ -153,7 +153,7 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, severity: info}
             exp_annotations:
-              summary: "node2 of cluster main has waited six hours for a restart that a changed parameter needs"
+              summary: "node2 of cluster main has had a pending restart for six hours"
               description: "matriarch restart main node2 --pending"
   - name: PostgresStoreAway, the last contact was ten seconds after the beginning
     interval: 15s
@@ -166,7 +166,7 @@ tests:
           - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, severity: critical}
             exp_annotations:
               summary: "node2 of cluster main has not reached the store for 1m 50s"
-              description: "With agents of their own: matriarch raft status. Without a majority there is no failover."
+              description: "There is no failover without a majority. With the embedded store, run: matriarch raft status"
   - name: PostgresFailsafe
     interval: 15s
     input_series:
@@ -177,8 +177,8 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, name: node1, instance: "node1:8008", job: matriarch, severity: critical}
             exp_annotations:
-              summary: "Cluster main is led without the store, and would have no failover"
-              description: "Bring the store back: matriarch raft status"
+              summary: "Cluster main is in failsafe mode because the store is unreachable, so there is no failover"
+              description: "Restore access to the store. To check it, run: matriarch raft status"
   - name: MatriarchAgentDown
     interval: 15s
     input_series:
@@ -189,7 +189,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: matriarch, instance: "node2:8008", severity: warning}
             exp_annotations:
-              summary: "The agent at node2:8008 does not answer"
+              summary: "The agent at node2:8008 does not respond"
               description: "On that machine: systemctl status matriarch; journalctl -u matriarch"
   - name: MatriarchPrimaryFenced
     interval: 15s
@@ -201,8 +201,8 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, name: node1, instance: "node1:8008", job: matriarch, rule: FENCE_NOT_RENEWED, severity: warning}
             exp_annotations:
-              summary: "node1 of cluster main ended its PostgreSQL, since its lock could not be proven (FENCE_NOT_RENEWED)"
-              description: "What happened: matriarch explain failover"
+              summary: "node1 of cluster main fenced its PostgreSQL, because it could not confirm its leader lock (FENCE_NOT_RENEWED)"
+              description: "For the details, run: matriarch explain failover"
   - name: MatriarchLoopHangs
     interval: 15s
     input_series:
@@ -213,8 +213,8 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, severity: critical}
             exp_annotations:
-              summary: "The agent of node2 in cluster main has decided nothing for 2m 16s"
-              description: "systemd restarts such an agent after a while; by hand: systemctl restart matriarch, which leaves PostgreSQL running"
+              summary: "The HA loop of node2 in cluster main has not run for 2m 16s"
+              description: "systemd restarts such an agent automatically. To restart it now and leave PostgreSQL running, run: systemctl restart matriarch"
   - name: MatriarchMachineStandsStill
     interval: 15s
     input_series:
@@ -225,8 +225,8 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, severity: warning}
             exp_annotations:
-              summary: "The machine of node2 in cluster main stood still for 4 s"
-              description: "Its lock lasts longer therefore, and so does a failover. Look for snapshots, live migrations and full processors."
+              summary: "The machine of node2 in cluster main stalled for 4 s"
+              description: "The leader lease was lengthened, so a failover takes longer. Check for VM snapshots, live migrations and saturated CPUs."
   - name: MatriarchPeerOutOfTouch
     interval: 15s
     input_series:
@@ -237,8 +237,8 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, severity: warning}
             exp_annotations:
-              summary: "The peer of node2 in cluster main is out of touch with the Raft leader"
-              description: "Which peers reach each other: matriarch raft status"
+              summary: "The Raft peer of node2 in cluster main has lost contact with the Raft leader"
+              description: "To see which peers are reachable, run: matriarch raft status"
   - name: MatriarchRouterWithoutPrimary, but not for replicas, nor in a standby cluster
     interval: 15s
     input_series:
@@ -253,8 +253,8 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, port: primary, severity: critical}
             exp_annotations:
-              summary: "The router of node2 leads no client to the primary of cluster main"
-              description: "Its log says why: journalctl -u matriarch -g router"
+              summary: "The router of node2 has no route to the primary of cluster main"
+              description: "For the cause, read the agent's log: journalctl -u matriarch -g router"
   - name: MatriarchCertificateEnds, one of thirteen days and one of a year
     interval: 15s
     input_series:
@@ -266,8 +266,8 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, of: raft, severity: warning}
             exp_annotations:
-              summary: "A certificate of node2 in cluster main ends in 12d 23h 59m 0s"
-              description: "How to renew it: docs/security.md"
+              summary: "A certificate of node2 in cluster main expires in 12d 23h 59m 0s"
+              description: "To renew it, see docs/security.md"
   - name: MatriarchFinding
     interval: 15s
     input_series:
@@ -279,7 +279,7 @@ tests:
           - exp_labels: {scope: main, id: disk-data, severity: critical}
             exp_annotations:
               summary: "The doctor has found disk-data in cluster main"
-              description: "What it means, and what to type: matriarch doctor"
+              description: "For the details and the fix, run: matriarch doctor"
   - name: a cluster in which all is well
     interval: 1m
     input_series:

@@ -60,7 +60,7 @@ class AgentSettingsTest {
         assertEquals(List.of(file + ":11: unknown key watchdgo, did you mean watchdog?"),
                 warningsOf(LivingConfig.class, settings::reload));
         Files.writeString(file, YAML.replace("scope", "Scope"));
-        assertEquals(List.of("The configuration was not reloaded, the former one stays in force: " + file
+        assertEquals(List.of("The configuration was not reloaded, the former one stays in effect: " + file
                 + ": scope: missing; required: the name of the PostgreSQL cluster, without a slash\n" + file
                 + ":1: unknown key Scope, did you mean scope?"), warningsOf(LivingConfig.class, settings::reload));
     }

@@ -250,8 +250,8 @@ class ElectionTest {
 
     @Test
     void aForcedFailoverNamesWhatIsLost() {
-        assertEquals(List.of(Decision.Note.warning("manual failover: promoted without the votes that tell of every commit; commits"
-                + " that only [b, c] have are lost")), forced(10).vote(A, 1, 5000).decision().notes());
+        assertEquals(List.of(Decision.Note.warning("manual failover: promoted without the votes that would cover every commit; commits that only [b,"
+                + " c] have are lost")), forced(10).vote(A, 1, 5000).decision().notes());
         assertEquals(List.of(Decision.Note.warning("manual failover: promoted without all that c has; commits that only [b, c] have"
                 + " are lost")), forced(20).vote(A, 1, 5000).vote(C, 1, 5001).decision().notes());
     }

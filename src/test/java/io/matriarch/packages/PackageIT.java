@@ -63,7 +63,7 @@ class PackageIT {
 
             String installed = system.succeed(INSTALL);
             assertTrue(installed.contains("/strangers (/var/lib/postgresql/"), installed);
-            assertTrue(installed.endsWith("Then type: systemctl enable --now matriarch"), installed);
+            assertTrue(installed.endsWith("Then run: systemctl enable --now matriarch"), installed);
             assertEquals("", system.run(AGENT).output());
             assertTrue(system.succeed("pg_lsclusters").matches("(?s).*strangers +5499 +online.*"));
             assertEquals("700 postgres\n700 postgres\n600 postgres", system.succeed(
@@ -87,7 +87,7 @@ class PackageIT {
             system.succeed("mkdir /usr/lib/matriarch/0.9-unused");
             String upgraded = system.succeed("TMPDIR=/nowhere dpkg -i /run/packages/matriarch_1.1_*.deb");
             assertTrue(upgraded.contains("1.1 runs after its next start"), upgraded);
-            assertTrue(upgraded.endsWith("Then type: systemctl restart matriarch"), upgraded);
+            assertTrue(upgraded.endsWith("Then run: systemctl restart matriarch"), upgraded);
             assertEquals(agent, system.succeed(AGENT));
             assertEquals(postmaster, system.succeed("head -n 1 /var/lib/postgresql/matriarch/main/postmaster.pid"));
             assertEquals(CONFIGURATION.strip(), system.succeed("cat /etc/matriarch/matriarch.yml"));

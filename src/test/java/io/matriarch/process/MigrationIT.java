@@ -238,7 +238,7 @@ class MigrationIT {
     @Order(1)
     void thePlanFindsNothingBad() throws Exception {
         String out = migrate("plan", "");
-        assertTrue(out.contains("of-a-colleague") && out.contains("The cluster can be moved."), out);
+        assertTrue(out.contains("of-a-colleague") && out.contains("The cluster can be migrated."), out);
         assertEquals("3", PatroniPrograms.ctl(oldFile(primary), "list", "-f", "json").split("\"Member\"", -1).length - 1 + "");
     }
 
@@ -249,8 +249,8 @@ class MigrationIT {
         String first = migrate("run", SEALED);
         assertTrue(first.contains(primary.name() + ": stopping Patroni"), first);
         String second = migrate("run", "");
-        assertTrue(second.contains("A migration is under way; resuming it."), second);
-        assertTrue(second.contains("Equal in both stores, byte for byte: ") && second.contains("initialize, of-a-colleague"), second);
+        assertTrue(second.contains("A migration is in progress; resuming it."), second);
+        assertTrue(second.contains("Identical in both stores: ") && second.contains("initialize, of-a-colleague"), second);
         assertTrue(second.contains("Done. Cluster management is resumed."), second);
         assertNobodyNoticed();
         assertEquals(0, writer.alone(), "commits that waited for no standby");
@@ -286,7 +286,7 @@ class MigrationIT {
     void theWayBackKeepsTheNewerValues() throws Exception {
         Matriarch.run("-c", primary.site().configFile().toString(), "edit-config", "--force", "-q", "-s", "maximum_lag_on_failover=2097152");
         String first = migrate("rollback", primary.name() + ": starting Patroni");
-        assertTrue(first.contains("Equal in both stores"), first);
+        assertTrue(first.contains("Identical in both stores"), first);
         String second = migrate("rollback", "");
         assertTrue(second.contains("Done. Cluster management is resumed."), second);
         assertNobodyNoticed();

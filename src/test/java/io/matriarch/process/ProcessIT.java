@@ -119,7 +119,7 @@ class ProcessIT {
 
         first.edit(text -> text.replace("\npostgresql:\n", "\npostgresql:\n  pg_ctl_timeout: soon\n").replace("7MB", "8MB"));
         first.hangUp();
-        first.awaitWords("The configuration was not reloaded, the former one stays in force: ");
+        first.awaitWords("The configuration was not reloaded, the former one stays in effect: ");
         first.awaitWords("postgresql.pg_ctl_timeout: 'soon' is not valid");
         assertEquals(List.of("7MB"), PatientSql.run(first.node().sql(), "show work_mem"));
     }

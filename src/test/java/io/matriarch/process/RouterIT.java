@@ -192,7 +192,7 @@ class RouterIT {
             assertEquals("done", answer(open, "begin"));
             assertEquals(List.of(), crowd.during(() -> assertTrue(type("restart", LocalCluster.SCOPE, former.name(), "--force").contains("Success"))).errors());
             assertFalse(open.isValid(30), "a transaction that outlasts the drain");
-            assertTrue(former.rest().get("/events").orElseThrow().text().contains("the drain of 2000 ms is over; open transactions that fail: 1"));
+            assertTrue(former.rest().get("/events").orElseThrow().text().contains("the drain reached its limit of 2 s; open transactions that fail: 1"));
             ClientsBench.awaitWhole(cluster);
             assertEquals(List.of(), crowd.during(() -> {
                 former.terminate();

@@ -53,7 +53,7 @@ class WitnessIT {
             await("No local configuration items changed.");
             Files.writeString(file, settings + "NONSENSE}\n");
             hangUp(witness);
-            await("The configuration was not reloaded, the former one stays in force: " + file + ":3: log.level");
+            await("The configuration was not reloaded, the former one stays in effect: " + file + ":3: log.level");
             Files.writeString(file, settings + "DEBUG}\n");
             hangUp(witness);
             await("Reloaded the configuration.");

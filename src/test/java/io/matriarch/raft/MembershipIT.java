@@ -140,7 +140,7 @@ class MembershipIT {
             assertEquals(12, busy + made, reports.toString());
             assertTrue(made > 0 && busy > 0, reports.toString());
             assertTrue(reports.stream().filter(ChangeReport::isRefused).allMatch(r -> r.refusal()
-                    .startsWith("another change of the group is under way: expect 127.0.0.1:19")), reports.toString());
+                    .startsWith("another change of the group is in progress: expect 127.0.0.1:19")), reports.toString());
             TestPeers.await("they are expected", () -> leader.status().peers().size() == 3 + made);
             assertEquals(3, voters(leader));
             assertEquals(Refusal.UNKNOWN_PEER, change(leader, new GroupChange.Remove(nobody)).kind());

@@ -251,7 +251,7 @@ class RestServerTest {
         };
         start(open());
         Answer answer = send("POST", "/restart", "", "");
-        assertEquals("500 internal error, see the log of this agent", answer.brief());
+        assertEquals("500 internal error, see this agent's log", answer.brief());
         assertEquals("text/html", answer.header("Content-Type"));
     }
 

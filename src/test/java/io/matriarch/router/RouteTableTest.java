@@ -61,7 +61,7 @@ class RouteTableTest {
         assertEquals(to("a"), after(0).primary());
         says("c", lead(11, "b"), false);
         says("a", lead(10, "a"), true);
-        assertEquals("wait: b leads, and takes no writes", after(0).primary().toString());
+        assertEquals("wait: b leads, and accepts no writes", after(0).primary().toString());
         assertEquals(to("c"), after(0).replicas());
         says("b", lead(11, "b"), true);
         assertEquals(to("b"), after(0).primary());

@@ -164,7 +164,7 @@ class TlsIdentityIT {
             identity.look();
             identity.look();
             assertEquals(1, log.all().size(), log.all()::toString);
-            assertTrue(log.all().get(0).startsWith("WARN here: the new certificates cannot be used, the former ones stay in force: "
+            assertTrue(log.all().get(0).startsWith("WARN here: the new certificates cannot be used, the former ones stay in effect: "
                     + files.key()), log.all()::toString);
             assertEquals(before, serial(identity));
             String alias = identity.keys().chooseEngineServerAlias("EC", null, null);

@@ -25,7 +25,7 @@ class AbsentVotersTest {
 
     @Test
     void aMachineThatWasReplacedIsStillCounted() {
-        assertEquals(Optional.of("The Raft group counts 10.0.0.14:2380 among its 4 voters, unreachable for more than a minute; no other may fail."
+        assertEquals(Optional.of("The Raft group still has 10.0.0.14:2380 among its 4 voters, unreachable for more than a minute; no other may fail."
                 + " If another machine has replaced it: matriarch raft remove 10.0.0.14:2380"),
                 AbsentVoters.sentence(group(4, Role.UNREACHABLE, Duration.ofHours(2))));
     }

@@ -153,7 +153,7 @@ class DoctorCommandTest {
 
                 Not examined:
                   b, disks: no answer within 2500 ms
-                  c: its agent is of a version that has no doctor
+                  c: its agent's version has no doctor
                 """), world.out());
     }
 }

@@ -15,14 +15,14 @@ class ManualPageTest {
     void everyPageHasExitCodes() {
         ManualPage.withSubcommands(root).forEach(command -> assertTrue(new ManualPage(command).text().contains(".SH EXIT STATUS\n.TP\n.B 0\n"),
                 command.getCommandSpec().qualifiedName()));
-        assertTrue(page("list").contains(".B 2\nWrong usage."));
+        assertTrue(page("list").contains(".B 2\nUsage error."));
     }
 
     @Test
     void theCodesOfACommandWinOverThoseOfAll() {
         String explain = page("explain");
         assertTrue(explain.contains(".B 2\nthere is no primary"), explain);
-        assertFalse(explain.contains("Wrong usage."), explain);
+        assertFalse(explain.contains("Usage error."), explain);
     }
 
     private String page(String command) {

@@ -90,7 +90,7 @@ class RaftCommandsTest {
         assertEquals(1, world.run("yes\n", "raft", "force-new-cluster"));
         assertTrue(world.out().contains("Given up: b:1,c:1. Move the raft.data_dir of each aside before it starts again"), world.out());
         assertEquals(1, world.run("", "raft", "force-new-cluster", "--confirm", "yes"));
-        assertTrue(world.err().contains("--confirm has to be: " + words), world.err());
+        assertTrue(world.err().contains("--confirm must be: " + words), world.err());
         assertEquals(List.of("let go", "let go"), world.requests);
         assertEquals(0, world.run("", "raft", "force-new-cluster", "--confirm", words));
         assertEquals(0, world.run(words + "\n", "raft", "force-new-cluster"));

@@ -20,14 +20,14 @@ final class ConsoleEndpoints {
     Reply get(Request request) {
         String name = name(request);
         return reply(console.flatMap(shown -> shown.get(name, request.query().parameters()))
-                .orElseGet(() -> new Console.Answer(404, JsonText.write(Map.of("error", "there is nothing at " + request.path())))));
+                .orElseGet(() -> new Console.Answer(404, JsonText.write(Map.of("error", request.path() + " was not found")))));
     }
 
     Reply post(Request request) throws Refusal {
         Map<String, Object> fields = request.body().required();
         Console.Operator operator = new Console.Operator(request.authorization().orElse(""), (method, path, json) -> send(request, method, path, json));
         return reply(console.flatMap(shown -> shown.post(name(request), fields, operator))
-                .orElseGet(() -> new Console.Answer(404, JsonText.write(Map.of("error", "there is nothing to send to " + request.path())))));
+                .orElseGet(() -> new Console.Answer(404, JsonText.write(Map.of("error", request.path() + " does not accept POST requests")))));
     }
 
     private Console.Answer send(Request from, String method, String path, String json) {

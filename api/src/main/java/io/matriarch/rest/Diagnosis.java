@@ -50,8 +50,8 @@ public record Diagnosis(List<Finding> findings, int examined, Map<String, String
                 members.put(name, found);
                 found.unknown().forEach((group, why) -> unexamined.put(name + ", " + group, why));
             } else {
-                unexamined.put(name.value(), answer != null ? "its agent is of a version that has no doctor"
-                        : reports.containsKey(name) ? "it was too slow to answer" : "it does not answer");
+                unexamined.put(name.value(), answer != null ? "its agent's version has no doctor"
+                        : reports.containsKey(name) ? "it did not respond in time" : "it does not answer");
             }
         });
         return new Diagnosis(Examination.of(new ClusterFacts(cluster, view, reports, members, now)), members.size(), unexamined);
@@ -60,7 +60,7 @@ public record Diagnosis(List<Finding> findings, int examined, Map<String, String
     /** Of a cluster whose store does not answer, and with it nobody who could lead. */
     public static Diagnosis withoutStore(String why) {
         return new Diagnosis(List.of(new Finding(Check.QUORUM_MARGIN, Severity.CRITICAL, Optional.empty(),
-                "Too few peers answer, and without a majority no member can lead or take over: " + why + ".",
+                "Too few Raft peers respond, and without a majority no member can lead or take over: " + why + ".",
                 Remedy.run("On each machine of the cluster", "systemctl start matriarch"))),
                 0, Map.of());
     }

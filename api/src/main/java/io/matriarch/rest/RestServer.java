@@ -132,7 +132,7 @@ public final class RestServer implements AutoCloseable {
             open(fresh);
             LOG.info("the REST API listens on {} now", fresh.listen());
         } catch (Exception e) {
-            LOG.error("the new settings of restapi cannot be used, the former ones stay in force: {}", e.getMessage());
+            LOG.error("the new settings of restapi cannot be used, the former ones stay in effect: {}", e.getMessage());
             reopen(former);
         }
     }
@@ -165,7 +165,7 @@ public final class RestServer implements AutoCloseable {
         try {
             old.connector.stop();
         } catch (Exception e) {
-            LOG.warn("a listener of the REST API did not stop properly: {}", e.toString());
+            LOG.warn("a listener of the REST API did not stop cleanly: {}", e.toString());
         }
         jetty.removeConnector(old.connector);
     }
@@ -312,7 +312,7 @@ public final class RestServer implements AutoCloseable {
             return CompletableFuture.supplyAsync(() -> guarded(request, endpoint), request.isAmongMembers() ? members : slow);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.completedFuture(
-                    Reply.text(503, "too many requests are being worked on, try again later"));
+                    Reply.text(503, "too many requests are in progress, try again later"));
         }
     }
 
@@ -323,7 +323,7 @@ public final class RestServer implements AutoCloseable {
             return e.reply();
         } catch (RuntimeException e) {
             LOG.warn("{} /{} failed", request.method(), request.segment(), e);
-            return Reply.text(500, "internal error, see the log of this agent");
+            return Reply.text(500, "internal error, see this agent's log");
         }
     }
 

@@ -82,7 +82,7 @@ public final class MemberPolls implements AutoCloseable {
     private synchronized Optional<String> hear(String api, RouteReport report, Choice way) {
         scope = scope.or(() -> Optional.of(report.scope()));
         if (!scope.orElseThrow().equals(report.scope())) {
-            return Optional.of("it is of the cluster " + report.scope() + ", not " + scope.orElseThrow());
+            return Optional.of("it belongs to cluster " + report.scope() + ", not " + scope.orElseThrow());
         }
         config.members().forEach(this::follow);
         report.members().values().forEach(this::follow);
@@ -162,7 +162,7 @@ public final class MemberPolls implements AutoCloseable {
         private Optional<String> ask() {
             try {
                 Optional<RouteReport> report = RouteReport.parse(calls.get(URI.create(api), path(), PATIENCE));
-                return report.isPresent() ? take(report.get()) : Optional.of("its agent is starting, or of a version without GET /route");
+                return report.isPresent() ? take(report.get()) : Optional.of("its agent is starting, or its version has no GET /route");
             } catch (IOException | RuntimeException e) {
                 return Optional.of(Objects.requireNonNullElse(e.getMessage(), e.toString()));
             }

@@ -89,7 +89,8 @@ public final class RouteTable {
             return Choice.none(name + " leads, and its REST API does not answer this router");
         }
         RouteReport.Server server = leader.report.server();
-        return server.primary() ? leader.way : Choice.none(name + (server.drain().isPresent() ? " is about to stop or to restart" : " leads, and takes no writes"));
+        return server.primary() ? leader.way : Choice.none(name
+                + (server.drain().isPresent() ? " is about to stop or to restart" : " leads, and accepts no writes"));
     }
 
     private static Choice replicas(List<Heard> fit) {

@@ -31,7 +31,7 @@ final class ServerPath {
         try {
             Optional<HostPort> named = report.server().connUrl().flatMap(url -> address(url, POSTGRES_PORT));
             if (named.isEmpty()) {
-                return Choice.none(name + " does not say where its PostgreSQL is");
+                return Choice.none(name + " does not publish the address of its PostgreSQL");
             }
             Optional<InetAddress> host = Stream.of(InetAddress.getAllByName(named.get().host()))
                     .filter(address -> !address.isLoopbackAddress() && !address.isAnyLocalAddress()).findFirst();

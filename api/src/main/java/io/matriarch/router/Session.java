@@ -177,7 +177,7 @@ final class Session {
             } else if (server.getLocalAddress().equals(target.address())) { // a port of this machine that nobody listens on can connect to itself
                 failed("Connection refused");
             } else if (!((InetSocketAddress) server.getLocalAddress()).getAddress().equals(target.source())) {
-                failed("this machine goes there from another address than the one that was compared with pg_hba.conf");
+                failed("this machine connects from a different address than the one that was checked against pg_hba.conf");
             } else {
                 ends = new DeadConnections.Ends((InetSocketAddress) server.getLocalAddress(), target.address());
                 enter(State.RELAYING);
@@ -195,7 +195,7 @@ final class Session {
     private void failed(String why) {
         failures++;
         leaveServer();
-        hold(target.member() + " takes no connection: " + why, RETRY);
+        hold(target.member() + " accepts no connection: " + why, RETRY);
     }
 
     private Duration patience() {
@@ -206,7 +206,7 @@ final class Session {
         if (patience().compareTo(Duration.ZERO) <= 0) {
             refuse(Refusal.HOLD, "no server within router.hold: " + why);
         } else if (state != State.WAITING && router.counts().waiting(port) >= router.config().limits().waiting()) {
-            refuse(Refusal.MAX_WAITING, "router.max_waiting connections wait already: " + why);
+            refuse(Refusal.MAX_WAITING, "router.max_waiting connections are already waiting: " + why);
         } else {
             enter(State.WAITING);
             cancelTimer = worker.after(nextTry, this::retry);

@@ -79,7 +79,7 @@ final class Worker {
             @Override
             public void channelUnregistered(SelectableChannel channel, Throwable cause) {
                 if (cause instanceof IOException) {
-                    LOG.debug("a connection has ended: {}", cause.getMessage());
+                    LOG.debug("a connection was closed: {}", cause.getMessage());
                 } else if (cause != null) {
                     LOG.error("Unexpected exception raised, please report it as a BUG", cause);
                 }
@@ -112,7 +112,7 @@ final class Worker {
         try {
             socket.close();
         } catch (IOException e) {
-            LOG.debug("a socket did not close in order: {}", e.getMessage());
+            LOG.debug("a socket did not close cleanly: {}", e.getMessage());
         }
     }
 }

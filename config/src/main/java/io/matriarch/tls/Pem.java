@@ -1,5 +1,6 @@
 package io.matriarch.tls;
 
+import io.matriarch.config.HumanUnits;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -216,7 +217,7 @@ final class Pem {
     private static List<Block> blocks(Path file, int most) throws TlsException {
         try {
             if (Files.size(file) > most) {
-                throw new TlsException(file + ": too large, at most " + most + " bytes");
+                throw new TlsException(file + ": the file is larger than the limit of " + HumanUnits.size(most));
             }
             Matcher matcher = BLOCK.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
             List<Block> blocks = new ArrayList<>();

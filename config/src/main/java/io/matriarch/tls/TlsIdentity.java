@@ -155,7 +155,7 @@ public final class TlsIdentity implements AutoCloseable {
             // files are written one after the other: what does not fit together now may do so in a moment
             if (settled && !complained) {
                 complained = true;
-                LOG.warn("{}: the new certificates cannot be used, the former ones stay in force: {}", name, e.getMessage());
+                LOG.warn("{}: the new certificates cannot be used, the former ones stay in effect: {}", name, e.getMessage());
             } else if (!settled) {
                 complained = false;
             }

@@ -50,7 +50,7 @@ final class AgentLog {
             }
             return true;
         } catch (StartupException e) {
-            LoggerFactory.getLogger(AgentLog.class).error("The previous log settings stay in force: {}", e.getMessage());
+            LoggerFactory.getLogger(AgentLog.class).error("The previous log settings stay in effect: {}", e.getMessage());
             return false;
         }
     }

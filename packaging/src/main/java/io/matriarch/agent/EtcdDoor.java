@@ -51,10 +51,10 @@ final class EtcdDoor implements AutoCloseable {
             return Optional.of(new EtcdDoor(adapter, tls));
         } catch (IOException e) {
             tls.ifPresent(TlsIdentity::close);
-            LOG.warn("There is no etcd adapter: {}. Give etcd_adapter.listen another port, or write etcd_adapter: off",
+            LOG.warn("The etcd adapter is not started: {}. Give etcd_adapter.listen another port, or write etcd_adapter: off",
                     e.getMessage());
         } catch (TlsException e) {
-            LOG.warn("There is no etcd adapter: {}. TLS is configured, so the port is not opened without it", e.getMessage());
+            LOG.warn("The etcd adapter is not started: {}. TLS is configured, so the port is not opened without it", e.getMessage());
         }
         return Optional.empty();
     }

@@ -49,7 +49,7 @@ final class LivingConfig<T> {
         try {
             read = reader.read();
         } catch (ConfigException e) {
-            LOG.error("The configuration was not reloaded, the former one stays in force: {}", e.getMessage());
+            LOG.error("The configuration was not reloaded, the former one stays in effect: {}", e.getMessage());
             return;
         }
         LogConfig wanted = section.apply(read);

@@ -252,7 +252,7 @@ final class Election {
         others.remove(f.me());
         return prepare(f, Optional.of(key)).map(d -> new Decision(Rule.FORCED_PROMOTION, d.reason(), d.effects(), d.memory(), d.next(),
                 List.of(Note.warning("manual failover: promoted without " + better.map(name -> "all that " + name + " has")
-                        .orElse("the votes that tell of every commit") + "; commits that only " + others + " have are lost"))));
+                        .orElse("the votes that would cover every commit") + "; commits that only " + others + " have are lost"))));
     }
 
     private static boolean mayLead(Facts f, MemberName name) {

@@ -5,6 +5,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Tags;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.ha.Decision.Note;
 import io.matriarch.ha.HaMemory.Asked;
 import io.matriarch.ha.HaMemory.Move;
@@ -141,7 +142,7 @@ final class Switchover {
                     f.memory().with(m -> m.upkeep.replayWait = Optional.of(wait)));
         }
         return !request.isSwitchover() ? stop(f, request, action, wait.candidate()) : clear(f, request, Note.warning("switchover is not possible: "
-                + wait.candidate() + " has " + (wait.backlog() >> 20) + " MB of WAL to replay, and the backlog has not shrunk for "
+                + wait.candidate() + " has " + HumanUnits.size(wait.backlog()) + " of WAL to replay, and the backlog has not shrunk for "
                 + CandidateReplay.STALLED.toSeconds() + " s. Check whether its replay is paused or delayed, or use a failover and wait for the replay"));
     }
 

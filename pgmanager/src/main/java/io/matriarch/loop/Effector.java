@@ -93,7 +93,7 @@ final class Effector {
         }
         return onLock(effect, seen).or(() -> onPostgres(effect, seen)).or(() -> onSync(effect, seen))
                 .or(() -> onKeys(effect, seen))
-                .orElseThrow(() -> new IllegalStateException("nobody performs " + effect)).failure();
+                .orElseThrow(() -> new IllegalStateException("no component performs " + effect)).failure();
     }
 
     private Optional<Outcome> onLock(Effect effect, Observation seen) {
@@ -197,7 +197,7 @@ final class Effector {
                 postgres.applySettings(config(seen)); // for the start, which says itself when they cannot be written
             }
             return Optional.of(Outcome.of(postgres.begin(e.operation(), ports.ticker().now(), permit(e.operation())),
-                    "another operation is under way"));
+                    "another operation is in progress"));
         }
         if (effect instanceof Effect.CancelOperation) {
             postgres.cancel(CANCEL);

@@ -151,7 +151,7 @@ public final class HttpPeerProbe implements PeerProbe {
         try {
             threads.execute(question);
         } catch (RejectedExecutionException e) {
-            LOG.debug("too many questions under way for another one", e);
+            LOG.debug("too many requests are in progress", e);
             otherwise.run();
         }
     }

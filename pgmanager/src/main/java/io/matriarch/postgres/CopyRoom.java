@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.HumanUnits;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +15,6 @@ import org.slf4j.LoggerFactory;
 final class CopyRoom {
 
     private static final Logger LOG = LoggerFactory.getLogger(CopyRoom.class);
-    private static final long MEGABYTE = 1024 * 1024;
 
     private CopyRoom() {
     }
@@ -42,8 +42,8 @@ final class CopyRoom {
     }
 
     static Optional<String> obstacle(DataDirectory dataDirectory, long needed, long free) {
-        return free > needed ? Optional.empty() : Optional.of("a base backup next to the current data needs " + needed / MEGABYTE + " MB, and "
-                + free / MEGABYTE + " MB are free: free some space, or stop the agent and remove " + dataDirectory.path()
+        return free > needed ? Optional.empty() : Optional.of("a base backup next to the current data needs " + HumanUnits.size(needed)
+                + ", but only " + HumanUnits.size(free) + " are free: free some space, or stop the agent and remove " + dataDirectory.path()
                 + " or an earlier data directory with the suffix .aside-N");
     }
 

@@ -126,7 +126,7 @@ final class DataDirectory {
     }
 
     void markFounding() throws IOException {
-        DurableFiles.write(foundingMark(), "the founding of this data directory was begun\n", false);
+        DurableFiles.write(foundingMark(), "the bootstrap of this data directory was begun\n", false);
     }
 
     void unmarkFounding() throws IOException {

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.OpenTransaction;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.ha.DrainProgress;
 import io.matriarch.ha.DrainProgress.Session;
 import io.matriarch.ha.Drained;
@@ -46,7 +47,8 @@ final class Drain {
             long began = System.nanoTime();
             boolean complete = awaitSessions(work, limit, flag);
             List<OpenTransaction> open = clients.transactions();
-            String outcome = (complete ? "sessions drained in " + since(began).toMillis() + " ms" : "the drain of " + limit.toMillis() + " ms is over")
+            String outcome = (complete ? "sessions drained in " + HumanUnits.duration(since(began)) : "the drain reached its limit of "
+                    + HumanUnits.duration(limit))
                     + (open.isEmpty() ? "" : "; open transactions that fail: " + open.size() + ": " + OpenTransaction.describe(open));
             ended.set(new Drained(new Tick(System.nanoTime()), outcome, open.size()));
             LOG.info(outcome);

@@ -5,6 +5,7 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.config.BootstrapConfig;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.CustomMethod;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.config.RoleOptions;
 import io.matriarch.config.Secret;
@@ -140,7 +141,7 @@ final class Founding {
     private void start(Work work) throws OperationFailedException {
         Duration patience = Duration.ofSeconds(settings().tools().pgCtlTimeoutSeconds());
         if (!starter.startPrimary(work, patience)) {
-            throw new OperationFailedException("PostgreSQL was not ready within " + patience.toSeconds() + " s");
+            throw new OperationFailedException("PostgreSQL was not ready within " + HumanUnits.duration(patience));
         }
     }
 

@@ -69,7 +69,7 @@ final class GuardPlace {
             return Files.isWritable(usual.getParent()) ? usual.resolveSibling(usual.getFileName() + number)
                     : MEMORY.resolve("matriarch-guard" + number);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot tell where the guard of " + real + " is to be", e);
+            throw new UncheckedIOException("cannot determine the guard's directory for " + real, e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.ha.LogicalSlot;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.SlotState;
@@ -144,7 +145,7 @@ final class Heartbeat implements AutoCloseable {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof SQLException cause ? cause : new SQLException(e.getCause());
         } catch (TimeoutException e) {
-            throw new SQLException("no answer within " + patience.toMillis() + " ms", e);
+            throw new SQLException("no answer within " + HumanUnits.duration(patience), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SQLException("interrupted", e);
@@ -281,7 +282,7 @@ final class Heartbeat implements AutoCloseable {
         try {
             return new WalSegments(dataDir, segmentBytes).newestTimeline(recorded);
         } catch (IOException e) {
-            LOG.warn("cannot tell the newest timeline in {}: {}", dataDir, e.toString());
+            LOG.warn("cannot determine the newest timeline in {}: {}", dataDir, e.toString());
             return recorded;
         }
     }

@@ -151,7 +151,7 @@ final class PortCheck {
             return programs.run("postgres", List.of("--describe-config"), Map.of(), TO_DESCRIBE).output().lines().map(line -> line.split("\t"))
                     .filter(fields -> fields[0].equals(SOCKETS) && fields.length > DEFAULT).map(fields -> fields[DEFAULT]).findFirst().orElse("");
         } catch (OperationFailedException e) {
-            LOG.debug("the server does not tell where its sockets are", e);
+            LOG.debug("the server does not report its socket directories", e);
             return "";
         }
     }

@@ -99,7 +99,7 @@ public final class PostgresFactFinder {
         String replication = "";
         String replicationState = "";
         try (Connection connection = server.connectForReplication()) {
-            replication = connection.isClosed() ? "the session ended at once" : "";
+            replication = connection.isClosed() ? "the session was closed immediately" : "";
         } catch (SQLException e) {
             replication = refusal(e);
             replicationState = state(replication, e);

@@ -63,7 +63,7 @@ final class PostmasterProbe implements AutoCloseable {
             channel.shutdownOutput();
             channel.read(ByteBuffer.allocate(1));
         } catch (IOException | UnresolvedAddressException e) {
-            LOG.debug("the test connection to {} has ended", address, e);
+            LOG.debug("the test connection to {} was closed", address, e);
         }
     }
 

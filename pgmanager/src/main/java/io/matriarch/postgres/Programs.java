@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.HumanUnits;
 import io.matriarch.ha.TaskProgress;
 import java.io.IOException;
 import java.io.InputStream;
@@ -148,7 +149,7 @@ final class Programs {
         Drain err = Drain.of(process.getErrorStream(), name, errors);
         try {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new OperationFailedException(name + " did not exit within " + timeout.toSeconds() + " s");
+                throw new OperationFailedException(name + " did not exit within " + HumanUnits.duration(timeout));
             }
             out.thread.join(1000);
             err.thread.join(1000);

@@ -45,7 +45,7 @@ final class ReceiverEnd {
         // What the startup process asked for before it was told, it has asked for by now. The postmaster serves it before
         // it sleeps again.
         while (ProcessTable.progress(postmaster).filter(ProcessTable.Progress::sleeps).isEmpty()) {
-            pause(deadline, "the postmaster does not come to rest");
+            pause(deadline, "the postmaster does not become idle");
             endReceivers();
         }
         for (int clean = 0; clean < CLEAN_SCANS; clean = endReceivers() ? clean + 1 : 0) {

@@ -41,7 +41,7 @@ final class RecoverySync {
         try {
             return isLittleWaiting(Files.readString(Path.of("/proc/meminfo"))) ? Optional.of("--" + PARAMETER + "=syncfs") : Optional.empty();
         } catch (IOException e) {
-            LOG.debug("it is not known how much waits to be written", e);
+            LOG.debug("the amount of unwritten data is unknown", e);
             return Optional.empty();
         }
     }

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
+import io.matriarch.config.HumanUnits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -85,7 +86,8 @@ final class SlotWal {
         }
         long free = Files.getFileStore(wal).getUsableSpace();
         if (bytes > free / 2) {
-            throw new IOException("that is " + (bytes >> 20) + " MB, and " + wal + " has " + (free >> 20) + " MB left, of which half stays free");
+            throw new IOException("that is " + HumanUnits.size(bytes) + ", but " + wal + " has only " + HumanUnits.size(free)
+                    + " of free space, half of which must stay free");
         }
         return missing;
     }

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.config.HumanUnits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;
@@ -117,7 +118,7 @@ final class Starter {
             files.writeForRecovery(settings.get(), controlled, recovery.orElse(Map.of()));
             server.launch(work, arguments(controlled), true);
             if (!server.awaitReady(work, timeout)) {
-                throw new OperationFailedException("PostgreSQL was not ready within " + timeout.toMillis() + " ms: " + server.lastWords());
+                throw new OperationFailedException("PostgreSQL was not ready within " + HumanUnits.duration(timeout) + ": " + server.lastWords());
             }
             while (isInRecovery()) {
                 work.pause(Duration.ofMillis(200));
@@ -193,7 +194,7 @@ final class Starter {
                     before = stage;
                     moved = System.nanoTime();
                 } else if (System.nanoTime() - moved > timeout.toNanos()) {
-                    throw new OperationFailedException("the promotion has made no progress for " + timeout.toMillis() + " ms");
+                    throw new OperationFailedException("the promotion has made no progress for " + HumanUnits.duration(timeout));
                 } else if (System.nanoTime() - resolved > CONFLICT_POLL.toNanos()) {
                     RecoveryConflicts.resolve(sql, server);
                     resolved = System.nanoTime();
@@ -248,7 +249,7 @@ final class Starter {
     /** As {@code pg_ctl promote} does, and without the time that a connection takes. A server that is no replica takes no notice. */
     private void requestPromotion(Work work) throws OperationFailedException, IOException {
         ProcessTable.Identity postmaster = server.postmaster()
-                .orElseThrow(() -> new OperationFailedException("PostgreSQL does not run; there is nothing to promote"));
+                .orElseThrow(() -> new OperationFailedException("PostgreSQL is not running; there is nothing to promote"));
         work.askPermit();
         Files.write(dataDirectory.path().resolve("promote"), new byte[0]);
         server.signal(postmaster, "USR1");

@@ -65,7 +65,7 @@ final class Administration {
         }
         String wanted = order.change().describe();
         if (!underWay.compareAndSet("", wanted)) {
-            return CompletableFuture.completedFuture(plan.refuse(Refusal.BUSY, "another change of the group is under way: "
+            return CompletableFuture.completedFuture(plan.refuse(Refusal.BUSY, "another change of the group is in progress: "
                     + underWay.get() + ". Changes are made one at a time; try again when it is done"));
         }
         return onItsOwnThread(order.change(), plan);

@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.HumanUnits;
 import io.matriarch.dcs.Background;
 import java.io.IOException;
 import java.time.Duration;
@@ -139,16 +140,16 @@ final class Lookout implements AutoCloseable {
         if (now == level) {
             return;
         }
-        String left = space.usable() / 1024 + " KiB are left on the disk of " + directory.root();
+        String left = "the disk of " + directory.root() + " has " + HumanUnits.size(space.usable()) + " of free space";
         switch (now) {
             case ENOUGH -> LOG.info("Raft: {}, which is enough.", left);
-            case LOW -> LOG.warn("Raft: {}. With less than {} KiB this peer stops.", left, DiskSpace.LEAST / 1024);
+            case LOW -> LOG.warn("Raft: {}. With less than {} this peer stops.", left, HumanUnits.size(DiskSpace.LEAST));
             case EXHAUSTED -> LOG.error("Raft: {}. This peer stops until there is space again.", left);
         }
         trouble = switch (now) {
             case ENOUGH -> "";
             case LOW -> "the disk is nearly full: " + left;
-            case EXHAUSTED -> "stopped since the disk is full: " + left + "; it resumes automatically when space is available";
+            case EXHAUSTED -> "stopped because the disk is full: " + left + "; it resumes automatically when space is available";
         };
         level = now;
     }

@@ -1,6 +1,7 @@
 package io.matriarch.raft;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.dcs.Background;
 import java.io.IOException;
 import java.time.Duration;
@@ -74,7 +75,7 @@ final class Membership {
             return forward(applicant);
         }
         if (!busy.compareAndSet(false, true)) {
-            return CompletableFuture.completedFuture("another change of the group is under way");
+            return CompletableFuture.completedFuture("another change of the group is in progress");
         }
         try {
             return CompletableFuture.supplyAsync(() -> {
@@ -178,7 +179,7 @@ final class Membership {
     private Optional<String> remove(RaftPeer old) throws IOException {
         long silent = silentMillis(old);
         if (silent < SILENT_MILLIS) {
-            return Optional.of("the previous peer at this address answered " + silent + " ms ago");
+            return Optional.of("the previous peer at this address answered " + HumanUnits.duration(Duration.ofMillis(silent)) + " ago");
         }
         Roster current = server.roster();
         Roster rest = current.without(old);

@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.HumanUnits;
 import java.io.ByteArrayInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -179,9 +180,9 @@ final class PeerDirectory implements AutoCloseable {
     private static void requireSpace(Path root) throws IOException, RaftStartException {
         long usable = Files.getFileStore(root).getUsableSpace();
         if (usable < DiskSpace.LEAST) {
-            throw new RaftStartException("The disk of the Raft data directory " + root + " is full: " + usable / 1024
-                    + " KiB are left, and at least " + DiskSpace.LEAST / 1024
-                    + " KiB are needed. Free some space, or move the whole directory to another disk and change raft.data_dir.");
+            throw new RaftStartException("The disk of the Raft data directory " + root + " is full: it has " + HumanUnits.size(usable)
+                    + " of free space, but needs at least " + HumanUnits.size(DiskSpace.LEAST)
+                    + ". Free some space, or move the whole directory to another disk and change raft.data_dir.");
         }
     }
 

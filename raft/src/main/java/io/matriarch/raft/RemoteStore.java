@@ -174,8 +174,8 @@ public final class RemoteStore implements ReplicatedStore {
                 continue;
             }
             last = links.to(peer).call(Rpc.CHANGE, message, Administration.patience(planOnly)).thenApply(ChangeReport::decode)
-                    .exceptionally(e -> ChangeReport.refused(ChangeReport.Refusal.FAILED, "the answer of " + peer
-                            + " did not come (" + RemoteTarget.why(e) + "); look with 'raft members' at what the group is now"))
+                    .exceptionally(e -> ChangeReport.refused(ChangeReport.Refusal.FAILED, peer + " did not respond (" + RemoteTarget.why(e)
+                            + "); run 'raft members' to see the current membership"))
                     .join();
             if (last.kind() != ChangeReport.Refusal.NO_LEADER) {
                 return last;

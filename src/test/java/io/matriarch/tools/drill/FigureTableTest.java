@@ -10,10 +10,10 @@ class FigureTableTest {
     @Test
     void aDrillWithTheValuesToReach() {
         assertEquals("""
-                                                                measured     to reach          rows acknowledged  primary after
+                                                                measured       target          rows acknowledged  primary after
                   cold start: writable, all replicas streaming     6.8 s     <= 8.0 s      ok                     node2
-                  planned switchover: no write for                412 ms    <= 700 ms      ok                812  node1
-                  node killed: no write for                     3,100 ms  <= 3,000 ms  MISSED               2345  node3
+                  planned switchover: write outage                412 ms    <= 700 ms      ok                812  node1
+                  node killed: write outage                     3,100 ms  <= 3,000 ms  MISSED               2345  node3
                 """, FigureTable.drill(List.of(
                 new Measurement(Figure.COLD_START, 6.8, 0, "node2"),
                 new Measurement(Figure.SWITCHOVER, 0.412, 812, "node1"),
@@ -23,8 +23,8 @@ class FigureTableTest {
     @Test
     void roundsShowMedianAndMaximumAndJudgeTheMaximum() {
         assertEquals("""
-                                                     median  maximum    to reach          measured
-                  planned switchover: no write for   300 ms   800 ms   <= 700 ms  MISSED  3 times
+                                                     median  maximum      target          measured
+                  planned switchover: write outage   300 ms   800 ms   <= 700 ms  MISSED  3 times
                   memory of one agent, idle         110 MiB  110 MiB  <= 130 MiB      ok  1 time
                 """, FigureTable.rounds(List.of(
                 new Measurement(Figure.SWITCHOVER, 0.3, 1, "a"), new Measurement(Figure.AGENT_MEMORY, 110, 0, "a"),

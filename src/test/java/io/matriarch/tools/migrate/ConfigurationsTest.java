@@ -50,7 +50,7 @@ class ConfigurationsTest {
         List<Check> found = compare(OLD, NEW);
         assertEquals(List.of(), of(Check.Verdict.BAD, found));
         assertEquals(6, of(Check.Verdict.OK, found).size());
-        assertTrue(of(Check.Verdict.NOTICE, found).get(0).startsWith("listens at port 2379, as etcd does"));
+        assertTrue(of(Check.Verdict.NOTICE, found).get(0).startsWith("listens on port 2379, as etcd does"));
     }
 
     @Test

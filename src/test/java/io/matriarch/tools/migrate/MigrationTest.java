@@ -46,8 +46,8 @@ class MigrationTest {
     void aWholeRunMovesEverything() {
         world.run();
         assertMoved(world);
-        assertTrue(world.said.stream().anyMatch(line -> line.startsWith("Equal in both stores, byte for byte: config, history, initialize, status, sync")
-                || line.startsWith("Equal in both stores")), () -> world.said.toString());
+        assertTrue(world.said.stream().anyMatch(line -> line.startsWith("Identical in both stores: config, history, initialize, status, sync")
+                || line.startsWith("Identical in both stores")), () -> world.said.toString());
     }
 
     @Test
@@ -137,9 +137,9 @@ class MigrationTest {
     }
 
     @ParameterizedTest(name = "{0} = {1}: {2}")
-    @CsvSource(quoteCharacter = '`', value = {"old, failover, {\"member\":\"b\"}, switchover or failover is waiting",
+    @CsvSource(quoteCharacter = '`', value = {"old, failover, {\"member\":\"b\"}, switchover or failover is pending",
         "old, initialize, 7002, more than one", "old, config, 5, missing or unreadable", "fresh, initialize, 7001, is not empty",
-        "old, sync, `{\"leader\":\"c\",\"sync_standby\":\"b\"}`, who does not lead", "old, 0/config, {}, Citus"})
+        "old, sync, `{\"leader\":\"c\",\"sync_standby\":\"b\"}`, which is not the leader", "old, 0/config, {}, Citus"})
     void whatIsNotRightIsFoundBefore(String store, String key, String value, String text) {
         world.set(store.equals("old") ? world.old : world.fresh, key, value);
         assertTrue(world.migration().plan().stream().anyMatch(c -> c.verdict() == Check.Verdict.BAD && c.text().contains(text)),
@@ -162,6 +162,6 @@ class MigrationTest {
         world.life = 30;
         assertThrows(MigrationWorld.Killed.class, () -> world.migration().rollback());
         world.life = Integer.MAX_VALUE;
-        assertTrue(assertThrows(MigrationException.class, world::run).getMessage().contains("a rollback is under way"));
+        assertTrue(assertThrows(MigrationException.class, world::run).getMessage().contains("a rollback is in progress"));
     }
 }

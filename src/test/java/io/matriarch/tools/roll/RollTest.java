@@ -76,8 +76,8 @@ class RollTest {
         assertEquals("""
                 Would be done: roll restart of b, c, a
                 c leads afterwards. No writes for about 0.5 s. No commit is lost.
-                  1. restart PostgreSQL of b
-                  2. restart PostgreSQL of c
+                  1. restart PostgreSQL on b
+                  2. restart PostgreSQL on c
                   3. switch over from a to c; a restarts as a replica
                 """, plan(RESTART));
         assertEquals("restart b, restart c, a to c", run(RESTART));
@@ -104,7 +104,7 @@ class RollTest {
     void aStandbyClusterHasNoPrimaryToLowerALimitOn() {
         cluster.config.put("standby_cluster", Map.of("host", "elsewhere"));
         cluster.pending("max_connections", "100", "50", "a", "b", "c");
-        assertHas("3. switch over from a to b\n  4. restart PostgreSQL of a", plan(RESTART));
+        assertHas("3. switch over from a to b\n  4. restart PostgreSQL on a", plan(RESTART));
         assertEquals("restart b, restart c, a to b, restart a", run(RESTART));
     }
 
@@ -113,13 +113,13 @@ class RollTest {
         cluster.nodes.get("c").tags.put("nofailover", true);
         assertHas("While b is down, no member could take over.", plan(POSTGRES));
         assertEquals("command c, restart c, command b, restart b, a to b, command a, restart a", run(POSTGRES));
-        assertHas("nothing, since no member runs a version before 17.6", plan(POSTGRES));
+        assertHas("nothing, because no member runs a version before 17.6", plan(POSTGRES));
     }
 
     @Test
     void theSuccessorIsTheSynchronousStandbyOfThatMoment() {
         cluster.config.putAll(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
-        assertHas("to the synchronous standby of that moment", plan(ALL));
+        assertHas("to the synchronous standby at that time", plan(ALL));
         assertEquals("restart c, restart b, a to c", run(ALL));
     }
 
@@ -137,8 +137,8 @@ class RollTest {
     void refusesAnUnhealthyCluster() {
         assertRefused(ALL, "the cluster is paused", c -> c.config.put("pause", true));
         assertRefused(ALL, "the cluster has no leader", c -> c.leader = "gone");
-        assertRefused(ALL, "PostgreSQL of c is not running (stopped)", c -> c.nodes.get("c").status.put("state", "stopped"));
-        assertRefused(ALL, "c does not stream", c -> c.nodes.get("c").status.put("timeline", 1));
+        assertRefused(ALL, "PostgreSQL on c is not running (stopped)", c -> c.nodes.get("c").status.put("state", "stopped"));
+        assertRefused(ALL, "c is not streaming", c -> c.nodes.get("c").status.put("timeline", 1));
         assertRefused(ALL, "c is 144", c -> c.nodes.get("c").status.put("xlog", Map.of("received_location", FakeCluster.END, "replayed_location", 0)));
         assertRefused(ALL, "a switchover is scheduled", c -> c.keys.put("failover", "{\"leader\":\"a\",\"scheduled_at\":\"2030-01-01T00:00:00+00:00\"}"));
         assertRefused(ALL, "a restart of b is scheduled", c -> c.nodes.get("b").status.put("scheduled_restart", Map.of()));
@@ -148,7 +148,7 @@ class RollTest {
 
     @Test
     void theLeaderSpeaksForAReplicaWithoutAReplicationState() {
-        assertRefused(ALL, "c does not stream", c -> c.nodes.get("c").status.put("replication_state", null));
+        assertRefused(ALL, "c is not streaming", c -> c.nodes.get("c").status.put("replication_state", null));
         cluster.nodes.get("a").status.put("replication", List.of(Map.of("application_name", "c", "state", "streaming")));
         assertHas("Would be done", plan(ALL));
     }
@@ -215,7 +215,7 @@ class RollTest {
     void installsAgainWhereTheOldVersionCameBack() {
         Consumer<String> good = cluster.command;
         cluster.command = name -> { };
-        assertStops(POSTGRES, "b is back with PostgreSQL 17.5, and --pg-version asks for 17.6");
+        assertStops(POSTGRES, "b is back with PostgreSQL 17.5, but --pg-version asks for 17.6");
         cluster.command = good;
         assertHas("command b, restart b, command b, restart b, command c", run(POSTGRES));
     }
@@ -228,7 +228,7 @@ class RollTest {
         assertEquals(List.of("restart b"), cluster.steps);
         cluster.nodes.get("b").awayUntil = 0;
         cluster.nodes.get("b").status.putAll(Map.of("state", "stopped", "postmaster_start_time", ""));
-        assertEquals("Would be refused: PostgreSQL of b is not running (stopped)", plan(ALL), "b does not count as done");
+        assertEquals("Would be refused: PostgreSQL on b is not running (stopped)", plan(ALL), "b does not count as done");
     }
 
     @Test

@@ -13,7 +13,7 @@ public record Lsn(long value) implements Comparable<Lsn> {
     public static Lsn parse(String text) {
         int slash = text.indexOf('/');
         if (slash < 0) {
-            throw new IllegalArgumentException("not a log position: " + text);
+            throw new IllegalArgumentException("not a WAL position: " + text);
         }
         return new Lsn((Long.parseLong(text.substring(0, slash), 16) << 32)
                 | Long.parseLong(text.substring(slash + 1), 16));

@@ -13,6 +13,7 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.StoredKey;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.dcs.ReplicatedStore.Consistency;
 import io.matriarch.dcs.ReplicatedStore.Outcome;
 import io.matriarch.store.Bytes;
@@ -399,7 +400,7 @@ public final class StoreDcs implements Dcs {
         try {
             return future.get(timeout.plus(SLACK).toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException late) {
-            return new Outcome.Unknown("no answer within " + timeout.toMillis() + " ms");
+            return new Outcome.Unknown("no answer within " + HumanUnits.duration(timeout));
         } catch (ExecutionException failed) {
             return new Outcome.Unknown(String.valueOf(failed.getCause()));
         } catch (InterruptedException interrupted) {

@@ -32,7 +32,7 @@ public final class AbsentVoters {
         }
         long more = voters.stream().filter(p -> p.role() != Role.UNREACHABLE).count() - voters.size() / 2 - 1;
         String removal = absent.stream().map(address -> "matriarch raft remove " + address).collect(Collectors.joining("; "));
-        return Optional.of("The Raft group counts " + String.join(", ", absent) + " among its " + voters.size()
+        return Optional.of("The Raft group still has " + String.join(", ", absent) + " among its " + voters.size()
                 + " voters, unreachable for more than a minute; " + (more > 0 ? more + " more may fail" : "no other may fail")
                 + ". If another machine has replaced it: " + removal);
     }

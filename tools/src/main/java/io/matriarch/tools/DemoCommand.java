@@ -79,7 +79,7 @@ final class DemoCommand implements Callable<Integer> {
             cluster.awaitSettled(AGENTS, Duration.ofSeconds(60));
             narrator.text(members(cluster));
             doors(cluster, narrator);
-            narrator.chapter("Drill, under a writer that commits one row after the other");
+            narrator.chapter("Drill, while a client commits one row at a time");
             writer.prepare(cluster.awaitPrimary(Duration.ofSeconds(30)));
             writer.start();
             measured.add(drill.switchover());

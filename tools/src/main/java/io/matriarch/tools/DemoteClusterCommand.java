@@ -23,7 +23,7 @@ final class DemoteClusterCommand implements Callable<Integer> {
     @Option(names = "--host", paramLabel = "HOST", description = "Host of the remote primary; separate several hosts with commas.")
     private Optional<String> host;
 
-    @Option(names = "--port", paramLabel = "PORT", description = "Its port.")
+    @Option(names = "--port", paramLabel = "PORT", description = "Port of the remote primary.")
     private Optional<Integer> port;
 
     @Option(names = "--restore-command", paramLabel = "COMMAND", description = "Command that restores WAL from an archive.")
@@ -32,7 +32,7 @@ final class DemoteClusterCommand implements Callable<Integer> {
     @Option(names = "--primary-slot-name", paramLabel = "NAME", description = "Replication slot to use on the remote primary.")
     private Optional<String> slot;
 
-    @Option(names = "--force", description = "Do not ask.")
+    @Option(names = "--force", description = "Do not prompt.")
     private boolean force;
 
     @ArgGroup(exclusive = false)

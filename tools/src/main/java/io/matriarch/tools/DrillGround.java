@@ -49,7 +49,7 @@ final class DrillGround implements AutoCloseable {
     static DrillGround prepare(Narrator narrator, Optional<Path> dir, Optional<Path> binDir) {
         PostgresPrograms programs = binDir.isPresent()
                 ? PostgresPrograms.at(binDir.get().toAbsolutePath()).orElseThrow(() -> new DrillException(
-                "there is no PostgreSQL 13 or newer in " + binDir.get()))
+                "PostgreSQL 13 or newer was not found in " + binDir.get()))
                 : new PostgresInstall(narrator::say).find();
         narrator.say("PostgreSQL " + programs.version() + " from " + programs.binDir());
         ServerAccount account = ServerAccount.choose();
@@ -132,7 +132,7 @@ final class DrillGround implements AutoCloseable {
                 Path dir = Files.createDirectories(wanted.get().toAbsolutePath().normalize());
                 try (Stream<Path> content = Files.list(dir)) {
                     if (content.findAny().isPresent()) {
-                        throw new DrillException(dir + " is not empty; give another --dir");
+                        throw new DrillException(dir + " is not empty; name another directory with --dir");
                     }
                 }
                 account.own(dir);

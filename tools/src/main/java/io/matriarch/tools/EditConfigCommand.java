@@ -44,7 +44,7 @@ final class EditConfigCommand implements Callable<Integer> {
     @Option(names = "--replace", paramLabel = "FILE", description = "Replace the whole configuration with a YAML file, - for standard input.")
     private Optional<String> replace;
 
-    @Option(names = "--force", description = "Do not ask.")
+    @Option(names = "--force", description = "Do not prompt.")
     private boolean force;
 
     @Mixin

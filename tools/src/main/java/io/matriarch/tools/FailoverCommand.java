@@ -21,7 +21,7 @@ final class FailoverCommand implements Callable<Integer> {
     @Option(names = "--candidate", paramLabel = "NAME", description = "The member to become primary.")
     private Optional<String> candidate;
 
-    @Option(names = "--force", description = "Do not ask.")
+    @Option(names = "--force", description = "Do not prompt.")
     private boolean force;
 
     @Mixin

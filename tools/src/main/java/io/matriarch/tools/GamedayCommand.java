@@ -37,7 +37,7 @@ final class GamedayCommand implements Callable<Integer> {
     private int rounds;
 
     @Option(names = "--mode", paramLabel = "MODE", defaultValue = "QUORUM",
-            description = "How the cluster replicates: async, sync or quorum (synchronous_mode off, on, quorum), or any (PostgreSQL's own setting); quorum by default.")
+            description = "The replication mode: async, sync or quorum (synchronous_mode off, on, quorum), or any (PostgreSQL's own setting); quorum by default.")
     private Replication mode;
 
     @Option(names = "--raft-leader-kills", paramLabel = "N", defaultValue = "0",
@@ -45,10 +45,10 @@ final class GamedayCommand implements Callable<Integer> {
     private int raftLeaderKills;
 
     @Option(names = "--haproxy", paramLabel = "N", defaultValue = "0",
-            description = "After the rounds: how many switchovers a client sees through HAProxy, with this distribution's haproxy.cfg, on one more cluster; 0 by default.")
+            description = "After the rounds: how many switchovers to measure through HAProxy, with the shipped haproxy.cfg, on an additional cluster; 0 by default.")
     private int haproxy;
 
-    @Option(names = "--netns", description = {"Put every agent into a network namespace of its own and also lose nodes by",
+    @Option(names = "--netns", description = {"Run every agent in its own network namespace, and also partition nodes by",
         "dropping their packets. Needs root, iproute2 and nftables."})
     private boolean namespaces;
 
@@ -77,7 +77,7 @@ final class GamedayCommand implements Callable<Integer> {
     public Integer call() {
         if (rounds < (haproxy + raftLeaderKills > 0 ? 0 : 1) || rounds > 1000 || idleSeconds < 0 || idleSeconds > 3600 || raftLeaderKills < 0 || raftLeaderKills > 10_000 || haproxy < 0 || haproxy > 10_000 || settleSeconds < 0
                 || settleSeconds > 36_000) {
-            throw new UsageError("--rounds is 1 to 1000, --idle 0 to 3600, --settle 0 to 36000 seconds, --raft-leader-kills and --haproxy 0 to 10000.");
+            throw new UsageError("--rounds must be 1 to 1000, --idle 0 to 3600, --settle 0 to 36000 seconds, --raft-leader-kills and --haproxy 0 to 10000.");
         }
         Narrator narrator = new Narrator(root.context().terminal());
         narrator.say("Matriarch gameday: " + (rounds == 0 ? "" : counted() + ", each on ") + "a new cluster of " + AGENTS
@@ -114,7 +114,7 @@ final class GamedayCommand implements Callable<Integer> {
         narrator.chapter("Result" + (rounds == 0 ? "" : " of " + counted()) + ", replication " + mode);
         narrator.text(FigureTable.rounds(measured));
         narrator.say("  rows acknowledged " + tallies.stream().mapToLong(Tally::acknowledged).sum() + ", lost rows " + lost
-                + "; of clients that stayed with a frozen primary " + late);
+                + "; lost by clients that stayed connected to a frozen primary " + late);
         boolean kept = !mode.losesNothing() || lost == 0 && late == 0;
         return kept && FigureTable.isReached(measured) ? 0 : 1;
     }

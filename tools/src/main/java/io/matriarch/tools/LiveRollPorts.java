@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DrainTime;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.raft.RemoteStore;
 import io.matriarch.rest.PlanGround;
 import io.matriarch.tools.roll.RollException;
@@ -106,7 +107,8 @@ final class LiveRollPorts implements RollPorts {
             Process process = shell.start();
             if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS)) {
                 Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList().forEach(ProcessHandle::destroy);
-                throw new RollException("the --command for " + member.name() + " took more than " + timeout.toSeconds() + " s (--timeout), and got SIGTERM");
+                throw new RollException("the --command for " + member.name() + " took more than " + HumanUnits.duration(timeout)
+                        + " (--timeout), and got SIGTERM");
             }
             return process.exitValue();
         } catch (IOException e) {

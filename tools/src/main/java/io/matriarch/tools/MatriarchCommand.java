@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "matriarch", description = "High availability for PostgreSQL with embedded consensus.",
         synopsisSubcommandLabel = "COMMAND", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} list", exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:Success.", "1:Failure, or a prompt was not confirmed.", "2:Wrong usage."})
+        exitCodeList = {"0:Success.", "1:Failure, or a prompt was not confirmed.", "2:Usage error."})
 public final class MatriarchCommand implements Runnable {
 
     private static final Map<String, Function<MatriarchCommand, Object>> COMMANDS = commands();

@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
     "changes. Then on one host:",
     "  matriarch -c NEW migrate plan --from OLD      checks; changes nothing",
     "  matriarch -c NEW migrate run --from OLD       migrates, or resumes",
-    "  matriarch -c NEW migrate rollback --from OLD  reverts, even after the end",
+    "  matriarch -c NEW migrate rollback --from OLD  reverts, even when complete",
     "",
     "'run' pauses the cluster and copies the keys. Then for each member, the primary",
     "first: Patroni is stopped, then the waiting peer, and the agent is started on",
@@ -94,7 +94,7 @@ final class MigrateCommand implements Runnable {
                         "$1 is the name of the member, $2 its host. Example: ssh $2 systemctl stop patroni"})
         private Optional<String> stop = Optional.empty();
 
-        @Option(names = "--start-command", paramLabel = "CMD", description = {"Run by sh to start the other agent there. Example for 'run':",
+        @Option(names = "--start-command", paramLabel = "CMD", description = {"Run by sh to start the replacement on that host. Example for 'run':",
             "ssh $2 systemctl start matriarch"})
         private Optional<String> start = Optional.empty();
 
@@ -109,7 +109,8 @@ final class MigrateCommand implements Runnable {
             List<Check> all = session.checks();
             all.forEach(check -> root.context().terminal().line(check.line()));
             long bad = all.stream().filter(check -> check.verdict() == Check.Verdict.BAD).count();
-            root.context().terminal().line(bad == 0 ? "The cluster can be moved." : "Not yet: " + bad + " of " + all.size() + " checks failed.");
+            root.context().terminal().line(bad == 0 ? "The cluster can be migrated." : "The cluster cannot be migrated yet: " + bad + " of " + all.size()
+                    + " checks failed.");
             return bad == 0 ? 0 : 1;
         });
     }

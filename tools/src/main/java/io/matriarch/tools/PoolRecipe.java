@@ -55,7 +55,7 @@ enum PoolRecipe {
                             + " Give all routers the same port");
                 }
                 if (!router.host().matches("[\\w.:%-]+")) {
-                    throw new CtlError("the router's host " + literal(router.host()) + " is no address or host name. Correct the member's configuration");
+                    throw new CtlError("the router's host " + literal(router.host()) + " is not an address or host name. Correct the member's configuration");
                 }
             }
             if (tls.rootCertificate().filter(file -> !file.equals(file.strip()) || file.chars().anyMatch(Character::isISOControl)).isPresent()) {

@@ -18,7 +18,7 @@ final class PromoteClusterCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
 
-    @Option(names = "--force", description = "Do not ask.")
+    @Option(names = "--force", description = "Do not prompt.")
     private boolean force;
 
     @ArgGroup(exclusive = false)

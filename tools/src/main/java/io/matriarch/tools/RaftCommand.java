@@ -100,7 +100,7 @@ final class RaftCommand implements Runnable {
             sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME}")
     void snapshot(@Mixin HelpOption snapshotHelp,
-                  @Parameters(paramLabel = "ADDRESS", arity = "0..*", description = "Which; by default all.")
+                  @Parameters(paramLabel = "ADDRESS", arity = "0..*", description = "The peers; by default all.")
                   List<String> addresses) {
         CtlContext context = root.context();
         List<HostPort> of = addresses == null || addresses.isEmpty() ? context.group().ask(root.config()).peers().stream()
@@ -129,7 +129,7 @@ final class RaftCommand implements Runnable {
             terminal.line("PostgreSQL's data directories are not touched.");
             if (!confirmed.orElseGet(() -> terminal.ask("Type: " + words + "\n", "no")).equals(words)) {
                 if (confirmed.isPresent()) {
-                    throw new CtlError("--confirm has to be: " + words);
+                    throw new CtlError("--confirm must be: " + words);
                 }
                 throw new AbortedError();
             }

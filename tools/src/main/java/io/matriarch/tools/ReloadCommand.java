@@ -28,7 +28,7 @@ final class ReloadCommand implements Runnable {
             description = "Only members of this role: leader, primary, standby-leader, replica, standby or any.")
     private MemberRole role;
 
-    @Option(names = "--force", description = "Do not ask.")
+    @Option(names = "--force", description = "Do not prompt.")
     private boolean force;
 
     @Mixin

@@ -62,7 +62,7 @@ final class RestartCommand implements Callable<Integer> {
     @Option(names = "--timeout", paramLabel = "TIME", description = "Give up, and fail over if necessary, if the start takes longer than this.")
     private Optional<String> timeout;
 
-    @Option(names = "--force", description = "Do not ask.")
+    @Option(names = "--force", description = "Do not prompt.")
     private boolean force;
 
     @Mixin

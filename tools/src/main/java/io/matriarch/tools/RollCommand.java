@@ -62,7 +62,7 @@ final class RollCommand implements Runnable {
 
         private Duration timeout() {
             return Duration.ofSeconds(UnitText.parse(timeout, "s").stream().filter(seconds -> seconds > 0).findFirst().orElseThrow(() ->
-                    new UsageError("Invalid value for '--timeout': '" + timeout + "' is not a time of a second or more, such as 90 or 15min.")));
+                    new UsageError("Invalid value for '--timeout': '" + timeout + "' is not a duration of one second or more, such as 90 or 15min.")));
         }
     }
 
@@ -73,7 +73,7 @@ final class RollCommand implements Runnable {
 
     @Command(name = "restart", description = "Restart PostgreSQL on members with a pending restart.", sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME} --plan")
-    int restart(@Option(names = "--all", description = "Also members without a pending restart.") boolean all, @Mixin RollOptions options) {
+    int restart(@Option(names = "--all", description = "Also restart members without a pending restart.") boolean all, @Mixin RollOptions options) {
         return roll(new RollOrder(RollOrder.Kind.RESTART, all, false, 0, options.timeout()), Optional.empty(), options);
     }
 
@@ -95,12 +95,12 @@ final class RollCommand implements Runnable {
         return roll(new RollOrder(RollOrder.Kind.REBOOT, false, false, 0, options.timeout()), Optional.of(command), options);
     }
 
-    @Command(name = "cancel", description = "Forget an unfinished roll. No member is changed.", sortOptions = false,
+    @Command(name = "cancel", description = "Discard an unfinished roll. No member is changed.", sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME}")
     int cancel(@Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME") Optional<String> cluster, @Mixin HelpOption cancelHelp) {
         try (CtlSession session = CtlSession.open(root, cluster); RollStore store = store(session)) {
             lock(session, store, "cancel");
-            session.terminal().line(store.forget() ? "Success: the unfinished roll is forgotten" : "No roll is unfinished");
+            session.terminal().line(store.forget() ? "Success: the unfinished roll was discarded" : "There is no unfinished roll");
             return 0;
         } catch (RollException e) {
             throw new CtlError(e.getMessage());

@@ -27,7 +27,7 @@ final class SwitchoverCommand implements Callable<Integer> {
     @Option(names = "--scheduled", paramLabel = "TIME", description = "When, for example 2026-11-20T04:00; or now.")
     private Optional<String> scheduled;
 
-    @Option(names = "--force", description = "Do not ask.")
+    @Option(names = "--force", description = "Do not prompt.")
     private boolean force;
 
     @Mixin

@@ -46,7 +46,7 @@ final class TlsCommand implements Runnable {
               @Option(names = "--dir", required = true, paramLabel = "DIR", description = "A new or empty directory; it gets mode 0700.")
               Path directory,
               @Option(names = "--node", paramLabel = "NAME=ADDRESS[,ADDRESS]",
-                      description = "A node with the hosts or addresses it is reached at; may be repeated. Default: the peers of the"
+                      description = "A node and the host names or addresses at which it is reached; may be repeated. Default: the peers of the"
                               + " configuration file, each under the name of its host.")
               List<String> nodes,
               @Option(names = "--days", defaultValue = "365",
@@ -74,7 +74,7 @@ final class TlsCommand implements Runnable {
             footer = "%nExample: ${COMMAND-FULL-NAME} --dir certificates --node node4=10.0.0.14")
     void issue(@Mixin HelpOption issueHelp,
                @Option(names = "--dir", required = true, paramLabel = "DIR", description = "The directory that tls init created.") Path directory,
-               @Option(names = "--node", paramLabel = "NAME=ADDRESS[,ADDRESS]", description = "As with tls init.") List<String> nodes,
+               @Option(names = "--node", paramLabel = "NAME=ADDRESS[,ADDRESS]", description = "A node, as for tls init.") List<String> nodes,
                @Option(names = "--user", paramLabel = "NAME", description = "A user of the store: the common name of the certificate.")
                List<String> users,
                @Option(names = "--days", defaultValue = "365", description = "Validity of the certificates. Default: 365.") int days) {

@@ -34,9 +34,8 @@ public record AgentLaunch(List<String> command) {
     public static AgentLaunch find(ServerAccount account, Path dir, Consumer<String> narration) {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         if (!account.canRead(java)) {
-            throw new DrillException("the user " + account.dropTo().orElse("") + " may not run Java at " + java
-                    + "; install a JDK for everyone (Debian: apt-get install openjdk-17-jre-headless) or run this as an"
-                    + " ordinary user");
+            throw new DrillException("the user " + account.dropTo().orElse("") + " cannot run Java at " + java
+                    + "; install a JDK for all users (Debian: apt-get install openjdk-17-jre-headless) or run this as an ordinary user");
         }
         Optional<Path> home = Optional.ofNullable(System.getProperty("matriarch.home")).map(Path::of)
                 .filter(h -> Files.isExecutable(launcherOf(h)));
@@ -46,7 +45,7 @@ public record AgentLaunch(List<String> command) {
         if (account.canRead(home.get().resolve("lib"))) {
             return launcher(launcherOf(home.get()));
         }
-        narration.accept("That user may not read " + home.get() + ", so it gets a copy of Matriarch");
+        narration.accept("That user cannot read " + home.get() + ", so Matriarch is copied to a directory that it can read");
         return launcher(launcherOf(copy(home.get(), dir.resolve("program"), account)));
     }
 

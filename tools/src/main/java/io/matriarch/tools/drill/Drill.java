@@ -1,5 +1,6 @@
 package io.matriarch.tools.drill;
 
+import io.matriarch.config.HumanUnits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +87,7 @@ public final class Drill {
     public Measurement killNode() {
         LocalAgent primary = stage.whole();
         lost = primary;
-        stage.tell("kill -9 of everything on " + primary.name() + ": the agent and PostgreSQL");
+        stage.tell("kill -9 of all processes on " + primary.name() + ": the agent and PostgreSQL");
         return stage.measure(Figure.NODE_KILLED, primary::killNode);
     }
 
@@ -104,7 +105,7 @@ public final class Drill {
         cluster.awaitStreaming(stage.replicas() - 1, PATIENCE);
         long began = System.nanoTime();
         if (back.isCut()) {
-            stage.tell("packets of " + back.name() + " pass again");
+            stage.tell("the network of " + back.name() + " is restored");
             cluster.heal(back);
         } else {
             stage.tell("starting " + back.name() + " again");
@@ -112,7 +113,7 @@ public final class Drill {
         }
         if (!Wait.until(() -> cluster.primary().filter(p -> p.sql().streaming().contains(back.name())).isPresent(),
                 Duration.ofMillis(50), PATIENCE)) {
-            throw cluster.failure(back.name() + " does not stream " + PATIENCE.toSeconds() + " s after its return");
+            throw cluster.failure(back.name() + " is not streaming " + HumanUnits.duration(PATIENCE) + " after its return");
         }
         double seconds = (System.nanoTime() - began) / NANOS;
         lost = null;

@@ -1,5 +1,6 @@
 package io.matriarch.tools.drill;
 
+import io.matriarch.config.HumanUnits;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -65,7 +66,7 @@ final class DrillStage {
         long began = System.nanoTime();
         fault.run();
         if (!Wait.until(() -> writer.hasWrittenInSessionSince(began), PATIENCE)) {
-            throw cluster.failure("no write was acknowledged for " + PATIENCE.toSeconds() + " s");
+            throw cluster.failure("no write was acknowledged for " + HumanUnits.duration(PATIENCE));
         }
         return told(figure);
     }
@@ -77,7 +78,7 @@ final class DrillStage {
         event.run();
         long ended = System.nanoTime();
         if (!Wait.until(() -> writer.hasWrittenSince(ended), PATIENCE)) {
-            throw cluster.failure("no write was acknowledged for " + PATIENCE.toSeconds() + " s");
+            throw cluster.failure("no write was acknowledged for " + HumanUnits.duration(PATIENCE));
         }
         return told(figure);
     }

@@ -15,7 +15,7 @@ public final class FigureTable {
     /** One line for each measurement of one drill, with the value to reach beside it. */
     public static String drill(List<Measurement> measurements) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("", "measured", "to reach", "", "rows acknowledged", "primary after"));
+        rows.add(List.of("", "measured", "target", "", "rows acknowledged", "primary after"));
         for (Measurement m : measurements) {
             rows.add(List.of(m.figure().label(), m.figure().text(m.value()), m.figure().goalText(), verdict(m.isReached()),
                     m.acknowledged() == 0 ? "" : String.valueOf(m.acknowledged()), m.primary()));
@@ -42,7 +42,7 @@ public final class FigureTable {
     /** Median (the mean, where things are counted) and maximum of several drills. */
     public static String rounds(List<Measurement> measurements) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("", "median", "maximum", "to reach", "", "measured"));
+        rows.add(List.of("", "median", "maximum", "target", "", "measured"));
         byFigure(measurements).forEach((figure, all) -> {
             double middle = middle(figure, all);
             double worst = Collections.max(all);

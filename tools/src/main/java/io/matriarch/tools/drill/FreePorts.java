@@ -38,7 +38,7 @@ public final class FreePorts {
             }
         }
         if (found.size() < count) {
-            throw new DrillException("found no " + count + " free ports between " + LOWEST + " and " + HIGHEST);
+            throw new DrillException("cannot find " + count + " free ports between " + LOWEST + " and " + HIGHEST);
         }
         return found;
     }

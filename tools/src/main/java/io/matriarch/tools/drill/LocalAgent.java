@@ -64,7 +64,7 @@ public final class LocalAgent {
     public synchronized void start() {
         permission.run();
         if (process != null && process.isAlive()) {
-            throw new DrillException(name() + " runs already");
+            throw new DrillException(name() + " is already running");
         }
         // A session of its own: an interrupt typed at the terminal is for the drill, which then stops its agents.
         List<String> whole = new ArrayList<>(Files.isExecutable(SETSID) ? List.of(SETSID.toString()) : List.of());
@@ -132,7 +132,7 @@ public final class LocalAgent {
 
     /** Kills the postmaster alone. @throws DrillException when none runs */
     public void killPostmaster() {
-        ProcessTable.kill(postmaster().orElseThrow(() -> new DrillException("no postmaster runs at " + name())));
+        ProcessTable.kill(postmaster().orElseThrow(() -> new DrillException("no postmaster is running on " + name())));
     }
 
     /** Process id of its postmaster. */

@@ -1,6 +1,7 @@
 package io.matriarch.tools.drill;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.raft.GroupChange;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.raft.RemoteStore;
@@ -134,7 +135,7 @@ public final class LocalCluster implements AutoCloseable {
     /** @throws DrillException when there is none in time */
     public LocalAgent awaitPrimary(Duration patience) {
         return Wait.found(this::primary, POLL_SQL, patience)
-                .orElseThrow(() -> failure("no primary after " + patience.toSeconds() + " s"));
+                .orElseThrow(() -> failure("no primary after " + HumanUnits.duration(patience)));
     }
 
     /** The agent whose peer leads the Raft group, as a majority says; empty while there is none. */
@@ -161,7 +162,7 @@ public final class LocalCluster implements AutoCloseable {
     /** Waits until so many replicas stream from the primary and lag by next to nothing. @throws DrillException in time */
     public LocalAgent awaitStreaming(int replicas, Duration patience) {
         return Wait.found(() -> streamTo(replicas), POLL_SQL, patience)
-                .orElseThrow(() -> failure("no primary with " + replicas + " streaming replicas after " + patience.toSeconds() + " s"));
+                .orElseThrow(() -> failure("no primary with " + replicas + " streaming replicas after " + HumanUnits.duration(patience)));
     }
 
     private Optional<LocalAgent> streamTo(int replicas) {
@@ -172,7 +173,7 @@ public final class LocalCluster implements AutoCloseable {
     public void awaitSettled(int members, Duration patience) {
         if (!Wait.until(() -> agents.stream().filter(a -> a.isAlive() && !a.isCut() && !a.isFrozen())
                 .allMatch(a -> a.rest().object("/cluster").filter(c -> isSettled(c, members)).isPresent()), POLL_REST, patience)) {
-            throw failure("the agents did not settle within " + patience.toSeconds() + " s");
+            throw failure("the agents did not settle within " + HumanUnits.duration(patience));
         }
     }
 
@@ -185,7 +186,7 @@ public final class LocalCluster implements AutoCloseable {
         };
         if (!Wait.until(() -> wanted == 0 || primary().filter(p -> synchronousReplicas(p).size() >= wanted).isPresent(),
                 POLL_REST, patience)) {
-            throw failure("no " + wanted + " synchronous replicas after " + patience.toSeconds() + " s");
+            throw failure("fewer than " + wanted + " synchronous standbys after " + HumanUnits.duration(patience));
         }
     }
 
@@ -285,8 +286,8 @@ public final class LocalCluster implements AutoCloseable {
     /** An error that tells how things stand and where to look. */
     public DrillException failure(String what) {
         String last = agents.stream().map(a -> "--- " + a.name() + (a.isAlive() ? "" : " (not running)") + ", "
-                + (a.postmaster().isPresent() ? "its PostgreSQL runs" : "no PostgreSQL") + ", which streams to " + a.sql().streaming()
-                + "; it says of itself: " + a.rest().get("/patroni").map(RestDoor.Reply::text).orElse("nothing") + "\nend of "
+                + (a.postmaster().isPresent() ? "PostgreSQL is running" : "no PostgreSQL") + ", which streams to " + a.sql().streaming()
+                + "; its status: " + a.rest().get("/patroni").map(RestDoor.Reply::text).orElse("nothing") + "\nend of "
                 + a.site().log() + "\n" + a.lastWords()).collect(Collectors.joining("\n"));
         return new DrillException(what + "\n" + last);
     }

@@ -28,19 +28,17 @@ public final class PostgresInstall {
             return there.get();
         }
         if (!Files.isExecutable(APT)) {
-            throw new DrillException("PostgreSQL 13 or newer is not installed. Install it, for example with"
-                    + "\n  dnf install -y postgresql-server postgresql-contrib"
-                    + "\nor say where it is with --bin-dir DIR");
+            throw new DrillException("PostgreSQL 13 or newer is not installed. Install it, for example with\n  dnf install -y postgresql-server"
+                    + " postgresql-contrib\nor name its directory with --bin-dir DIR");
         }
         if (!ServerAccount.isRoot()) {
-            throw new DrillException("PostgreSQL 13 or newer is not installed. Type"
-                    + "\n  sudo apt-get update && sudo apt-get install -y postgresql"
-                    + "\nor say where it is with --bin-dir DIR");
+            throw new DrillException("PostgreSQL 13 or newer is not installed. Run\n  sudo apt-get update && sudo apt-get install -y postgresql\nor"
+                    + " name its directory with --bin-dir DIR");
         }
-        narration.accept("PostgreSQL is not installed: running apt-get update && apt-get install -y postgresql"
-                + " (about a minute; no server of the system is set up)");
+        narration.accept("PostgreSQL is not installed: running apt-get update && apt-get install -y postgresql (about a minute; no system-wide"
+                + " server is created)");
         install();
-        return newest().orElseThrow(() -> new DrillException("apt-get installed no PostgreSQL 13 or newer"));
+        return newest().orElseThrow(() -> new DrillException("apt-get did not install PostgreSQL 13 or newer"));
     }
 
     private static Optional<PostgresPrograms> newest() {

@@ -64,7 +64,7 @@ public record PostgresPrograms(Path binDir, String version) {
             try (DirectoryStream<Path> children = Files.newDirectoryStream(parent, pattern)) {
                 children.forEach(child -> found.add(child.resolve("bin")));
             } catch (IOException e) {
-                throw new DrillException("cannot look into " + parent + ": " + e.getMessage(), e);
+                throw new DrillException("cannot read " + parent + ": " + e.getMessage(), e);
             }
         }
         return found;

@@ -1,5 +1,6 @@
 package io.matriarch.tools.drill;
 
+import io.matriarch.config.HumanUnits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,7 @@ public final class SafetyDrill {
     public List<Measurement> freezeNode() {
         LocalAgent primary = stage.whole();
         try (PinnedClients pinned = PinnedClients.on(primary, PINNED)) {
-            stage.tell("SIGSTOP to everything on " + primary.name() + ": the agent, its guard and PostgreSQL");
+            stage.tell("SIGSTOP to all processes on " + primary.name() + ": the agent, its guard and PostgreSQL");
             Measurement gap = stage.measure(Figure.NODE_FROZEN, primary::freeze);
             Wait.pause(STAYS_FROZEN);
             long resumed = primary.thaw();
@@ -49,9 +50,8 @@ public final class SafetyDrill {
             LocalAgent now = stage.whole();
             long missing = pinned.lostOn(now);
             lost += missing;
-            stage.tell("resumed " + primary.name() + ": it acknowledged " + late + " commits more"
-                    + (late == 0 ? "" : ", the last one after " + span.toMillis() + " ms") + "; of all that it acknowledged "
-                    + now.name() + " lacks " + missing);
+            stage.tell("resumed " + primary.name() + ": it acknowledged " + late + " more commits" + (late == 0 ? "" : ", the last one after "
+                    + HumanUnits.duration(span)) + "; " + now.name() + " lacks " + missing + " of the commits that it acknowledged");
             Measurement last = new Measurement(Figure.LATE_COMMITS, span.toNanos() / DrillStage.NANOS, gap.acknowledged(), gap.primary());
             return stage.cluster().replication().losesNothing() ? List.of(gap, last,
                     new Measurement(Figure.LATE_COMMITS_LOST, missing, gap.acknowledged(), gap.primary())) : List.of(gap, last);
@@ -82,8 +82,7 @@ public final class SafetyDrill {
         LocalAgent primary = stage.whole();
         Optional<LocalAgent> leader = leaderElsewhere(primary);
         if (leader.isEmpty()) {
-            throw stage.cluster().failure("the Raft leader stayed on the primary's node for "
-                    + LEADER_ELSEWHERE.toSeconds() + " s");
+            throw stage.cluster().failure("the Raft leader stayed on the primary's node for " + HumanUnits.duration(LEADER_ELSEWHERE));
         }
         stage.tell("kill -9 of the agent of " + leader.get().name() + ", which leads the Raft group");
         Measurement gap = stage.measureCalm(Figure.RAFT_LEADER_KILLED, () -> {

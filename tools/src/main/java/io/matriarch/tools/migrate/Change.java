@@ -46,7 +46,7 @@ final class Change {
 
     Command.Txn command() {
         if (operations.size() > MOST || compares.size() > MOST) {
-            throw new MigrationException("the cluster has more keys than can be moved in one step (" + operations.size() + ")");
+            throw new MigrationException("the cluster has more keys than can be migrated in one step (" + operations.size() + ")");
         }
         return new Command.Txn(compares, operations, List.of());
     }

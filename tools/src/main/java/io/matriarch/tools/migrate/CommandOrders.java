@@ -48,7 +48,7 @@ public final class CommandOrders implements Orders {
                     .redirectErrorStream(true).redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null"))).start();
             if (!process.waitFor(LONGEST.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroy();
-                throw new MigrationException("the " + option + " for " + member + " does not exit");
+                throw new MigrationException("the " + option + " for " + member + " did not exit in time");
             }
             if (process.exitValue() != 0) {
                 byte[] output = process.getInputStream().readNBytes(Math.min(2000, process.getInputStream().available()));

@@ -43,8 +43,8 @@ public final class Configurations {
         boolean taken = fresh.etcdAdapter().enabled()
                 && old.etcd().filter(etcd -> etcd.hosts().stream().anyMatch(host -> host.port() == port)).isPresent();
         if (taken) {
-            found.add(Check.notice("etcd adapter", "listens at port " + port + ", as etcd does; where etcd runs on the host of a member the"
-                    + " adapter stays closed until etcd is gone and the agent is restarted. Set etcd_adapter.listen, or etcd_adapter: off"));
+            found.add(Check.notice("etcd adapter", "listens on port " + port + ", as etcd does; if etcd runs on a member's host, the adapter stays"
+                    + " closed until etcd is stopped and the agent is restarted. Set etcd_adapter.listen, or etcd_adapter: off"));
         }
     }
 
@@ -57,8 +57,8 @@ public final class Configurations {
         try {
             return Optional.of(ConfigLoader.load(Optional.of(file), Map.of()).config());
         } catch (ConfigException e) {
-            found.add(Check.notice("configuration", "names and addresses are not compared, since in " + file
-                    + " there is no complete agent's configuration: " + e.getMessage().lines().findFirst().orElse("")));
+            found.add(Check.notice("configuration", "names and addresses are not compared, because " + file
+                    + " is not a complete agent configuration: " + e.getMessage().lines().findFirst().orElse("")));
             return Optional.empty();
         }
     }

@@ -39,14 +39,14 @@ final class HandOver {
     void run(Runnable check) {
         Optional<Note> note = Note.of(fresh.read());
         if (note.isPresent() && note.get().isUnderWay(Note.Direction.BACK)) {
-            throw new MigrationException("a rollback is under way; finish it with 'migrate rollback'");
+            throw new MigrationException("a rollback is in progress; finish it with 'migrate rollback'");
         }
         if (note.filter(n -> n.finished() && n.direction() == Note.Direction.FORWARD).isPresent()) {
-            say.accept("The cluster is on the new store already; nothing was done.");
+            say.accept("The cluster is already on the new store; nothing was done.");
             return;
         }
         if (note.filter(n -> n.isUnderWay(Note.Direction.FORWARD)).isPresent()) {
-            say.accept("A migration is under way; resuming it.");
+            say.accept("A migration is in progress; resuming it.");
         } else {
             check.run();
             begin();
@@ -91,8 +91,8 @@ final class HandOver {
     private MemberName primary() {
         Picture seen = fresh.read();
         return seen.leader().or(() -> old.read().holder()).or(() -> Note.required(seen).primary())
-                .orElseThrow(() -> new MigrationException("there is no leader: neither store has a leader key with the name of a member. Roll back, and begin"
-                        + " again when there is a leader"));
+                .orElseThrow(() -> new MigrationException("there is no leader: neither store has a leader key with the name of a member. Roll back, and"
+                        + " start again when there is a leader"));
     }
 
     private void handOver(MemberName primary) {
@@ -120,7 +120,7 @@ final class HandOver {
                 .orElseThrow(() -> new MigrationException("the new store does not know " + primary));
         old.settle(seen -> {
             if (seen.holder().isPresent() && !seen.holder().get().equals(primary)) {
-                throw new MigrationException(seen.holder().get() + " has become the leader in the old store meanwhile. Roll back and begin again");
+                throw new MigrationException(seen.holder().get() + " has become the leader in the old store meanwhile. Roll back and start again");
             }
             Change change = seen.change();
             if (!seen.isSealed()) {
@@ -155,7 +155,7 @@ final class HandOver {
             seen.view().members().keySet().forEach(name -> change.delete(Picture.MEMBERS + name));
             return change.isEmpty() ? Optional.empty() : Optional.of(change);
         });
-        say.accept("Every member is on " + fresh.name() + ".");
+        say.accept("Every member now uses " + fresh.name() + ".");
     }
 
     private void end() {
@@ -166,8 +166,7 @@ final class HandOver {
         }
         fresh.settle(seen -> Note.of(seen).filter(n -> !n.finished()).map(n -> seen.change().put(Picture.NOTE, n.finish().write())));
         if (!old.read().live().isEmpty()) {
-            say.accept("WARNING: " + old.read().live() + " have published themselves in the old store again: Patroni still runs there."
-                    + " It cannot lead, but stop it.");
+            say.accept("WARNING: " + old.read().live() + " have registered in the old store again: Patroni still runs there. It cannot lead, but stop it.");
         }
         say.accept(note.wasPaused() ? "Done. The cluster was paused before and still is." : "Done. Cluster management is resumed.");
     }

@@ -2,6 +2,7 @@ package io.matriarch.tools.migrate;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.store.KeyValue;
 import java.net.URI;
 import java.util.List;
@@ -52,14 +53,14 @@ record Movers(Side from, Side to, Orders.Agent old, Means means) {
     /** Has the old agent of a member stopped, and proven. */
     void stop(MemberName member) {
         String url = url(member);
-        means.patience().until("it shows which agent serves at " + member,
+        means.patience().until("it is known which agent runs on " + member,
                 () -> from.read().isLive(member) != to.read().isLive(member) || isClosed(url));
         if (isClosed(url) || isMoved(member)) {
             return;
         }
         means.say().accept(member + ": stopping " + word(old));
         means.orders().stop(member, host(url), old);
-        means.patience().until(word(old) + " at " + member + " has stopped (nothing listens at " + url + ")",
+        means.patience().until(word(old) + " on " + member + " has stopped (nothing listens at " + url + ")",
                 () -> isClosed(url) || isMoved(member));
     }
 
@@ -79,14 +80,14 @@ record Movers(Side from, Side to, Orders.Agent old, Means means) {
             means.say().accept(member + ": starting " + word(next()));
             means.orders().start(member, host(url), next());
         }
-        means.patience().until(word(next()) + " at " + member + " has taken charge of PostgreSQL (its key is in " + to.name() + ")",
+        means.patience().until(word(next()) + " on " + member + " has adopted PostgreSQL (its key is in " + to.name() + ")",
                 () -> to.read().isLive(member) && document(url).isPresent());
     }
 
     /** Waits until a member leads. */
     void awaitLead(MemberName member) {
-        means.patience().until(member + " leads by " + to.name(), () -> to.read().leader().equals(Optional.of(member)));
-        means.say().accept(member + ": leads by " + to.name());
+        means.patience().until(member + " holds the leader lock in " + to.name(), () -> to.read().leader().equals(Optional.of(member)));
+        means.say().accept(member + ": holds the leader lock in " + to.name());
     }
 
     /** Moves a member that follows. */
@@ -145,6 +146,6 @@ record Movers(Side from, Side to, Orders.Agent old, Means means) {
                     + from.name() + ". Repeat the command");
         }
         long bytes = KeyCopy.names(made).stream().map(made.raw()::get).map(KeyValue::value).mapToLong(v -> v.size()).sum();
-        means.say().accept("Equal in both stores, byte for byte: " + String.join(", ", KeyCopy.names(made)) + " (" + bytes + " bytes).");
+        means.say().accept("Identical in both stores: " + String.join(", ", KeyCopy.names(made)) + " (" + HumanUnits.size(bytes) + ").");
     }
 }

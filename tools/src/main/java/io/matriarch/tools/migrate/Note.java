@@ -72,8 +72,8 @@ record Note(Direction direction, boolean finished, boolean opened, boolean wasPa
                         json.path("was_paused").asBoolean(), json.path("config").asText(),
                         Optional.of(json.path("primary").asText("")).filter(text -> !text.isEmpty()).map(MemberName::new));
             } catch (JsonProcessingException | IllegalArgumentException e) {
-                throw new MigrationException("the key " + picture.path(Picture.NOTE).utf8() + " cannot be understood; if no"
-                        + " migration of this cluster is under way, delete it");
+                throw new MigrationException("the key " + picture.path(Picture.NOTE).utf8()
+                        + " cannot be parsed; if no migration of this cluster is in progress, delete it");
             }
         });
     }

@@ -1,5 +1,6 @@
 package io.matriarch.tools.migrate;
 
+import io.matriarch.config.HumanUnits;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -38,7 +39,7 @@ public final class Patience {
         while (!holds(condition)) {
             long now = nanoTime.getAsLong();
             if (now - began > limit.toNanos()) {
-                throw new MigrationException("timed out after " + limit.toSeconds() + " s waiting until " + what
+                throw new MigrationException("timed out after " + HumanUnits.duration(limit) + " waiting until " + what
                         + ". Fix the cause and repeat the command to resume");
             }
             if (now - said > SAID_EVERY.toNanos()) {

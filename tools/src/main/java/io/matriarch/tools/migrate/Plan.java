@@ -4,6 +4,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.config.DynamicNumber;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.store.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,16 +53,16 @@ final class Plan {
         List<String> missing = List.of(Picture.CONFIG, "initialize").stream().filter(name -> old.key(name).isEmpty()).toList();
         add(missing.isEmpty() && old.view().config().isPresent(), "keys", old.raw().size() + " keys can be read in " + old.keys().base()
                 + ": " + String.join(", ", old.raw().keySet()), "missing or unreadable in " + old.keys().base() + ": "
-                + (missing.isEmpty() ? List.of(Picture.CONFIG) : missing) + ". Is this the right scope and namespace?");
+                + (missing.isEmpty() ? List.of(Picture.CONFIG) : missing) + ". Check the scope and the namespace");
         Set<String> unknown = new TreeSet<>(old.raw().keySet());
         unknown.removeIf(name -> KNOWN.contains(name) || name.matches("members/[^/]+"));
         List<String> groups = unknown.stream().filter(name -> name.matches("(0|[1-9][0-9]*)/.*")).toList();
         if (!groups.isEmpty()) {
-            found.add(Check.bad("keys", "this is a Citus cluster, which cannot be moved: " + groups.get(0)));
+            found.add(Check.bad("keys", "this is a Citus cluster, which cannot be migrated: " + groups.get(0)));
         } else if (!unknown.isEmpty()) {
             List<String> leased = unknown.stream().filter(name -> old.raw().get(name).lease() != 0).toList();
             found.add(Check.notice("keys", "unknown keys: " + String.join(", ", unknown) + "; copied as they are"
-                    + (leased.isEmpty() ? "" : ", but not what is on a lease: " + String.join(", ", leased))));
+                    + (leased.isEmpty() ? "" : ", except the keys on a lease: " + String.join(", ", leased))));
         }
     }
 
@@ -70,20 +71,20 @@ final class Plan {
         add(leader.isPresent(), "leader", leader.map(name -> name + " leads").orElse(""), "the cluster has no leader; only a working cluster can be migrated");
         leader.flatMap(name -> old.view().member(name)).filter(member -> member.record().role() != PostgresRole.PRIMARY)
                 .ifPresent(member -> found.add(Check.bad("leader", member.name() + " is a " + member.record().role().wire()
-                        + ": a standby cluster cannot be moved")));
-        add(old.view().failover().isEmpty(), "failover key", "no switchover or failover is waiting",
-                "a switchover or failover is waiting; cancel it ('patronictl flush') or let it happen first");
+                        + ": a standby cluster cannot be migrated")));
+        add(old.view().failover().isEmpty(), "failover key", "no switchover or failover is pending",
+                "a switchover or failover is pending; cancel it ('patronictl flush') or wait until it has run");
     }
 
     private void settings(Picture old) {
-        found.add(old.view().isPaused() ? Check.notice("pause", "the cluster is paused, and will be afterwards")
-                : Check.ok("pause", "not paused; will be while it is moved"));
+        found.add(old.view().isPaused() ? Check.notice("pause", "the cluster is paused, and stays paused afterwards")
+                : Check.ok("pause", "not paused; the migration pauses it temporarily"));
         Object mode = old.view().config().document().getOrDefault("synchronous_mode", false);
         Optional<SyncState> sync = old.view().sync().filter(key -> key.leader().isPresent());
         boolean known = sync.isEmpty() || sync.get().leader().equals(old.leader());
         add(known, "synchronous mode", mode + sync.map(key -> ", commits wait for " + key.standbys()).orElse(""),
                 "the sync key names " + sync.flatMap(SyncState::leader).map(MemberName::value).orElse("nobody")
-                        + ", who does not lead. Wait until it is settled");
+                        + ", which is not the leader. Wait until the key is updated");
     }
 
     private Map<MemberName, Map<String, Object>> members(Picture old) {
@@ -106,7 +107,7 @@ final class Plan {
         Set<String> all = new TreeSet<>(Set.of(old.view().initialize().orElse("(none)")));
         answers.values().forEach(fields -> all.add(String.valueOf(fields.get("database_system_identifier"))));
         movers.to().read().view().initialize().ifPresent(all::add);
-        add(all.size() == 1, "system identifier", String.join("", all) + " in the store and at " + answers.size() + " members",
+        add(all.size() == 1, "system identifier", String.join("", all) + " in the store and on " + answers.size() + " members",
                 "more than one: " + all);
     }
 
@@ -114,7 +115,7 @@ final class Plan {
         Map<String, String> all = new TreeMap<>();
         answers.forEach((name, fields) -> all.put(name.value(), String.valueOf(what.apply(fields))));
         Set<String> values = new TreeSet<>(all.values());
-        add(values.size() == 1, subject, text + String.join("", values), "not the same everywhere: " + all);
+        add(values.size() == 1, subject, text + String.join("", values), "the members differ: " + all);
     }
 
     private void versions(Map<MemberName, Map<String, Object>> answers) {
@@ -142,8 +143,8 @@ final class Plan {
             }
             add(movers.streams(old, name, leader.get()), "member " + name, "streams", "does not stream from " + leader.get());
             long lag = Math.max(0, position - number(at(answers.get(name), "replayed_location")));
-            add(lag <= most, "member " + name, "lags by " + lag + " bytes", "lags by " + lag + " bytes, more than maximum_lag_on_failover ("
-                    + most + ")");
+            add(lag <= most, "member " + name, "lags by " + HumanUnits.size(lag), "lags by " + HumanUnits.size(lag) + ", more than maximum_lag_on_failover ("
+                    + HumanUnits.size(most) + ")");
         }
     }
 
@@ -159,20 +160,20 @@ final class Plan {
         Picture seen = movers.to().read();
         Optional<Note> note = Note.of(seen);
         if (note.isPresent()) {
-            found.add(note.get().isUnderWay(Note.Direction.FORWARD) ? Check.notice("new store", "a migration was begun; 'run' resumes it")
-                    : note.get().isUnderWay(Note.Direction.BACK) ? Check.bad("new store", "a rollback was begun; finish it with 'rollback'")
-                    : note.get().direction() == Note.Direction.BACK ? Check.ok("new store", "holds what a rollback left; it is cleared first")
-                    : Check.bad("new store", "the cluster has been moved already"));
+            found.add(note.get().isUnderWay(Note.Direction.FORWARD) ? Check.notice("new store", "a migration was started; 'run' resumes it")
+                    : note.get().isUnderWay(Note.Direction.BACK) ? Check.bad("new store", "a rollback was started; finish it with 'rollback'")
+                    : note.get().direction() == Note.Direction.BACK ? Check.ok("new store", "contains keys left by a rollback; they are deleted first")
+                    : Check.bad("new store", "the cluster has already been migrated"));
             return;
         }
         add(seen.raw().isEmpty(), "new store", "has no keys of this cluster", "is not empty, it has "
-                + String.join(", ", seen.raw().keySet()) + ". Was an agent started on it? Stop it; if the store is not in use yet, stop its peers and remove"
-                + " every raft.data_dir");
+                + String.join(", ", seen.raw().keySet()) + ". Stop any agent that was started on it; if the store is not in use yet, stop its peers and"
+                + " remove every raft.data_dir");
         Set<MemberName> names = new TreeSet<>(old.view().members().keySet());
         if (names.stream().anyMatch(name -> name.value().equals(Picture.GATE))) {
-            found.add(Check.bad("members", "a member has the name " + Picture.GATE + ", which is needed for the migration"));
+            found.add(Check.bad("members", "a member has the name " + Picture.GATE + ", which is reserved for the migration"));
         }
         long bytes = old.raw().values().stream().map(KeyValue::value).mapToLong(v -> v.size()).sum();
-        found.add(Check.ok("members", names.size() + " to be moved, with " + bytes + " bytes in the store"));
+        found.add(Check.ok("members", names.size() + " to be migrated, with " + HumanUnits.size(bytes) + " in the store"));
     }
 }

@@ -31,7 +31,7 @@ final class Rollback {
     void run() {
         Optional<Note> note = Note.of(fresh.read());
         if (note.isEmpty() || note.get().finished() && note.get().direction() == Note.Direction.BACK) {
-            say.accept("No migration is under way and none has completed; nothing was done.");
+            say.accept("No migration is in progress and none has completed; nothing was done.");
             return;
         }
         begin();
@@ -54,7 +54,7 @@ final class Rollback {
             Note turned = note.finished() ? note.turnedAfterTheEnd(seen.view().isPaused()) : note.turned();
             return seen.change().put(Picture.NOTE, turned.write());
         }));
-        say.accept("Going back to " + old.name() + ".");
+        say.accept("Rolling back to " + old.name() + ".");
     }
 
     private void pauseNew() {

@@ -78,7 +78,7 @@ public final class Side implements AutoCloseable {
      *             which it is not known whether it was made
      */
     Picture settle(Function<Picture, Optional<Change>> step) {
-        String why = "the keys change all the time";
+        String why = "the keys keep changing";
         for (int i = 0; i < MOST_STEPS; i++) {
             Picture seen = read();
             Optional<Change> change = step.apply(seen).filter(c -> !c.isEmpty());
@@ -87,7 +87,7 @@ public final class Side implements AutoCloseable {
             }
             Outcome outcome = await(store.propose(change.get().command(), ATTEMPT));
             if (outcome instanceof Outcome.Done done && done.applied().result() instanceof Result.ErrorResult refused) {
-                throw new MigrationException(name + " refuses: " + refused.error().text());
+                throw new MigrationException(name + " refused the request: " + refused.error().text());
             }
             why = outcome instanceof Outcome.Unknown ? why(outcome) : why;
         }

@@ -1,6 +1,7 @@
 package io.matriarch.tools.roll;
 
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.rest.Plan;
 import java.time.Duration;
 import java.util.List;
@@ -127,7 +128,7 @@ public final class Roll {
         String name = before.name();
         RollState state = await(order.timeout(), seen -> seen.member(name).filter(member -> member.startTime().equals(before.startTime()))
                 .filter(member -> step.action() != RollStep.Action.SWITCHOVER || !seen.mode().standby())
-                .map(member -> name + " has not gone down: its PostgreSQL runs since " + member.startTime())
+                .map(member -> name + " has not gone down: its PostgreSQL has been running since " + member.startTime())
                 .or(() -> seen.member(name).isEmpty() ? Optional.of("the agent of " + name + " is unreachable") : Optional.empty())
                 .or(new RollChecks(order, seen, progress)::unhealthy));
         RollMember after = state.member(name).orElseThrow();
@@ -142,7 +143,7 @@ public final class Roll {
         }
         String back = name + " is back with PostgreSQL " + RollMember.versionText(after.version());
         if (after.version() < order.version()) {
-            throw new RollException(back + ", and --pg-version asks for " + RollMember.versionText(order.version())
+            throw new RollException(back + ", but --pg-version asks for " + RollMember.versionText(order.version())
                     + ". Check what is installed in its postgresql.bin_dir");
         }
         ports.say("  " + back + (order.kind() == RollOrder.Kind.POSTGRES && after.version() == before.version() ? ", the same version as before" : ""));
@@ -153,7 +154,7 @@ public final class Roll {
         String pending = state.members().stream().filter(RollMember::isPending)
                 .map(member -> member.name() + " (" + String.join(", ", member.pendingParameters()) + ")").collect(Collectors.joining(", "));
         if (order.kind() == RollOrder.Kind.RESTART && !pending.isEmpty()) {
-            throw new RollException("all steps are taken, but a restart is pending again on " + pending + ". See: matriarch list");
+            throw new RollException("all steps are complete, but a restart is pending again on " + pending + ". See: matriarch list");
         }
         ports.say("Success: roll " + order.kind().word() + " is complete, and " + leader.orElseThrow() + " leads");
     }
@@ -179,7 +180,7 @@ public final class Roll {
             }
             Duration waited = Duration.ofNanos(ports.nanoTime() - start);
             if (waited.compareTo(limit) >= 0 && look > 1) { // on a busy machine the first look may only have loaded the HTTP client
-                throw new RollException((limit.equals(order.timeout()) ? "after " + limit.toSeconds() + " s (--timeout) " : "") + why.get());
+                throw new RollException((limit.equals(order.timeout()) ? "after " + HumanUnits.duration(limit) + " (--timeout) " : "") + why.get());
             }
             if (waited.compareTo(nextReport) >= 0) {
                 ports.say("  waiting: " + why.get());

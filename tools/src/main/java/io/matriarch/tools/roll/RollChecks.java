@@ -57,7 +57,7 @@ final class RollChecks {
         }
         return Stream.of(String.valueOf(member.status().get("state")), member.key().record().state()).filter(said -> !said.equals("running"))
                 .findFirst().or(() -> when(member.startTime().isEmpty(), "no answer"))
-                .map(said -> "PostgreSQL of " + member.name() + " is not running (" + said + ")");
+                .map(said -> "PostgreSQL on " + member.name() + " is not running (" + said + ")");
     }
 
     private Optional<String> notFollowing(RollMember replica, RollMember leader) {
@@ -65,7 +65,7 @@ final class RollChecks {
             return Optional.empty();
         }
         if (!replica.streams(leader) || replica.timeline() < leader.timeline()) {
-            return Optional.of(replica.name() + " does not stream WAL from " + leader.name());
+            return Optional.of(replica.name() + " is not streaming WAL from " + leader.name());
         }
         // A replica that cannot be promoted may delay its replay on purpose.
         long lag = leader.position() - (replica.key().record().nofailover() ? replica.position() : replica.replayed());
@@ -108,7 +108,7 @@ final class RollChecks {
     private Optional<String> scheduled() {
         String flush = ". Wait for it, or: matriarch flush " + Words.shell(state.ground().cluster());
         return state.view().failover().filter(request -> request.leader().isPresent() || request.candidate().isPresent())
-                .map(request -> "a switchover is scheduled or under way" + flush + " switchover")
+                .map(request -> "a switchover is scheduled or in progress" + flush + " switchover")
                 .or(() -> first(state.members(), member -> when(member.status().containsKey("scheduled_restart"),
                         "a restart of " + member.name() + " is scheduled" + flush + " restart")));
     }

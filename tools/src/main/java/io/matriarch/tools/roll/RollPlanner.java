@@ -103,14 +103,14 @@ final class RollPlanner {
         MemberName leader = state.leader().orElseThrow().key().name();
         Plan.Outcome outcome = new Plan.Outcome(Optional.of(leader), Optional.of(Duration.ZERO), OptionalLong.of(0));
         if (steps.isEmpty()) {
-            return new Plan(Optional.empty(), "nothing, since " + whyNothing(), outcome, List.of(), List.of());
+            return new Plan(Optional.empty(), "nothing, because " + whyNothing(), outcome, List.of(), List.of());
         }
         List<String> texts = new ArrayList<>();
         for (RollStep step : steps) {
             String text = step.text();
             if (step.action() == RollStep.Action.SWITCHOVER) {
                 outcome = switchover(events, texts.isEmpty());
-                text += " to " + outcome.leader().map(MemberName::value).orElse("the synchronous standby of that moment")
+                text += " to " + outcome.leader().map(MemberName::value).orElse("the synchronous standby at that time")
                         + (state.mode().standby() ? "" : "; " + leader + " restarts as a replica");
             } else if (step.action() == RollStep.Action.RESTART_PRIMARY) {
                 outcome = RestartPlan.of(state.ground(), List.of(leader), Map.of(), false).outcome();
@@ -140,15 +140,16 @@ final class RollPlanner {
     }
 
     private List<String> resumption() {
-        return progress.done().isEmpty() ? List.of() : List.of("The roll of " + progress.since() + " has done " + String.join(", ", progress.done())
-                + " already. To start over: matriarch roll cancel");
+        return progress.done().isEmpty() ? List.of() : List.of("The roll of " + progress.since() + " has already completed " + String.join(", ",
+                progress.done())
+                + ". To start over: matriarch roll cancel");
     }
 
     private List<String> remarks(List<RollStep> steps) {
         List<String> remarks = new ArrayList<>(resumption());
         if (!lowered().isEmpty()) {
             remarks.add(String.join(", ", lowered()) + " must be lowered on the primary first, so " + (order.kind() == RollOrder.Kind.RESTART
-                    ? "it restarts in place and there is no switchover." : "that change stays pending. Apply it by: matriarch roll restart"));
+                    ? "it restarts in place and there is no switchover." : "that change stays pending. Apply it with: matriarch roll restart"));
         }
         List<String> successors = state.replicas().stream().filter(member -> member.key().record().mayLead()).map(RollMember::name).toList();
         if (successors.size() == 1 && steps.stream().anyMatch(step -> successors.contains(step.member()))) {
@@ -163,7 +164,7 @@ final class RollPlanner {
     private List<String> rebootRemarks(List<String> names, Predicate<RollMember> isLocal) {
         List<String> remarks = new ArrayList<>();
         if (state.group().isEmpty()) {
-            remarks.add("The store is reached as an etcd, so its majority is not checked.");
+            remarks.add("The store is accessed through the etcd API, so its majority is not checked.");
         }
         if (state.group().filter(group -> checks.margin(group) == 0).isPresent()) {
             remarks.add("While a node is down, the Raft group needs all its other voters.");

@@ -9,10 +9,10 @@ record RollStep(Action action, String member) {
     String text() {
         return switch (action) {
             case INSTALL -> "run the command for " + member;
-            case RESTART -> "restart PostgreSQL of " + member;
-            case REBOOT -> "reboot " + member + " by the command";
+            case RESTART -> "restart PostgreSQL on " + member;
+            case REBOOT -> "reboot " + member + " with the command";
             case SWITCHOVER -> "switch over from " + member;
-            case RESTART_PRIMARY -> "restart PostgreSQL of " + member + " in place, as the primary";
+            case RESTART_PRIMARY -> "restart PostgreSQL on " + member + " in place, as the primary";
         };
     }
 }

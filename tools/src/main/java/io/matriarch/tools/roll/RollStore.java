@@ -81,7 +81,7 @@ public final class RollStore implements AutoCloseable {
         } catch (IOException e) {
             LOG.debug("The progress is not JSON", e);
         }
-        throw new RollException("the key " + progressKey.utf8() + " holds no progress of a roll. Remove it: matriarch roll cancel");
+        throw new RollException("the key " + progressKey.utf8() + " does not contain a roll's progress. Remove it: matriarch roll cancel");
     }
 
     /** Stores the progress. A roll that has changed nothing leaves no key, so that it stands in the way of no other. */
@@ -125,7 +125,7 @@ public final class RollStore implements AutoCloseable {
             ReplicatedStore.Outcome outcome = call.get().join();
             if (outcome instanceof ReplicatedStore.Outcome.Done done) {
                 if (done.applied().result() instanceof Result.ErrorResult refusal) {
-                    throw new RollException("the store refuses the keys of the roll: " + refusal.error().text());
+                    throw new RollException("the store refused the roll's keys: " + refusal.error().text());
                 }
                 return done.applied().result();
             }

@@ -119,6 +119,20 @@ class HaLoopTest {
         assertTrue(rules(loop).contains(Rule.FENCE_NOT_RENEWED), rules(loop).toString());
     }
 
+    /** A next tick in the past would make the loop spin, and after {@code ttl} the REST API would report the state as unknown. */
+    @Test
+    void anExpiredLeaseDoesNotScheduleTicksAfterTheGuardHasKilledThePrimary() {
+        Loops loops = holding(Situation.leading());
+        HaLoop loop = loops.loop();
+        loop.tick();
+        loops.dcs.view = Optional.empty();
+        loops.postgres.status = Situation.replica();
+        loops.clock.pass(60_000);
+        Tick next = loop.tick();
+        assertEquals(Rule.STORE_UNREACHABLE, lastRule(loops));
+        assertTrue(loops.clock.now().isBefore(next), "next tick at " + next + ", now " + loops.clock.now());
+    }
+
     @Test
     void neverWaitsLongerThanTheProvenTime() {
         Loops loops = holding(Situation.leading());

@@ -192,6 +192,8 @@ public final class HaLoop {
         if (end.isPresent() && !now.isBefore(end.get())) {
             end = keeper.writableUntil();
         }
+        // A deadline that had passed before this observation matters only while the server may write.
+        end = end.filter(at -> seen.mayWrite() || seen.now().isBefore(at));
         if (end.isPresent() && end.get().isBefore(next) && !memory.paused()) {
             next = end.get();
         }

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -144,6 +147,24 @@ class TidyTest {
             Matcher m = leftover.matcher(file.text());
             assertFalse(m.find(), () -> "line " + file.lineOf(m.start()) + ": " + m.group());
         });
+    }
+
+    @Test
+    void messagesAvoidMisleadingWords() throws IOException {
+        Path guard = Path.of("packaging/guard/matriarch-guard.c");
+        List<String> found = new ArrayList<>(Wording.inLiterals(guard.toString(), Files.readString(guard)));
+        Sources.main().forEach(file -> found.addAll(Wording.inLiterals(file.path(), file.text())));
+        found.addAll(Wording.inScripts("api/src/main/resources/io/matriarch/rest/console", "packaging/archives", "packaging/deb",
+                "packaging/guard/matriarch-guard.sh", "tools/matriarch"));
+        found.addAll(Wording.inDocuments("config/samples", "packaging/container", "packaging/haproxy", "packaging/monitoring", "packaging/systemd",
+                "packaging/src/main/resources", "tools/src/main/resources/io/matriarch/tools/setup", "tools/src/main/resources/io/matriarch/tools/recipes"));
+        assertEquals(List.of(), found);
+    }
+
+    @Test
+    void aMisleadingWordIsFoundAcrossConcatenatedLiteralsButNotInAComment() {
+        assertEquals(List.of("A.java: 'stood still'; write: stalls, or is frozen"),
+                Wording.inLiterals("A.java", "// made anew\nsay('\"', \"the machine stood\"\n + \" still\", \"strangers\");"));
     }
 
     @Test

@@ -38,45 +38,45 @@ class ExaminationTest {
 
     private static Map<Check, Fault> faults() {
         Map<Check, Fault> all = new EnumMap<>(Check.class);
-        all.put(Check.FAILOVER_NOBODY, new Fault(CRITICAL, "If a is lost now, nobody can take over (b: tag nofailover; c: does not answer).", p -> {
+        all.put(Check.FAILOVER_NOBODY, new Fault(CRITICAL, "If a is lost now, no member can take over (b: tag nofailover; c: does not answer).", p -> {
             p.tag("b", Map.of("nofailover", true));
             p.silence("c");
         }));
-        all.put(Check.FAILOVER_LAG, new Fault(WARNING, "it is 1.5 MB behind, and maximum_lag_on_failover is 1.0 MB",
+        all.put(Check.FAILOVER_LAG, new Fault(WARNING, "it is 1.5 MB behind, more than maximum_lag_on_failover (1.0 MB)",
                 p -> p.stopAt("c", 0x3000060 - 3 * (GIB >> 11))));
-        all.put(Check.FAILOVER_REPLAY, new Fault(WARNING, "2.0 GB of WAL to replay before it could lead, which takes about 33 s",
+        all.put(Check.FAILOVER_REPLAY, new Fault(WARNING, "2.0 GB of WAL to replay before it can be promoted, which takes about 33 s",
                 p -> p.plant("b", "server.unreplayed", 2 * GIB)));
         all.put(Check.FAILOVER_SITE, new Fault(WARNING, "If the site north is lost", p -> {
             p.tag("a", Map.of("site", "north"));
             p.tag("b", Map.of("site", "north"));
             p.tag("c", Map.of("site", "south", "nofailover", true));
         }));
-        all.put(Check.QUORUM_EVEN, new Fault(WARNING, "4 peers with a vote",
+        all.put(Check.QUORUM_EVEN, new Fault(WARNING, "has 4 voters",
                 p -> p.plant("a", "peer.voters", List.of(voter("a", true), voter("b", true),
                 voter("c", true), voter("d", true)))));
-        all.put(Check.QUORUM_MARGIN, new Fault(CRITICAL, "2 of 3 answer, 2 are needed, and b:1 is silent",
+        all.put(Check.QUORUM_MARGIN, new Fault(CRITICAL, "2 of 3 voters respond, 2 are needed, and b:1 is unreachable",
                 p -> p.plant("a", "peer.voters.1.answers", false)));
         all.put(Check.PEERS_DIFFER, new Fault(WARNING, "names no other voter of the Raft group (a:1 b:1 c:1)",
                 p -> p.plant("a", "peer.listed", List.of("a:1", "z:1"))));
-        all.put(Check.NET_PARTIAL, new Fault(CRITICAL, "It cannot reach the Raft port of b, which others reach: no connection to b:1",
+        all.put(Check.NET_PARTIAL, new Fault(CRITICAL, "This member cannot reach the Raft port of b, which is reachable from elsewhere: no connection to b:1",
                 p -> p.plant("a", "mesh.links.0.raft", "no connection to b:1")));
         all.put(Check.RAFT_FSYNC, new Fault(WARNING, "takes 90 ms", p -> p.plant("a", "disks.sync_millis", 90)));
         all.put(Check.RAFT_SHARED_DISK, new Fault(HINT, "slow disk", p -> {
             p.plant("a", "disks.sync_millis", 90);
             p.plant("a", "disks.volumes.2.device", "1");
         }));
-        all.put(Check.RAFT_SPACE, new Fault(CRITICAL, "40 MB left", p -> p.plant("a", "disks.volumes.2.free", 40L << 20)));
-        all.put(Check.CLOCK_OFFSET, new Fault(WARNING, "7 s ahead of that of a", p -> p.plant("a", "mesh.links.0.ahead", 7000)));
-        all.put(Check.STALL_LEASE, new Fault(WARNING, "up to 9.2 s, and the lock lasts 5 s", p -> {
+        all.put(Check.RAFT_SPACE, new Fault(CRITICAL, "40 MB of free space", p -> p.plant("a", "disks.volumes.2.free", 40L << 20)));
+        all.put(Check.CLOCK_OFFSET, new Fault(WARNING, "7 s ahead of the clock of a", p -> p.plant("a", "mesh.links.0.ahead", 7000)));
+        all.put(Check.STALL_LEASE, new Fault(WARNING, "up to 9.2 s, while the leader lease is 5 s", p -> {
             p.plant("a", "host.worst_stall", 9200);
             p.plant("a", "host.lease", 5000);
         }));
         all.put(Check.TTL_RULE, new Fault(WARNING, "at least loop_wait + 2 * retry_timeout, which is 50", p -> p.config.put("retry_timeout", 20)));
-        all.put(Check.SLOT_RETAINS, new Fault(CRITICAL, "keeps 70 GB of WAL; 56 GB are left on the disk",
+        all.put(Check.SLOT_RETAINS, new Fault(CRITICAL, "retains 70 GB of WAL; the disk has 56 GB of free space",
                 p -> p.plant("a", "server.slots.0.retained", 70 * GIB)));
         all.put(Check.SLOT_UNBOUNDED, new Fault(WARNING, "max_slot_wal_keep_size is -1", p -> p.plant("a", "server.slots.0.logical", true)));
-        all.put(Check.DISK_DATA, new Fault(CRITICAL, "has 1.9 GB of 93 GB left", p -> p.plant("b", "disks.volumes.0.free", 2_000_000_000L)));
-        all.put(Check.ARCHIVE_FAILS, new Fault(CRITICAL, "fails with 00000001000000000000002A, has archived nothing for 3 hours", p -> {
+        all.put(Check.DISK_DATA, new Fault(CRITICAL, "has 1.9 GB of 93 GB free", p -> p.plant("b", "disks.volumes.0.free", 2_000_000_000L)));
+        all.put(Check.ARCHIVE_FAILS, new Fault(CRITICAL, "fails on 00000001000000000000002A, has archived nothing for 3 h 3 min", p -> {
             p.plant("a", "server.archiver.fails", true);
             p.plant("a", "server.archiver.segment", "00000001000000000000002A");
             p.plant("a", "server.archiver.idle", 11_000);
@@ -84,22 +84,22 @@ class ExaminationTest {
         all.put(Check.ARCHIVE_GAP, new Fault(CRITICAL, "no copy (3 files, including 00000001000000000000002A)", p -> p.plant("a", "server.backlog",
                 Map.of("directory", "/data.unarchived/1", "lost", 3, "first_lost", "00000001000000000000002A"))));
         all.put(Check.BACKUP_OLD, new Fault(CRITICAL, "11 days old", p -> p.plant("a", "backups.age", 1_000_000)));
-        all.put(Check.WAL_GONE, new Fault(CRITICAL, "It stopped at 0/1FFFF00, and a has removed the WAL that follows",
+        all.put(Check.WAL_GONE, new Fault(CRITICAL, "This replica stopped at 0/1FFFF00, and a has removed the WAL that follows",
                 p -> p.stopAt("c", 0x1FFFF00)));
         all.put(Check.SENDERS_FEW, new Fault(WARNING, "max_wal_senders is 3", p -> setting(p, "max_wal_senders", "3")));
-        all.put(Check.STANDBY_PARAMS, new Fault(CRITICAL, "max_connections is 50 here and 100 on the primary",
+        all.put(Check.STANDBY_PARAMS, new Fault(CRITICAL, "max_connections is 50 on this replica, but 100 on the primary",
                 p -> p.plant("b", "server.settings.max_connections", "50")));
-        all.put(Check.REWIND_IMPOSSIBLE, new Fault(WARNING, "copied anew", p -> {
+        all.put(Check.REWIND_IMPOSSIBLE, new Fault(WARNING, "has to be reinitialized", p -> {
             p.plant("a", "server.settings.data_checksums", "off");
             p.plant("a", "server.settings.wal_log_hints", "off");
         }));
-        all.put(Check.HBA_MESH, new Fault(CRITICAL, "Its replication user may not log in to b",
+        all.put(Check.HBA_MESH, new Fault(CRITICAL, "This member's replication user cannot log in to b",
                 p -> p.plant("a", "mesh.links.0.replication", "no pg_hba.conf entry")));
-        all.put(Check.PGPASS_SHARED, new Fault(WARNING, "/tmp/pgpass, too, for z:5432", p -> {
+        all.put(Check.PGPASS_SHARED, new Fault(WARNING, "also writes /tmp/pgpass, for z:5432", p -> {
             p.plant("a", "agent.pgpass", "/tmp/pgpass");
             p.plant("a", "agent.strangers", List.of("z:5432"));
         }));
-        all.put(Check.SYNC_MISSING, new Fault(CRITICAL, "commits wait for ever", p -> {
+        all.put(Check.SYNC_MISSING, new Fault(CRITICAL, "commits wait indefinitely", p -> {
             p.config.put("synchronous_mode", "on");
             p.config.put("synchronous_mode_strict", true);
             p.sync = Optional.of(new SyncState(Optional.of(new MemberName("a")), 0, Set.of(), new Revision(4)));
@@ -107,47 +107,49 @@ class ExaminationTest {
         all.put(Check.ASYNC_LOSS, new Fault(HINT, "asynchronous", p -> p.config.remove("synchronous_mode")));
         all.put(Check.COLLATION, new Fault(CRITICAL, "different versions of glibc (a: 2.36, b: 2.36, c: 2.41)",
                 p -> p.plant("c", "server.collations.c", "2.41")));
-        all.put(Check.XID_AGE, new Fault(CRITICAL, "1600 million transactions", p -> p.plant("a", "server.databases.0.age", 1_600_000_000L)));
-        all.put(Check.PAUSE_OLD, new Fault(WARNING, "paused for 3 hours", p -> {
+        all.put(Check.XID_AGE, new Fault(CRITICAL, "age of database postgres is 1600 million", p -> p.plant("a", "server.databases.0.age", 1_600_000_000L)));
+        all.put(Check.PAUSE_OLD, new Fault(WARNING, "paused for 3 h 3 min", p -> {
             p.config.put("pause", true);
             p.plant("b", "agent.paused_for", 11_000);
         }));
         all.put(Check.RESTART_PENDING, new Fault(HINT, "max_connections", p -> p.publish("b", "streaming", Map.of(),
                 Map.of("pending_restart", true, "pending_restart_reason", Map.of("max_connections",
                 Map.of("old_value", "100", "new_value", "200"))))));
-        all.put(Check.POSTGRES_TWICE, new Fault(CRITICAL, "by postgresql@15-main", p -> p.plant("a", "host.rivals", List.of("postgresql@15-main"))));
+        all.put(Check.POSTGRES_TWICE, new Fault(CRITICAL, "postgresql@15-main also starts a server", p -> p.plant("a", "host.rivals",
+                List.of("postgresql@15-main"))));
         all.put(Check.AUTO_RESTART, new Fault(WARNING, "needrestart", p -> p.plant("a", "host.restarted", true)));
         all.put(Check.REMOVE_IPC, new Fault(CRITICAL, "shared memory", p -> p.plant("a", "host.removes_ipc", true)));
         all.put(Check.MEMORY, new Fault(WARNING, "the machine has 477 MB", p -> p.plant("a", "host.memory", 500_000_000L)));
         all.put(Check.HUGE_PAGES, new Fault(HINT, "shared_buffers is 8.0 GB", p -> p.plant("a", "server.settings.shared_buffers", "1048576")));
         all.put(Check.CONNECTIONS, new Fault(WARNING, "90 of 97", p -> p.plant("a", "server.clients", 90)));
-        all.put(Check.LB_SLOW, new Fault(WARNING, "The load balancer at 10.0.0.9 asks for /primary every 3 s: after a failover it sends clients to the wrong"
-                + " member for up to 9 s", p -> p.plant("a", "probes", "{\"seconds\": 60, \"sources\": [{\"address\": \"10.0.0.8\", \"path\": \"primary\", \"millis\": 60000},"
+        all.put(Check.LB_SLOW, new Fault(WARNING, "The load balancer at 10.0.0.9 checks /primary every 3 s: after a failover it routes clients to the wrong"
+                + " member for up to 9 s", p -> p.plant("a", "probes",
+                "{\"seconds\": 60, \"sources\": [{\"address\": \"10.0.0.8\", \"path\": \"primary\", \"millis\": 60000},"
                 + " {\"address\": \"10.0.0.9\", \"path\": \"primary\", \"millis\": 3000}]}")));
-        all.put(Check.LB_ABSENT, new Fault(HINT, "20 sessions come from other machines", p -> {
+        all.put(Check.LB_ABSENT, new Fault(HINT, "20 sessions come from other hosts", p -> {
             p.plant("a", "probes", "{\"seconds\": 6000}");
             p.plant("a", "server.remote_clients", 20);
         }));
         all.put(Check.KEEPALIVE, new Fault(HINT, "two hours", p -> p.plant("a", "server.remote_clients", 3)));
-        all.put(Check.REST_OPEN, new Fault(CRITICAL, "Everybody who reaches a:8008", p -> p.plant("a", "agent.open", "a:8008")));
+        all.put(Check.REST_OPEN, new Fault(CRITICAL, "The REST API at a:8008", p -> p.plant("a", "agent.open", "a:8008")));
         all.put(Check.SECRETS_READABLE, new Fault(WARNING, "/etc/m.yml", p -> p.plant("a", "agent.readable", List.of("/etc/m.yml"))));
         all.put(Check.GUARD_OFF, new Fault(WARNING, "without a guard", p -> p.plant("a", "agent.unguarded", true)));
-        all.put(Check.SLOTS_LOGICAL, new Fault(WARNING, "The logical slot b is lost", p -> p.plant("a", "server.slots.0.logical", true)));
+        all.put(Check.SLOTS_LOGICAL, new Fault(WARNING, "The logical slot b would be lost", p -> p.plant("a", "server.slots.0.logical", true)));
         all.put(Check.CONFIG_IGNORED, new Fault(WARNING, "tll is unknown", p -> p.plant("a", "agent.ignored", List.of("tll is unknown"))));
-        all.put(Check.BOOTSTRAP_DIFFERS, new Fault(HINT, "no effect any more: ttl", p -> p.plant("a", "agent.founding", List.of("ttl"))));
-        all.put(Check.STANDBY_SOURCE, new Fault(HINT, "follows other alone", p -> p.config.put("standby_cluster", Map.of("host", "other"))));
-        all.put(Check.REPLICA_DOWN, new Fault(WARNING, "It does not answer", p -> p.silence("b")));
-        all.put(Check.TIMELINE_BEHIND, new Fault(WARNING, "on timeline 1, and the primary on 2", p -> {
+        all.put(Check.BOOTSTRAP_DIFFERS, new Fault(HINT, "no effect: ttl", p -> p.plant("a", "agent.founding", List.of("ttl"))));
+        all.put(Check.STANDBY_SOURCE, new Fault(HINT, "follows only other", p -> p.config.put("standby_cluster", Map.of("host", "other"))));
+        all.put(Check.REPLICA_DOWN, new Fault(WARNING, "This member does not answer", p -> p.silence("b")));
+        all.put(Check.TIMELINE_BEHIND, new Fault(WARNING, "on timeline 1, but the primary is on timeline 2", p -> {
             MemberName a = new MemberName("a");
             p.reports.put(a, new PeerReport(new Tick(0), true, PostgresRole.PRIMARY, new Lsn(0x3000060), new Timeline(2), false, Map.of()));
         }));
         all.put(Check.VERSIONS_MIXED, new Fault(HINT, "Matriarch (a: 0.1.0, b: 0.2.0, c: 0.1.0)", p -> p.plant("b", "program", "0.2.0")));
         all.put(Check.DATA_UNUSABLE, new Fault(CRITICAL, "Read-only file system", p -> p.plant("a", "disks.unwritable", "Read-only file system")));
-        all.put(Check.POSTMASTER_SILENT, new Fault(CRITICAL, "accepts no new session: Read timed out",
+        all.put(Check.POSTMASTER_SILENT, new Fault(CRITICAL, "accepts no new sessions: Read timed out",
                 p -> p.plant("a", "server.silence", "Read timed out")));
-        all.put(Check.CERT_END, new Fault(CRITICAL, "ends in 2 days", p -> p.plant("a", "agent.certificates.0.ends", Patient.NOW.getEpochSecond()
+        all.put(Check.CERT_END, new Fault(CRITICAL, "expires in 2 days", p -> p.plant("a", "agent.certificates.0.ends", Patient.NOW.getEpochSecond()
                 + 200_000)));
-        all.put(Check.PG_BINARY_NEWER, new Fault(WARNING, "PostgreSQL 15.4 runs, and its programs on disk are 15.6",
+        all.put(Check.PG_BINARY_NEWER, new Fault(WARNING, "PostgreSQL 15.4 is running, but the installed binaries are version 15.6",
                 p -> p.plant("a", "server.programs", "15.6")));
         all.put(Check.PASSWORD_REJECTED, new Fault(CRITICAL, "rejects the password of the replication user (b to a)", p -> rejectPassword(p, "b")));
         all.put(Check.REPLAY_PAUSED, new Fault(WARNING, "paused, with 60 MB received", p -> {
@@ -206,7 +208,7 @@ class ExaminationTest {
         Finding found = patient.examine().stream().filter(finding -> finding.check() == Check.WAL_GONE).findFirst().orElseThrow();
 
         assertEquals(WARNING, found.severity());
-        assertEquals("a has removed the WAL that the slot b kept for it: it catches up only if its restore_command finds that WAL.", found.meaning());
+        assertEquals("a has removed the WAL that the slot b retained for this replica: it catches up only if its restore_command finds that WAL.", found.meaning());
     }
 
     @Test
@@ -225,7 +227,7 @@ class ExaminationTest {
     void aCutLinkIsOneFindingForAllItsPorts() {
         Patient patient = new Patient();
         List.of("rest", "raft", "postgres").forEach(port -> patient.plant("a", "mesh.links.0." + port, "no connection to b:" + port));
-        assertEquals(List.of("It cannot reach the REST API, the Raft port and PostgreSQL of b, which others reach: no connection to b:rest;"
+        assertEquals(List.of("This member cannot reach the REST API, the Raft port and PostgreSQL of b, which is reachable from elsewhere: no connection to b:rest;"
                 + " no connection to b:raft; no connection to b:postgres."),
                 patient.examine().stream().map(Finding::meaning).toList());
     }

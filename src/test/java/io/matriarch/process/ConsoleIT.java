@@ -106,7 +106,7 @@ class ConsoleIT {
     void aHealthyCluster() throws IOException, InterruptedException {
         String sentence = "Cluster demo works. " + running.primary().name() + " is the primary";
         open(running.replica());
-        browser.run("picture", "healthy", "ALL IS WELL", sentence, "3 of 3 voters up", "Written");
+        browser.run("picture", "healthy", "HEALTHY", sentence, "3 of 3 voters up", "Written");
         assertTrue(Integer.parseInt(browser.run("transferred")) < 100_000);
         String top = Matriarch.run("-c", running.replica().site().configFile().toString(), "top");
         assertTrue(top.contains(sentence), top);
@@ -140,7 +140,7 @@ class ConsoleIT {
         Files.createFile(delay);
         try {
             browser.run("type", former.name());
-            browser.run("picture", "switchover", "Cluster demo switches over to " + next.name(), "Under way");
+            browser.run("picture", "switchover", "Cluster demo is switching over to " + next.name(), "In progress");
         } finally {
             Files.delete(delay);
         }
@@ -160,11 +160,11 @@ class ConsoleIT {
         browser.run("login", "operator", password());
         browser.run("press", "Pause");
         finish();
-        browser.run("picture", "pause", "Paused for .* by operator from (?!" + serving.site().host() + "\\.)", "Nobody can take over");
+        browser.run("picture", "pause", "Paused for .* by operator from (?!" + serving.site().host() + "\\.)", "No member can take over");
         browser.run("press", "Resume");
         browser.run("press", "Resume");
         finish();
-        browser.run("see", "ALL IS WELL");
+        browser.run("see", "HEALTHY");
     }
 
     @Test
@@ -225,10 +225,10 @@ class ConsoleIT {
         LocalAgent third = running.raftLeaderAmongReplicas();
         LocalAgent cut = others(primary, third).get(0);
         open(third);
-        browser.run("picture", "overview", "ALL IS WELL", "Written");
+        browser.run("picture", "overview", "HEALTHY", "Written");
         network.block(running.cluster().agents().indexOf(primary), running.cluster().agents().indexOf(cut));
         try {
-            browser.run("picture", "partition", cut.name() + " does not reach " + primary.name(), primary.name() + " does not reach " + cut.name());
+            browser.run("picture", "partition", cut.name() + " cannot reach " + primary.name(), primary.name() + " cannot reach " + cut.name());
             open(cut);
             browser.run("picture", "partition-inside", "UNKNOWN FROM HERE",
                     cut.name() + " cannot reach " + primary.name() + ", which holds the leader lock");
@@ -246,7 +246,7 @@ class ConsoleIT {
                     + agent.site().raftPort() + " drop");
         }
         try {
-            browser.run("picture", "no-quorum", "no majority of the store is reachable", "cannot reach a majority of the agents; what follows is of");
+            browser.run("picture", "no-quorum", "no majority of the store is reachable", "cannot reach a majority of the agents; the state below is from");
             assertEquals("false", browser.run("enabled", "Pause"));
         } finally {
             for (LocalAgent agent : running.cluster().agents()) {
@@ -274,14 +274,14 @@ class ConsoleIT {
             assertEquals(202, replica.rest().post("/reload", Map.of()).orElseThrow().status());
             browser.run("see", "tag nofailover on " + replica.name());
         }
-        browser.run("see", "Who leads, and why\\s+" + primary.name() + "\\s+since");
+        browser.run("see", "Current leader\\s+" + primary.name() + "\\s+since");
         primary.killNode();
         browser.run("picture", "no-primary", "has NO PRIMARY", "No writes for \\d", "systemctl start matriarch", "<img src=x");
         replicas.get(1).killNode();
         browser.run("picture", "alone", replicas.get(0).name() + " cannot reach node. and node.");
         replicas.get(0).freeze();
         try {
-            browser.run("picture", "stale", "No news from " + replicas.get(0).name(), "\\d+ s old", "LAST KNOWN STATE");
+            browser.run("picture", "stale", "No updates from " + replicas.get(0).name(), "\\d+ s old", "LAST KNOWN STATE");
         } finally {
             replicas.get(0).thaw();
         }

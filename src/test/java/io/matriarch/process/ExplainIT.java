@@ -110,7 +110,7 @@ class ExplainIT {
             edit(replica, yaml -> yaml + "tags: {nofailover: true}\n");
             replica.rest().post("/reload", Map.of());
         }
-        operator.seeConsole("nofailover", all, "take nofailover out of the tags");
+        operator.seeConsole("nofailover", all, "remove nofailover from the tags");
         String printed = operator.explain(all, 1, "no member can take over", "tag nofailover");
         for (LocalAgent replica : allBut(primary)) {
             edit(replica, yaml -> yaml.replace("tags: {nofailover: true}\n", ""));
@@ -134,7 +134,7 @@ class ExplainIT {
         LocalAgent primary = running.primary();
         PatientSql.run(primary.sql(), "alter role replicator password 'another'");
         PatientSql.run(primary.sql(), "select count(pg_terminate_backend(pid)) from pg_stat_replication");
-        operator.seeConsole("password", all, "does not stream WAL");
+        operator.seeConsole("password", all, "is not streaming WAL");
         String printed = operator.explain(all, 1, "needs attention", "rejects the password of the replication user", "postgresql.authentication.replication.password");
         assertFalse(printed.contains("matriarch reinit"), printed);
         for (LocalAgent agent : all) {
@@ -195,7 +195,7 @@ class ExplainIT {
     void aReplicaIsGoneUntilItsKeyExpires() throws IOException {
         LocalAgent lost = running.replica();
         lost.killNode();
-        operator.seeConsole("replica-gone", allBut(lost), lost.name() + " is down or cut off: its member key has expired");
+        operator.seeConsole("replica-gone", allBut(lost), lost.name() + " is down or unreachable: its member key has expired");
         String printed = operator.explain(allBut(lost), 1, lost.name() + "  unreachable", "no majority of the Raft voters would be left");
         LocalAgent primary = running.primary();
         running.await("the metrics have the same assessment", () -> primary.rest().get("/metrics").filter(reply -> Stream.of(
@@ -212,7 +212,7 @@ class ExplainIT {
         lost.kill9();
         running.await("the guard fences the primary", () -> lost.postmaster().isEmpty());
         operator.seeConsole("agent-killed", allBut(lost), "accepts writes, but needs attention");
-        operator.follow(operator.explain(allBut(lost), 1, "until then it was " + lost.name(), "replication is asynchronous"), START);
+        operator.follow(operator.explain(allBut(lost), 1, "the previous primary was " + lost.name(), "replication is asynchronous"), START);
         operator.awaitHealthy();
         operator.explain(List.of(lost), 0, "the guard on " + lost.name() + " fenced PostgreSQL");
     }
@@ -242,7 +242,7 @@ class ExplainIT {
                     .filter(reply -> reply.text().matches("(?s)(.*\"lag\": \\d{7,}){2}.*")).isPresent());
             primary.killNode();
             operator.seeConsole("too-far-behind", replicas, "has NO PRIMARY");
-            String printed = operator.explain(replicas, 2, "has NO PRIMARY", "maximum_lag_on_failover is 1048576");
+            String printed = operator.explain(replicas, 2, "has NO PRIMARY", "more than maximum_lag_on_failover (1.0 MB)");
             assertFalse(printed.contains("wait a few seconds"), printed);
             operator.follow(printed, START);
             running.awaitWrites();
@@ -262,10 +262,11 @@ class ExplainIT {
         network.block(all.indexOf(primary), all.indexOf(cut));
         String printed;
         try {
-            operator.seeConsole("link-cut", List.of(third), cut.name() + " does not reach " + primary.name());
+            operator.seeConsole("link-cut", List.of(third), cut.name() + " cannot reach " + primary.name());
             operator.seeConsole("link-cut-from-its-end", List.of(cut), "It is UNKNOWN");
             printed = operator.explain(List.of(third), 1, "Cluster demo accepts writes, but needs attention.", cut.name()
-                    + ": It cannot reach the REST API, the Raft port and PostgreSQL of " + primary.name() + ", which others reach", "Repair the link");
+                    + ": This member cannot reach the REST API, the Raft port and PostgreSQL of " + primary.name() + ", which is reachable from elsewhere",
+                    "Repair the link");
             operator.explain(List.of(primary), 1, cut.name() + " is up, and " + third.name() + " reaches it", "Repair the link");
             operator.explain(List.of(cut), 3, "It is UNKNOWN", primary.name() + " is up, and " + third.name() + " reaches it");
         } finally {
@@ -283,7 +284,7 @@ class ExplainIT {
         try {
             running.await("another member takes over", () -> running.cluster().primary().filter(primary -> !primary.equals(cut)).isPresent());
             operator.seeConsole("cut-off", List.of(cut), "has no majority");
-            operator.explain(allBut(cut), 1, "until then it was " + cut.name(), "no majority of the Raft voters would be left");
+            operator.explain(allBut(cut), 1, "the previous primary was " + cut.name(), "no majority of the Raft voters would be left");
             printed = operator.explain(List.of(cut), 3, "It is UNKNOWN", "check the network");
             assertFalse(printed.contains("NO PRIMARY"), printed);
         } finally {
@@ -314,7 +315,7 @@ class ExplainIT {
             return primary.sql().ask("select slot_name from pg_replication_slots where wal_status = 'lost'").equals(Optional.of(List.of(replica.name())));
         });
         signal("CONT", startup);
-        operator.seeConsole("wal-gone", all, replica.name() + " does not stream WAL");
+        operator.seeConsole("wal-gone", all, replica.name() + " is not streaming WAL");
         String printed = operator.explain(all, 1, primary.name() + " has removed the WAL that follows: it cannot catch up");
         running.changeConfig(Map.of("postgresql", Map.of("parameters", Map.of("max_slot_wal_keep_size", "-1", "wal_keep_size", "128MB"))));
         operator.follow(printed, "matriarch reinit");
@@ -334,7 +335,7 @@ class ExplainIT {
                 return running.cluster().primary().filter(primary -> !primary.equals(full)).isPresent();
             });
             operator.seeConsole("disk-full", allBut(full), fault);
-            operator.follow(operator.explain(all, 1, fault, "needs attention", "; until then it was " + full.name(), "Enlarge the disk"), "du -xh");
+            operator.follow(operator.explain(all, 1, fault, "needs attention", "; the previous primary was " + full.name(), "Enlarge the disk"), "du -xh");
         } finally {
             disks.enlarge(full);
         }
@@ -361,7 +362,7 @@ class ExplainIT {
         running.awaitWrites();
         PatientSql.run(primary.sql(), "select pg_switch_wal()");
         operator.seeConsole("archiver", all, "The archiver fails");
-        String printed = operator.explain(all, 1, "accepts writes, but needs attention", "The archiver fails", "Make archive_command succeed");
+        String printed = operator.explain(all, 1, "accepts writes, but needs attention", "The archiver fails", "Correct archive_command");
         assertTrue(operator.follow(printed, "matriarch query").contains(archive.toString()));
         Files.createDirectory(archive);
         PatientSql.run(primary.sql(), "select pg_switch_wal()");

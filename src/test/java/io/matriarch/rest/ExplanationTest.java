@@ -104,7 +104,7 @@ class ExplanationTest {
     void aNodeIsLost() {
         failover();
         assertExplained(1, """
-                Cluster main accepts writes, but needs attention. node2 is the primary since 03:04:10; until then it was node1.
+                Cluster main accepts writes, but needs attention. node2 is the primary since 03:04:10; the previous primary was node1.
                 What is wrong:
                   node1 is unreachable from here.
                 To do:
@@ -112,7 +112,7 @@ class ExplanationTest {
                 Replicas:
                   node1  unreachable
                   node3  streaming, 0 bytes behind
-                If node2 is lost now, node3 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
+                If node2 is lost now, node3 leads after about 3 s. The most recent commits may be lost: replication is asynchronous.
                 Last outage, at 03:04:08:
                   Why   node1 stopped renewing the leader lock for an unknown reason.
                   Cost  no write was acknowledged for about 2.6 s. At least 128 bytes of WAL are lost, with any commits in them: replication is asynchronous.
@@ -129,7 +129,7 @@ class ExplanationTest {
                 Cluster main works. node1 is the primary.
                   node2  streaming, 0 bytes behind
                   node3  streaming, 0 bytes behind
-                If node1 is lost now, node2 or node3 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
+                If node1 is lost now, node2 or node3 leads after about 3 s. The most recent commits may be lost: replication is asynchronous.
                 Last outage, at 03:04:08:
                   Why   PostgreSQL on node1 exited while its agent held the leader lock.
                   Cost  no write was acknowledged for at least 1.5 s. No acknowledged commit is lost.
@@ -145,11 +145,11 @@ class ExplanationTest {
         documents.put(new MemberName("node1"), "{\"state\": \"starting\", \"role\": \"primary\"}");
         assertExplained(2, """
                 Cluster main has NO PRIMARY for at least 10.0 s. Writes fail.
-                  node1 holds the leader lock, and its PostgreSQL is not ready: starting.
+                  node1 holds the leader lock, but its PostgreSQL is not ready: starting.
                   node2 can lead as soon as the lock is free.
                   node3 can lead as soon as the lock is free.
                 To do:
-                  wait a few seconds, and ask again: matriarch explain
+                  wait a few seconds, then check again: matriarch explain
                 """);
     }
 
@@ -161,8 +161,8 @@ class ExplanationTest {
         replica("node3", END - 39_000_000, "");
         assertExplained(2, """
                 Cluster main has NO PRIMARY. Writes fail.
-                  node2 cannot lead: 38000000 bytes behind, maximum_lag_on_failover is 1048576.
-                  node3 cannot lead: 39000000 bytes behind, maximum_lag_on_failover is 1048576.
+                  node2 cannot lead: 36 MB behind, more than maximum_lag_on_failover (1.0 MB).
+                  node3 cannot lead: 37 MB behind, more than maximum_lag_on_failover (1.0 MB).
                 What is wrong:
                   node1 is unreachable from here.
                 To do:
@@ -178,8 +178,8 @@ class ExplanationTest {
         assertExplained(1, """
                 Cluster main accepts writes, but needs attention. node1 is the primary.
                 To do:
-                  let node2 lead: take nofailover out of the tags in its configuration file, then: matriarch reload main node2
-                  let node3 lead: take nofailover out of the tags in its configuration file, then: matriarch reload main node3
+                  let node2 lead: remove nofailover from the tags in its configuration file, then: matriarch reload main node2
+                  let node3 lead: remove nofailover from the tags in its configuration file, then: matriarch reload main node3
                 Replicas:
                   node2  streaming, 0 bytes behind
                   node3  streaming, 0 bytes behind
@@ -205,7 +205,7 @@ class ExplanationTest {
                 To do:
                   start node1 if it is down, which loses nothing: systemctl start matriarch (on node1)
                   start node3 if it is down, which loses nothing: systemctl start matriarch (on node3)
-                  check the network: every Raft voter has to be running and reachable at its raft.self_addr: matriarch raft status
+                  check the network: every Raft voter must be running and reachable at its raft.self_addr: matriarch raft status
                 """);
     }
 
@@ -219,9 +219,9 @@ class ExplanationTest {
                 + "\"device\": \"1\", \"free\": 0, \"total\": 100000000000}]}}}");
         assertExplained(2, """
                 Cluster main has NO PRIMARY. Writes fail.
-                  node1 holds the leader lock, and its PostgreSQL is not ready: stopped.
+                  node1 holds the leader lock, but its PostgreSQL is not ready: stopped.
                 What is wrong:
-                  node1: The disk of /data (data) has 0 bytes of 93 GB left.
+                  node1: The disk of /data (data) has 0 bytes of 93 GB free.
                   node2 is unreachable from here.
                   node3 is unreachable from here.
                 To do:
@@ -241,13 +241,13 @@ class ExplanationTest {
                 Cluster main accepts writes, but needs attention. node1 is the primary.
                 What is wrong:
                   PostgreSQL rejects the password of the replication user (node3 to node1), so a replica can neither reconnect nor be reinitialized.
-                  node3 does not stream WAL; it is 4.9 kB behind.
+                  node3 is not streaming WAL; it is 4.9 kB behind.
                 To do:
-                  Set postgresql.authentication.replication.password to the role's password in the file of every member, then: matriarch reload main
+                  Set postgresql.authentication.replication.password to the role's password in the configuration file of every member, then: matriarch reload main
                 Replicas:
                   node2  streaming, 0 bytes behind
                   node3  in archive recovery, 4.9 kB behind
-                If node1 is lost now, node2 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
+                If node1 is lost now, node2 leads after about 3 s. The most recent commits may be lost: replication is asynchronous.
                 """);
     }
 
@@ -260,9 +260,9 @@ class ExplanationTest {
         assertExplained(1, """
                 Cluster main accepts writes, but needs attention. node1 is the primary.
                 What is wrong:
-                  The Raft leader does not hear from the voter witness:2380.
+                  The Raft leader gets no response from the voter witness:2380.
                 To do:
-                  check the network: every Raft voter has to be running and reachable at its raft.self_addr: matriarch raft status
+                  check the network: every Raft voter must be running and reachable at its raft.self_addr: matriarch raft status
                 Replicas:
                   node2  streaming, 0 bytes behind
                   node3  streaming, 0 bytes behind
@@ -278,13 +278,13 @@ class ExplanationTest {
         assertExplained(1, """
                 Cluster main accepts writes, but needs attention. node1 is the primary.
                 What is wrong:
-                  node3 does not stream WAL; it is 4.9 kB behind.
+                  node3 is not streaming WAL; it is 4.9 kB behind.
                 To do:
-                  read the reason in the log of node3: journalctl -u matriarch -n 50 (on node3)
+                  read the reason in the agent's log on node3: journalctl -u matriarch -n 50 (on node3)
                 Replicas:
                   node2  streaming, 0 bytes behind
                   node3  in archive recovery, 4.9 kB behind
-                If node1 is lost now, node2 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
+                If node1 is lost now, node2 leads after about 3 s. The most recent commits may be lost: replication is asynchronous.
                 """);
     }
 
@@ -315,14 +315,14 @@ class ExplanationTest {
         assertExplained(1, """
                 Cluster main accepts writes, but needs attention. node1 is the primary.
                 What is wrong:
-                  node3: It cannot reach PostgreSQL of node1, which others reach: no answer within 1 s.
-                  node3 does not stream WAL; it is 4.9 kB behind.
+                  node3: This member cannot reach PostgreSQL of node1, which is reachable from elsewhere: no answer within 1 s.
+                  node3 is not streaming WAL; it is 4.9 kB behind.
                 To do:
                   node3: Repair the link or open the ports in the firewall; to test them: matriarch setup --check (on node3)
                 Replicas:
                   node2  streaming, 0 bytes behind
                   node3  in archive recovery, 4.9 kB behind
-                If node1 is lost now, node2 leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
+                If node1 is lost now, node2 leads after about 3 s. The most recent commits may be lost: replication is asynchronous.
                 """);
     }
 

@@ -24,7 +24,8 @@ class RemovePlanTest {
                 TimelineHistory.ABSENT, ClusterStatus.EMPTY, Optional.empty(), Map.of());
         PlanGround ground = PlanGround.of("mian", nothing, Map.of(), Instant.EPOCH);
         Plan plan = RemovePlan.of(ground, ClusterKeys.of("service", "mian"), Optional.empty());
-        assertEquals(List.of("Would be done: nothing, since the store knows no cluster mian", "Nobody leads afterwards. No write fails. No commit is lost.",
+        assertEquals(List.of("Would be done: nothing, because the store has no cluster mian",
+                "No member leads afterwards. No write fails. No commit is lost.",
                 "matriarch remove mian"), plan.lines("matriarch remove mian"));
     }
 }

@@ -42,14 +42,14 @@ class DoctorCommandTest {
     @Test
     void aHealthyCluster() {
         assertEquals(0, world.run("", "doctor"));
-        assertEquals("Cluster batman: nothing found by " + io.matriarch.doctor.Check.values().length + " checks on 3 members.\n", world.out());
+        assertEquals("Cluster batman: no findings from " + io.matriarch.doctor.Check.values().length + " checks on 3 members.\n", world.out());
     }
 
     @Test
     void hintsDoNotCount() {
         world.config.remove("synchronous_mode");
         assertEquals(0, world.run("", "doctor"));
-        assertTrue(world.out().startsWith("Cluster batman: 1 hint by "), world.out());
+        assertTrue(world.out().startsWith("Cluster batman: 1 hint from "), world.out());
     }
 
     @Test
@@ -59,7 +59,7 @@ class DoctorCommandTest {
         assertTrue(world.out().endsWith("""
 
                 WARNING  secrets-readable  b
-                  Everybody on this host can read /etc/my conf.yml and the secrets in it.
+                  /etc/my conf.yml contains secrets, and every user on this host can read it.
                   On b: chmod 600 '/etc/my conf.yml'
                 """), world.out());
     }
@@ -68,9 +68,10 @@ class DoctorCommandTest {
     void aCriticalFindingForPrograms() {
         tells("b", ", \"agent\": {\"open\": \"b:8008\"}");
         assertEquals(2, world.run("", "doctor", "--format", "json"));
-        assertEquals("{\"cluster\": \"batman\", \"findings\": [{\"id\": \"rest-open\", \"severity\": \"critical\", \"member\": \"b\", \"meaning\": \"Everybody who"
-                + " reaches b:8008 may restart PostgreSQL and change its settings.\", \"remedy\": \"Set restapi.authentication in the file of every member, then:"
-                + " matriarch reload batman\", \"command\": \"matriarch reload batman\"}], \"examined\": 3, \"unexamined\": {}}\n", world.out());
+        assertEquals("{\"cluster\": \"batman\", \"findings\": [{\"id\": \"rest-open\", \"severity\": \"critical\", \"member\": \"b\", \"meaning\": \"The REST API"
+                + " at b:8008 has no authentication: any client can restart PostgreSQL and change its settings.\", \"remedy\": \"Set restapi.authentication in"
+                + " the configuration file of every member, then: matriarch reload batman\", \"command\": \"matriarch reload batman\"}], \"examined\": 3,"
+                + " \"unexamined\": {}}\n", world.out());
     }
 
     @Test
@@ -113,7 +114,7 @@ class DoctorCommandTest {
     void refusedCredentialsAreNamed() {
         world.replies.put("b/doctor", new MemberApi.Reply(401, "no auth header received"));
         assertEquals(3, world.run("", "doctor"));
-        assertTrue(world.out().startsWith("Cluster batman: UNKNOWN for b; nothing found by "), world.out());
+        assertTrue(world.out().startsWith("Cluster batman: UNKNOWN for b; no findings from "), world.out());
         assertTrue(world.out().contains("ctl.authentication"), world.out());
     }
 

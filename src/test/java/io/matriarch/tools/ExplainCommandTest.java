@@ -48,7 +48,7 @@ class ExplainCommandTest {
                 Cluster batman works. a is the primary.
                   b  streaming, 0 bytes behind
                   c  streaming, 100 bytes behind
-                If a is lost now, b or c leads after about 3 s. The commits of the last moments may be lost: replication is asynchronous.
+                If a is lost now, b or c leads after about 3 s. The most recent commits may be lost: replication is asynchronous.
                 """, world.out());
     }
 
@@ -60,14 +60,14 @@ class ExplainCommandTest {
         assertEquals(1, world.run("", "explain"));
         assertTrue(world.out().contains("""
                 To do:
-                  let b lead: take nofailover out of the tags in its configuration file, then: matriarch reload batman b
-                  or let c lead in spite of its lag, with a greater maximum_lag_on_failover: matriarch edit-config batman
+                  let b lead: remove nofailover from the tags in its configuration file, then: matriarch reload batman b
+                  or let c lead despite its lag, by raising maximum_lag_on_failover: matriarch edit-config batman
                 Replicas:
                   b  streaming, 0 bytes behind
                   c  streaming, 4.9 kB behind
                 If a is lost now, no member can take over.
                   b  cannot lead: tag nofailover
-                  c  cannot lead: 5000 bytes behind, maximum_lag_on_failover is 1000
+                  c  cannot lead: 4.9 kB behind, more than maximum_lag_on_failover (1000 bytes)
                 """), world.out());
     }
 
@@ -79,7 +79,8 @@ class ExplainCommandTest {
         assertTrue(world.out().contains("If a is lost now, b or c leads after about 3 s. No acknowledged commit is lost."), world.out());
         world.replies.put("c", silent());
         assertEquals(1, world.run("", "explain"));
-        assertTrue(world.out().contains("  b  cannot lead: of [b, c] 2 have to say that no commit is lost, and 1 answers\n"), world.out());
+        assertTrue(world.out().contains("  b  cannot lead: promotion needs the WAL positions of 2 of the synchronous standbys [b, c], but 1 is reachable\n"),
+                world.out());
     }
 
     @Test
@@ -88,9 +89,9 @@ class ExplainCommandTest {
         assertEquals(2, world.run("", "explain"));
         assertEquals("""
                 Cluster batman has NO PRIMARY. Writes fail.
-                  a holds the leader lock, and is not promoted yet.
+                  a holds the leader lock, but is not promoted yet.
                 To do:
-                  wait a few seconds, and ask again: matriarch explain
+                  wait a few seconds, then check again: matriarch explain
                 """, world.out());
         world.config.put("standby_cluster", Map.of("host", "far"));
         world.run("", "explain");
@@ -113,7 +114,7 @@ class ExplainCommandTest {
         JournalEvent leads = new JournalEvent(FakeWorld.NOW.minusSeconds(59), new MemberName("a"), "LEADING", "is the primary", Map.of());
         world.journals.put("a", new MemberApi.Reply(200, JournalEvent.newest(List.of(before, asks, leads), 10_000)));
         assertEquals(0, world.run("", "explain"));
-        assertTrue(world.out().startsWith("Cluster batman works. a is the primary since 06:01:27; until then it was b.\n"), world.out());
+        assertTrue(world.out().startsWith("Cluster batman works. a is the primary since 06:01:27; the previous primary was b.\n"), world.out());
         assertEquals(0, world.run("", "explain", "failover"));
         assertTrue(world.out().contains("Failover of 2026-11-20 06:01: b -> a, no write acknowledged for about 3.0 s\n"), world.out());
         assertEquals(0, world.run("", "explain", "c"));
@@ -136,10 +137,10 @@ class ExplainCommandTest {
         assertEquals("""
                 The store of cluster batman cannot be read, and b is not the primary. It is UNKNOWN whether another member is.
                   b  running, replica, last read the store at 2026-11-20 06:00:00
-                The last events that it knows:
+                Its last known events:
                   2026-11-20 06:00:56  b  STORE_UNREACHABLE  DCS is not accessible
                 To do:
-                  bring the store back: the store did not answer
+                  restore access to the store: the store did not answer
                 """, world.out().substring(start));
     }
 
@@ -170,8 +171,8 @@ class ExplainCommandTest {
         assertEquals(2, world.run("", "explain"));
         assertEquals("""
                 Cluster batman has NO PRIMARY. Writes fail.
-                  b cannot lead: 9000 bytes behind, maximum_lag_on_failover is 1000.
-                  c cannot lead: 5000 bytes behind, maximum_lag_on_failover is 1000.
+                  b cannot lead: 8.8 kB behind, more than maximum_lag_on_failover (1000 bytes).
+                  c cannot lead: 4.9 kB behind, more than maximum_lag_on_failover (1000 bytes).
                 What is wrong:
                   a is unreachable from here: the answer from http://a:8008/patroni is not a status document.
                 To do:

@@ -148,7 +148,7 @@ class ExplainFaultsTest {
         event(64, "b", "SWITCHOVER_STOPS", Map.of());
         event(60, "a", "ACQUIRE", renewed(63));
         event(59, "a", "LEADING", Map.of());
-        assertExplains(0, List.of("may be lost"), "No acknowledged commit is lost", "an operator asked for it");
+        assertExplains(0, List.of("may be lost"), "No acknowledged commit is lost", "an operator requested it");
     }
 
     @Test
@@ -339,7 +339,7 @@ class ExplainFaultsTest {
     @Test
     void aReplicaThatDoesNotStreamIsNotReinitializedOnSuspicion() {
         answer("c", "\"state\": \"running\", \"role\": \"replica\", \"xlog\": {\"replayed_location\": " + (END - 5000) + "}");
-        assertExplains(1, List.of("c does not stream WAL", "journalctl -u matriarch -n 50 (on c)"), "reinit");
+        assertExplains(1, List.of("c is not streaming WAL", "journalctl -u matriarch -n 50 (on c)"), "reinit");
     }
 
     @Test

@@ -45,10 +45,10 @@ class LeaderPlanTest {
                 Would be done: b takes over from a
                 b leads afterwards. No writes for about 0.5 s. No commit is lost.
                   1. a writes a checkpoint, gives running transactions up to 2 s while routers hold new connections, and stops PostgreSQL
-                  2. b gets the rest of the log (it is 120 bytes behind now) and the leader lock
-                  3. b is promoted, and takes writes; a starts again as its replica
-                If b cannot get all of the log within 3 s, another replica that has it leads, or a goes on.
-                The time is that of measured switchovers: none is known of this cluster.
+                  2. b receives the remaining WAL (it is 120 bytes behind now) and the leader lock
+                  3. b is promoted, and accepts writes; a starts again as its replica
+                If b cannot receive all WAL within 3 s, another replica that has it is promoted, or a remains the primary.
+                The estimate comes from benchmarks: this cluster has no recorded switchover.
                 matriarch switchover batman --candidate b --force
                 """, plan("switchover", "batman", "--plan"));
         assertEquals(List.of(), world.writes);
@@ -71,7 +71,8 @@ class LeaderPlanTest {
         assertEquals(2, world.run("", "switchover", "--format", "json"));
         assertTrue(world.err().endsWith("Error: Missing option '--plan'.\n"), world.err());
         assertEquals(2, world.run("", "switchover", "--plan", "--format", "tsv"));
-        assertTrue(world.err().endsWith("Error: Invalid value for '--format': a plan is no table; choose 'pretty', 'json', 'yaml' or 'yml'.\n"), world.err());
+        assertTrue(world.err().endsWith("Error: Invalid value for '--format': a plan is not a table; choose 'pretty', 'json', 'yaml' or 'yml'.\n"),
+                world.err());
     }
 
     @Test
@@ -86,7 +87,7 @@ class LeaderPlanTest {
         world.replies.put("c", SILENCE);
         assertEquals("""
                 Would be refused: switchover is not possible: no good candidates have been found
-                Without an answer: b, c.
+                Members that did not respond: b, c.
                 """, refusal("switchover", "--plan"));
         world.config.put("pause", true);
         assertTrue(refusal("switchover", "--plan").contains("Would be refused: Switchover is possible only to a specific candidate in a paused state\n"),
@@ -132,7 +133,7 @@ class LeaderPlanTest {
         world.journals.put("b", events("b", "06:00:01.000", "LEADING", "06:59:59.200", "SWITCHOVER_STOPS", "09:00:01.100", "LEADING"));
         String plan = plan("switchover", "--plan"); // 0.9, 0.8 and 1.1 s; the one at eight was abandoned
         assertTrue(plan.contains("b leads afterwards. No writes for about 0.9 s. No commit is lost.\n"), plan);
-        assertTrue(plan.contains("\nThe time is the median of 3 earlier ones here, by the journals of the members.\n"), plan);
+        assertTrue(plan.contains("\nThe estimate is the median of 3 earlier switchovers in the members' event journals.\n"), plan);
     }
 
     @Test
@@ -159,12 +160,12 @@ class LeaderPlanTest {
         world.replies.put("b", FakeWorld.replica(FakeWorld.POSITION - 700, FakeWorld.POSITION - 700, ""));
         assertEquals("""
                 Would be done: b takes the free leader lock
-                b leads afterwards. No writes for about 0.5 s. Up to 700 bytes of the log are lost.
+                b leads afterwards. No writes for about 0.5 s. Up to 700 bytes of WAL are lost.
                   1. b takes the leader lock
-                  2. b is promoted, and takes writes
-                  3. the others follow b
-                Nobody leads now, so writes fail already.
-                What only a has is lost, too. To lose nothing, start the agent there: systemctl start matriarch
+                  2. b is promoted, and accepts writes
+                  3. the other members follow b
+                There is no primary, so writes already fail.
+                WAL that only a has is also lost. To lose nothing, start the agent there: systemctl start matriarch
                 matriarch failover --candidate b --force
                 """, plan("failover", "--candidate", "b", "--plan"));
     }

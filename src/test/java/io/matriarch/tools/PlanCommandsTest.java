@@ -44,11 +44,11 @@ class PlanCommandsTest {
     @Test
     void aRestartOfAll() {
         assertEquals("""
-                Would be done: PostgreSQL of a, b and c restarts
+                Would be done: PostgreSQL on a, b and c restarts
                 a leads afterwards. No writes for about 0.3 s. No commit is lost.
-                  1. a gives running transactions up to 2 s while routers hold new connections, and restarts in place, as the primary: its sessions end
+                  1. a gives running transactions up to 2 s while routers hold new connections, and restarts in place, as the primary: its sessions are terminated
                   2. b and c restart one after the other, which disconnects their readers
-                Better: the replicas first, by --role replica, and a once they are back.
+                Recommended: restart the replicas first, with --role replica, and a when they are back.
                 If a is not back after 300 s, another member takes over.
                 matriarch restart batman --force
                 """, plan("restart", "batman", "--plan"));
@@ -57,7 +57,7 @@ class PlanCommandsTest {
     @Test
     void aRestartOfReplicasStopsNoWrite() {
         assertEquals("""
-                Would be done: PostgreSQL of c restarts
+                Would be done: PostgreSQL on c restarts
                 a leads afterwards. No write fails. No commit is lost.
                   1. c restarts, which disconnects its readers
                 matriarch restart batman c --force
@@ -68,7 +68,7 @@ class PlanCommandsTest {
     void whoRefusesARestart() {
         world.replies.put("b", FakeWorld.replica(FakeWorld.POSITION, FakeWorld.POSITION, ", \"server_version\": 170001"));
         String some = plan("restart", "batman", "--pg-version", "17.2", "--plan");
-        assertTrue(some.startsWith("Would be done: PostgreSQL of b restarts\n"), some);
+        assertTrue(some.startsWith("Would be done: PostgreSQL on b restarts\n"), some);
         assertTrue(some.contains("\nRefused by a and c: restart conditions are not satisfied.\n"), some);
         assertEquals("Would be refused: restart conditions are not satisfied\n", refusalOf("restart", "batman", "a", "--pg-version", "17.2", "--plan"));
     }
@@ -82,14 +82,15 @@ class PlanCommandsTest {
 
     @Test
     void nobodyWaitsForARestart() {
-        assertTrue(plan("restart", "batman", "--pending", "--plan").startsWith("Would be done: nothing, since no such member waits for a restart\n"), world.out());
+        assertTrue(plan("restart", "batman", "--pending", "--plan").startsWith("Would be done: nothing, because no selected member has a pending restart\n"),
+                world.out());
     }
 
     @Test
     void aRestartThatCannotBe() {
         world.replies.put("b", new MemberApi.Reply(503, ""));
         assertEquals("""
-                Would be refused: member b cannot be asked: it does not answer
+                Would be refused: member b does not respond
                 Before that it would restart a.
                 """, refusalOf("restart", "batman", "--plan"));
     }
@@ -99,7 +100,7 @@ class PlanCommandsTest {
         assertEquals("""
                 Would be done: the data of c is reinitialized
                 a leads afterwards. No write fails. No commit is lost.
-                  1. c stops, and copies all data from a
+                  1. c stops, and takes a base backup from a
                 If a is lost meanwhile, b leads after about 3 s, provided that the store keeps a majority, which is unknown.
                 The old data is kept aside if the disk has space for both, and removed otherwise.
                 matriarch reinit batman c
@@ -111,13 +112,13 @@ class PlanCommandsTest {
         String volume = "\"path\": \"/\", \"device\": \"%s\", \"free\": %d, \"total\": 5368709120}";
         world.replies.put("a/doctor", new MemberApi.Reply(200, "{\"facts\": {\"disks\": {\"volumes\": [{\"holds\": \"data\", " + volume.formatted("8:1", 1L << 30)
                 + ", {\"holds\": \"WAL\", " + volume.formatted("8:1", 1L << 30) + ", {\"holds\": \"the Raft log\", " + volume.formatted("8:2", 0) + "]}}}"));
-        assertTrue(plan("reinit", "batman", "c", "--plan").contains("\n  1. c stops, and copies all data from a, at most 4.0 GB\n"), world.out());
+        assertTrue(plan("reinit", "batman", "c", "--plan").contains("\n  1. c stops, and takes a base backup from a, at most 4.0 GB\n"), world.out());
     }
 
     @Test
     void theLastSuccessorMadeAnew() {
         world.replies.put("b", FakeWorld.replica(FakeWorld.POSITION, FakeWorld.POSITION, ", \"tags\": {\"nofailover\": true}"));
-        assertTrue(plan("reinit", "batman", "c", "--plan").contains("\nUntil that is done, NOBODY can take over from a.\n"), world.out());
+        assertTrue(plan("reinit", "batman", "c", "--plan").contains("\nUntil that is done, NO MEMBER can take over from a.\n"), world.out());
     }
 
     @Test
@@ -125,7 +126,7 @@ class PlanCommandsTest {
         assertEquals("Would be refused: No replica among provided members\n", refusalOf("reinit", "batman", "a", "--plan"));
         assertEquals("Would be refused: no member is named\nName a replica: matriarch reinit batman NAME --plan\n", refusalOf("reinit", "batman", "--plan"));
         world.replies.put("c", new MemberApi.Reply(200, "{\"state\": \"creating replica\", \"role\": \"uninitialized\"}"));
-        assertEquals("Would be refused: reinitialize already in progress\nWith --force it begins again.\n", refusalOf("reinit", "batman", "c", "--plan"));
+        assertEquals("Would be refused: reinitialize already in progress\nWith --force, it starts over.\n", refusalOf("reinit", "batman", "c", "--plan"));
         assertTrue(plan("reinit", "batman", "c", "--force", "--plan").endsWith("\nmatriarch reinit batman c --force\n"), world.out());
     }
 
@@ -134,13 +135,13 @@ class PlanCommandsTest {
         assertEquals("""
                 Would be done: the configuration changes
                 a leads afterwards. No write fails. No commit is lost.
-                  1. the agents take: loop_wait, pause
-                  2. every PostgreSQL reloads: work_mem
-                  3. every PostgreSQL needs a restart for: max_connections
-                  4. the extension says whether a reload is enough for: pg_stat_statements.max
-                Not taken as written: loop_wait: 0 is below 1; 1 will be used; port: the agent sets it itself.
+                  1. the agents apply: loop_wait, pause
+                  2. every PostgreSQL server reloads: work_mem
+                  3. every PostgreSQL server needs a restart for: max_connections
+                  4. the extension determines whether a reload is enough for: pg_stat_statements.max
+                Not applied as written: loop_wait: 0 is below 1; 1 will be used; port: the agent manages this setting.
                 Nothing is restarted automatically. Afterwards: matriarch roll restart batman
-                The cluster is paused from then on: see pause --plan.
+                The cluster becomes paused: see pause --plan.
                 matriarch edit-config -p max_connections=200 -p work_mem=8MB -p port=1 -p pg_stat_statements.max=1 -s loop_wait=0 -s pause=true --force
                 """, plan("edit-config", "--plan", "-p", "max_connections=200", "-p", "work_mem=8MB", "-p", "port=1", "-p", "pg_stat_statements.max=1",
                 "-s", "loop_wait=0", "-s", "pause=true"));
@@ -161,14 +162,14 @@ class PlanCommandsTest {
     @Test
     void whatNobodyDoesInAPause() {
         assertEquals("""
-                Would be done: cluster batman is left alone until 'matriarch resume'
+                Would be done: cluster batman is not managed until 'matriarch resume'
                 a leads afterwards. No write fails. No commit is lost.
-                  1. no member is promoted, and no PostgreSQL is started, stopped or reinitialized
-                  2. a PostgreSQL that crashes stays down
+                  1. no member is promoted, and no PostgreSQL server is started, stopped or reinitialized
+                  2. a PostgreSQL server that crashes stays down
                   3. the guard does not kill a primary that has lost its lock, and an agent that is stopped leaves PostgreSQL running
-                If a is lost meanwhile, writes fail until somebody acts. Without the pause b or c leads after about 3 s, \
+                If a is lost meanwhile, writes fail until an operator intervenes. Without the pause b or c leads after about 3 s, \
                 provided that the store keeps a majority, which is unknown.
-                Still done when you ask for it: switchover and failover to a named member, restart, reinit.
+                These commands still work: switchover and failover to a named member, restart, reinit.
                 matriarch pause
                 """, plan("pause", "--plan"));
         world.config.put("pause", true);
@@ -178,13 +179,13 @@ class PlanCommandsTest {
     @Test
     void whatAgentsDoWhoseClusterIsRemoved() {
         assertEquals("""
-                Would be done: the store forgets cluster batman
-                It is open who leads afterwards. No writes for about 0.5 s. What may be lost is not known here.
-                  1. these keys go, and all others below /service/batman/: leader, initialize, config, status, members/a, members/b, members/c
-                  2. a has lost its lock with that, and stops PostgreSQL immediately
-                  3. the agents that run write the keys again from memory: a, b and c
-                  4. one of them takes the leader lock, and the cluster is back, without its history
-                To be rid of the cluster, stop these agents first: systemctl stop matriarch
+                Would be done: cluster batman is removed from the store
+                It is unknown which member leads afterwards. No writes for about 0.5 s. The possible data loss is unknown.
+                  1. these keys are deleted, with all other keys below /service/batman/: leader, initialize, config, status, members/a, members/b, members/c
+                  2. a loses the leader lock, and stops PostgreSQL immediately
+                  3. the running agents restore the keys from memory: a, b and c
+                  4. one of them takes the leader lock, and the cluster is restored, without its history
+                To remove the cluster permanently, stop these agents first: systemctl stop matriarch
                 matriarch remove batman
                 """, plan("remove", "batman", "--plan"));
         world.apiDown = true;
@@ -197,12 +198,12 @@ class PlanCommandsTest {
     void aClusterThatIsToFollowAnother() {
         assertEquals("""
                 Would be done: cluster batman follows x:5432
-                a leads afterwards. Writes end. What may be lost is not known here.
+                a leads afterwards. Writes stop indefinitely. The possible data loss is unknown.
                   1. a stops PostgreSQL, which disconnects its clients
                   2. a starts as a standby of x:5432
                   3. the other members follow a
-                Writes end here until 'matriarch promote-cluster'.
-                Commits that the other cluster does not have are given up: a is rewound, or reinitialized.
+                This cluster accepts no writes until 'matriarch promote-cluster'.
+                Commits that the other cluster does not have are lost: a is rewound, or reinitialized.
                 matriarch demote-cluster --host x --force
                 """, plan("demote-cluster", "--host", "x", "--plan"));
         assertEquals("Would be refused: Cluster is already in the required state\n", refusalOf("promote-cluster", "--plan"));
@@ -213,12 +214,12 @@ class PlanCommandsTest {
         world.config.put("standby_cluster", Map.of("host", "x"));
         world.leaderRole = PostgresRole.STANDBY_LEADER;
         assertEquals("""
-                Would be done: cluster batman takes writes of its own
-                a leads afterwards. No writes for about 0.5 s. What may be lost is not known here.
+                Would be done: cluster batman becomes a primary cluster and accepts writes
+                a leads afterwards. No writes for about 0.5 s. The possible data loss is unknown.
                   1. a stops following the other cluster
-                  2. a is promoted, and takes writes
+                  2. a is promoted, and accepts writes
                 The other cluster is not changed: unless its writes have stopped, both have commits that the other lacks.
-                What a has not received from there by then is missing here.
+                WAL that a has not received by then is missing in this cluster.
                 matriarch promote-cluster --force
                 """, plan("promote-cluster", "--plan"));
     }

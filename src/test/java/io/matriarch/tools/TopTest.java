@@ -28,9 +28,10 @@ class TopTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"healthy, 1 more may fail", "failover, 2.6 s without writes at 04:04:08", "no-primary, No writes for 252 s", "no-quorum, no majority",
-        "alone, does not answer", "partition, node2 does not reach node1", "lag, 36 MB", "pause, matriarch resume", "clone, 'clone 42 %, about 120 s left'",
-        "switchover, switches over to node2", "starting, cannot reach a majority"})
+    @CsvSource({"healthy, 1 more may fail", "failover, 2.6 s without writes at 04:04:08", "no-primary, No writes for 4 min 12 s",
+            "no-quorum, no majority",
+        "alone, does not answer", "partition, node2 cannot reach node1", "lag, 36 MB", "pause, matriarch resume", "clone, 'clone 42 %, about 2 min left'",
+        "switchover, is switching over to node2", "starting, cannot reach a majority"})
     void everyStateFitsEightyColumns(String name, String fact) throws IOException {
         List<TopScreen.Line> lines = screen(document(name), Optional.empty());
 
@@ -47,7 +48,7 @@ class TopTest {
     void anOldStateSaysItsAgeAndHasNoColour() throws IOException {
         List<TopScreen.Line> lines = screen(document("healthy"), Optional.of(Duration.ofSeconds(12)));
 
-        assertEquals("NO NEWS: what follows is 12 s old.", lines.get(0).text());
+        assertEquals("NOT LIVE: this state is 12 s old.", lines.get(0).text());
         assertTrue(lines.stream().noneMatch(line -> line.style() == TopScreen.Style.FINE));
     }
 
@@ -55,7 +56,7 @@ class TopTest {
     void onlyChangedRowsAreWritten() throws IOException {
         String before = document("healthy");
 
-        assertEquals("\033[1;1Hmain as node1 sees it, 04:07:01\033[K",
+        assertEquals("\033[1;1Hmain as seen by node1, 04:07:01\033[K",
                 TopScreen.redraw(screen(before, Optional.empty()), screen(before.replace("03:07:00", "03:07:01"), Optional.empty()), false));
     }
 

@@ -27,10 +27,10 @@ public final class ConfigPlan {
 
     /** What has to happen before a new value counts. */
     private enum Taking {
-        AGENT("the agents take"),
-        RELOAD("every PostgreSQL reloads"),
-        RESTART("every PostgreSQL needs a restart for"),
-        EXTENSION("the extension says whether a reload is enough for"),
+        AGENT("the agents apply"),
+        RELOAD("every PostgreSQL server reloads"),
+        RESTART("every PostgreSQL server needs a restart for"),
+        EXTENSION("the extension determines whether a reload is enough for"),
         NONE("");
 
         private final String step;
@@ -72,7 +72,8 @@ public final class ConfigPlan {
         });
         Optional<MemberName> leader = ground.leader();
         boolean follows = StandbyCluster.of(after).isPresent() && StandbyCluster.of(before).isEmpty();
-        return new Plan(Optional.empty(), changed.isEmpty() ? "nothing, the configuration is like that already" : "the configuration changes",
+        return new Plan(Optional.empty(),
+                changed.isEmpty() ? "nothing, because the configuration already has these values" : "the configuration changes",
                 follows ? StandbyPlan.following(leader) : Plan.Outcome.same(leader), steps, remarks(follows));
     }
 
@@ -101,19 +102,19 @@ public final class ConfigPlan {
         List<String> remarks = new ArrayList<>();
         List<String> adjusted = new ArrayList<>(DynamicCheck.remarks(after));
         adjusted.removeAll(DynamicCheck.remarks(before));
-        changed.getOrDefault(Taking.NONE, Set.of()).forEach(name -> adjusted.add(name + ": the agent sets it itself"));
+        changed.getOrDefault(Taking.NONE, Set.of()).forEach(name -> adjusted.add(name + ": the agent manages this setting"));
         if (!adjusted.isEmpty()) {
-            remarks.add("Not taken as written: " + String.join("; ", adjusted) + ".");
+            remarks.add("Not applied as written: " + String.join("; ", adjusted) + ".");
         }
         if (changed.containsKey(Taking.RESTART)) {
             remarks.add("Nothing is restarted automatically. Afterwards: matriarch " + (ground.view().members().size() > 1
                     ? "roll restart " + ground.cluster() : "restart " + ground.cluster() + " --pending"));
         }
         if (follows) {
-            remarks.add("The cluster follows another one from then on: see demote-cluster --plan.");
+            remarks.add("The cluster becomes a standby cluster: see demote-cluster --plan.");
         }
         if (DynamicConfig.isOn(after.get("pause")) && !ground.view().isPaused()) {
-            remarks.add("The cluster is paused from then on: see pause --plan.");
+            remarks.add("The cluster becomes paused: see pause --plan.");
         }
         return remarks;
     }

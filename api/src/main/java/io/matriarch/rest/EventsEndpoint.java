@@ -37,7 +37,7 @@ final class EventsEndpoint {
         }
         Optional<String> limit = request.query().get("limit");
         if (limit.filter(number -> !number.matches("\\d{1,9}")).isPresent()) {
-            throw Refusal.text(400, "limit: a number of events is expected");
+            throw Refusal.text(400, "limit: must be a number of events");
         }
         List<JournalEvent> events = new ArrayList<>(known.all(PATIENCE));
         Instant first = since.orElse(Instant.MIN);

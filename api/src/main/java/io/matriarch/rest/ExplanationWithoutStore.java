@@ -32,18 +32,18 @@ public final class ExplanationWithoutStore {
         Object name = status.get("patroni") instanceof Map<?, ?> agent ? agent.get("name") : "this node";
         boolean leads = PostgresRole.PRIMARY.wire().equals(status.get("role")) && "running".equals(status.get("state"));
         List<String> lines = new ArrayList<>();
-        lines.add("The store of cluster " + cluster + " cannot be read" + (leads ? ", and " + name + " still is the primary." : ", and " + name
+        lines.add("The store of cluster " + cluster + " cannot be read" + (leads ? ", and " + name + " is still the primary." : ", and " + name
                 + " is not the primary. It is UNKNOWN whether another member is."));
         lines.add("  " + name + "  " + status.get("state") + ", " + status.get("role") + (status.get("dcs_last_seen") instanceof Number seen && seen.longValue() > 0
                 ? ", last read the store at " + TIME.format(Instant.ofEpochSecond(seen.longValue()).atZone(zone)) : ""));
         List<JournalEvent> known = JournalEvent.parseAll(events);
         if (!known.isEmpty()) {
-            lines.add("The last events that it knows:");
+            lines.add("Its last known events:");
             known.subList(Math.max(0, known.size() - EVENTS), known.size()).forEach(event -> lines.add("  " + TIME.format(event.at().atZone(zone)) + "  "
                     + event.member() + "  " + event.name() + "  " + event.text()));
         }
         lines.add("To do:");
-        lines.add("  bring the store back: " + why);
+        lines.add("  restore access to the store: " + why);
         return new Explanation(lines, leads ? 1 : 3);
     }
 

@@ -64,7 +64,7 @@ public final class LeaderPlan {
     private static List<String> silent(PlanGround ground) {
         List<String> names = ground.view().members().keySet().stream().filter(name -> !ground.reports().containsKey(name))
                 .map(MemberName::value).toList();
-        return names.isEmpty() ? List.of() : List.of("Without an answer: " + String.join(", ", names) + ".");
+        return names.isEmpty() ? List.of() : List.of("Members that did not respond: " + String.join(", ", names) + ".");
     }
 
     private Plan plan() {
@@ -80,28 +80,29 @@ public final class LeaderPlan {
     }
 
     private Plan moved(MemberName from, MemberName to) {
-        String when = order.at().map(at -> " at " + TimeText.iso(at) + ", if all is then as it is now").orElse("");
+        String when = order.at().map(at -> " at " + TimeText.iso(at) + ", if the cluster's state does not change").orElse("");
         if (ClusterMode.of(ground.view()).standby()) {
             return new Plan(Optional.empty(), to + " leads this standby cluster instead of " + from + when, Plan.Outcome.same(Optional.of(to)),
-                    List.of(from + " hands the leader lock to " + to, to + " streams from the other cluster, and all others from " + to), silent(ground));
+                    List.of(from + " hands the leader lock to " + to, to + " streams from the other cluster, and all other members from " + to),
+                            silent(ground));
         }
         List<String> steps = List.of(from + " writes a checkpoint, " + DrainField.told(order.drain()) + ", and stops PostgreSQL",
-                to + " gets the rest of the log (it is " + Words.bytes(ground.behind(to)) + " behind now) and the leader lock",
-                to + " is promoted, and takes writes; " + from + " starts again as its replica");
+                to + " receives the remaining WAL (it is " + Words.bytes(ground.behind(to)) + " behind now) and the leader lock",
+                to + " is promoted, and accepts writes; " + from + " starts again as its replica");
         List<String> remarks = new ArrayList<>();
-        remarks.add("If " + to + " cannot get all of the log within 3 s, another replica that has it leads, or " + from + " goes on.");
-        remarks.add(past.median().isPresent() ? "The time is the median of " + past.times().size()
-                + " earlier ones here, by the journals of the members." : "The time is that of measured switchovers: none is known of this cluster.");
+        remarks.add("If " + to + " cannot receive all WAL within 3 s, another replica that has it is promoted, or " + from + " remains the primary.");
+        remarks.add(past.median().isPresent() ? "The estimate is the median of " + past.times().size()
+                + " earlier switchovers in the members' event journals." : "The estimate comes from benchmarks: this cluster has no recorded switchover.");
         boolean replaysFirst = ground.forecast().awaitsReplayOf(to);
         if (replaysFirst) {
             remarks.add(to + " first replays " + Words.bytes(unreplayed(ground, to)) + " of WAL, while " + from + " keeps taking writes."
                     + " Sessions that block the replay are terminated.");
         }
         if (ClusterMode.of(ground.view()).synchronous() && !ClusterMode.isInSync(ground.view(), to)) {
-            remarks.add("Commits did not wait for " + to + " so far.");
+            remarks.add(to + " is not a synchronous standby, so commits have not waited for it.");
         }
         if (!ground.reports().containsKey(from)) {
-            remarks.add(from + " does not answer: the request waits in the store until it does, or until its lock has ended.");
+            remarks.add(from + " does not answer: the request waits in the store until it does, or until its lock expires.");
         }
         Duration gap = past.median().orElse(MOVE).plus(replaysFirst ? MOVE : replayTime(ground, to));
         return new Plan(Optional.empty(), to + " takes over from " + from + when,
@@ -114,16 +115,17 @@ public final class LeaderPlan {
         Assessment.Outlook outlook = state.outlook();
         boolean lossless = outlook.successors().contains(to) && outlook.cost().filter(Succession.Cost::lossless).isPresent();
         List<String> remarks = new ArrayList<>();
-        remarks.add(state.writes().value() == Truth.NO ? "Nobody leads now, so writes fail already." : new Messages(state, Instant::toString).headline(false));
+        remarks.add(state.writes().value() == Truth.NO ? "There is no primary, so writes already fail." : new Messages(state,
+                Instant::toString).headline(false));
         replay(to).ifPresent(remarks::add);
         ClusterView view = ground.view();
         String silent = String.join(", ", view.members().keySet().stream().filter(name -> !ground.reports().containsKey(name)).map(MemberName::value).toList());
         if (!silent.isEmpty() && !lossless) {
-            remarks.add("What only " + silent + " has is lost, too. To lose nothing, start the agent there: systemctl start matriarch");
+            remarks.add("WAL that only " + silent + " has is also lost. To lose nothing, start the agent there: systemctl start matriarch");
         }
         return new Plan(Optional.empty(), to + " takes the free leader lock",
                 new Plan.Outcome(Optional.of(to), Optional.of(gap(ground, to)), OptionalLong.of(lossless ? 0 : ground.behind(to))),
-                List.of(to + " takes the leader lock", to + " is promoted, and takes writes", "the others follow " + to), remarks);
+                List.of(to + " takes the leader lock", to + " is promoted, and accepts writes", "the other members follow " + to), remarks);
     }
 
     /** How long it takes until a standby takes writes instead of another server. */
@@ -142,6 +144,6 @@ public final class LeaderPlan {
 
     private Optional<String> replay(MemberName to) {
         return replayTime(ground, to).compareTo(MOVE) < 0 ? Optional.empty()
-                : Optional.of("Much of the time is for " + Words.bytes(unreplayed(ground, to)) + " of the log that " + to + " has not replayed yet.");
+                : Optional.of("Much of that time is spent replaying " + Words.bytes(unreplayed(ground, to)) + " of WAL on " + to + ".");
     }
 }

@@ -38,11 +38,12 @@ public record Plan(Optional<String> refusal, String summary, Outcome outcome, Li
 
         private String text() {
             String writes = withoutWrites.map(time -> time.isZero() ? "No write fails." : "No writes for about " + seconds(time) + " s.")
-                    .orElse("Writes end.");
-            String loss = bytesAtRisk.isEmpty() ? "What may be lost is not known here."
-                    : bytesAtRisk.getAsLong() == 0 ? "No commit is lost." : "Up to " + Words.bytes(bytesAtRisk.getAsLong()) + " of the log are lost.";
+                    .orElse("Writes stop indefinitely.");
+            String loss = bytesAtRisk.isEmpty() ? "The possible data loss is unknown."
+                    : bytesAtRisk.getAsLong() == 0 ? "No commit is lost." : "Up to " + Words.bytes(bytesAtRisk.getAsLong()) + " of WAL are lost.";
             boolean open = withoutWrites.filter(time -> !time.isZero()).isPresent();
-            return leader.map(name -> name + " leads").orElse(open ? "It is open who leads" : "Nobody leads") + " afterwards. " + writes + " " + loss;
+            return leader.map(name -> name + " leads").orElse(open ? "It is unknown which member leads" : "No member leads") + " afterwards. "
+                    + writes + " " + loss;
         }
     }
 

@@ -44,21 +44,21 @@ public final class ReinitPlan {
             Map<?, ?> document = ground.documents().get(name);
             Optional<MemberName> source = ground.forecast().copySource(name, fromLeader);
             if (document == null) {
-                return Plan.refused("member " + name + " cannot be asked: it does not answer", steps);
+                return Plan.refused("member " + name + " does not respond", steps);
             } else if (COPYING.equals(document.get("state")) && !force) {
                 busy.add(name);
             } else {
                 made.add(name);
-                steps.add(name + " stops, and copies all data from " + source.map(from -> from + size(facts.get(from)))
+                steps.add(name + " stops, and takes a base backup from " + source.map(from -> from + size(facts.get(from)))
                         .orElse("the leader, as soon as " + name + " is no longer needed for the last commits"));
             }
         }
         if (steps.isEmpty()) {
-            return Plan.refused(BUSY, List.of("With --force it begins again."));
+            return Plan.refused(BUSY, List.of("With --force, it starts over."));
         }
         List<String> remarks = new ArrayList<>();
         Assessment.Outlook outlook = Assessor.outlookWithout((facts.isEmpty() ? ground : ground.withFacts(facts)).observations(), made);
-        remarks.add(outlook.successors().isEmpty() ? "Until that is done, NOBODY can take over from " + ground.leader().get() + "."
+        remarks.add(outlook.successors().isEmpty() ? "Until that is done, NO MEMBER can take over from " + ground.leader().get() + "."
                 : "If " + ground.leader().get() + " is lost meanwhile, " + Messages.successor(outlook) + ".");
         remarks.add("The old data is kept aside if the disk has space for both, and removed otherwise.");
         if (!busy.isEmpty()) {

@@ -22,25 +22,25 @@ public final class RemovePlan {
     public static Plan of(PlanGround ground, ClusterKeys keys, Optional<String> remark) {
         List<String> present = present(ground.view());
         if (present.isEmpty()) {
-            return new Plan(Optional.empty(), "nothing, since the store knows no cluster " + ground.cluster(), Plan.Outcome.same(Optional.empty()), List.of(),
+            return new Plan(Optional.empty(), "nothing, because the store has no cluster " + ground.cluster(), Plan.Outcome.same(Optional.empty()), List.of(),
                     remark.stream().toList());
         }
         List<String> steps = new ArrayList<>();
-        steps.add("these keys go, and all others below " + keys.prefix() + ": " + String.join(", ", present));
+        steps.add("these keys are deleted, with all other keys below " + keys.prefix() + ": " + String.join(", ", present));
         List<String> remarks = new ArrayList<>();
         List<MemberName> running = List.copyOf(ground.reports().keySet());
         Plan.Outcome outcome = Plan.Outcome.same(Optional.empty());
         if (running.isEmpty()) {
-            remarks.add("The configuration goes, too. To keep it: matriarch show-config " + ground.cluster() + " > config.yml");
+            remarks.add("The dynamic configuration is also deleted. To keep it: matriarch show-config " + ground.cluster() + " > config.yml");
         } else {
-            ground.leader().filter(running::contains).ifPresent(leader -> steps.add(leader + " has lost its lock with that, and stops PostgreSQL immediately"));
-            steps.add("the agents that run write the keys again from memory: " + Plan.names(running));
-            steps.add("one of them takes the leader lock, and the cluster is back, without its history");
-            remarks.add("To be rid of the cluster, stop these agents first: systemctl stop matriarch");
+            ground.leader().filter(running::contains).ifPresent(leader -> steps.add(leader + " loses the leader lock, and stops PostgreSQL immediately"));
+            steps.add("the running agents restore the keys from memory: " + Plan.names(running));
+            steps.add("one of them takes the leader lock, and the cluster is restored, without its history");
+            remarks.add("To remove the cluster permanently, stop these agents first: systemctl stop matriarch");
             outcome = new Plan.Outcome(Optional.empty(), Optional.of(LeaderPlan.MOVE), OptionalLong.empty());
         }
         remark.ifPresent(remarks::add);
-        return new Plan(Optional.empty(), "the store forgets cluster " + ground.cluster(), outcome, steps, remarks);
+        return new Plan(Optional.empty(), "cluster " + ground.cluster() + " is removed from the store", outcome, steps, remarks);
     }
 
     private static List<String> present(ClusterView view) {

@@ -44,12 +44,12 @@ public final class RestartPlan {
 
     private Plan plan(List<MemberName> members, boolean anew) {
         if (members.isEmpty()) {
-            return new Plan(Optional.empty(), "nothing, since no such member waits for a restart", Plan.Outcome.same(ground.leader()), List.of(), List.of());
+            return new Plan(Optional.empty(), "nothing, because no selected member has a pending restart", Plan.Outcome.same(ground.leader()), List.of(), List.of());
         }
         List<MemberName> restarted = new ArrayList<>();
         for (MemberName name : members) {
             if (!ground.documents().containsKey(name)) {
-                return Plan.refused("member " + name + " cannot be asked: it does not answer", restarted.isEmpty() ? List.of()
+                return Plan.refused("member " + name + " does not respond", restarted.isEmpty() ? List.of()
                         : List.of("Before that it would restart " + Plan.names(restarted) + ".")); // the command ends there
             }
             refusal(ground.documents().get(name), anew).ifPresentOrElse(
@@ -80,19 +80,19 @@ public final class RestartPlan {
         replicas(steps, restarted.subList(0, before));
         leader.ifPresent(name -> {
             steps.add(name + " " + DrainField.told(DrainTime.parse(order.request().get(DrainTime.FIELD)))
-                    + ", and restarts in place, as the primary: its sessions end");
+                    + ", and restarts in place, as the primary: its sessions are terminated");
             replicas(steps, restarted.subList(before + 1, restarted.size()));
         });
         List<String> remarks = new ArrayList<>();
         if (leader.isPresent() && !replicas.isEmpty()) {
-            remarks.add("Better: the replicas first, by --role replica, and " + leader.get() + " once they are back.");
+            remarks.add("Recommended: restart the replicas first, with --role replica, and " + leader.get() + " when they are back.");
         }
         long patience = order.timeout().map(Duration::toSeconds).orElse(DynamicNumber.PRIMARY_START_TIMEOUT.in(ground.view().config().document()));
         if (leader.isPresent() && ground.view().members().size() > 1 && patience > 0 && !ground.view().isPaused()) {
             remarks.add("If " + leader.get() + " is not back after " + patience + " s, another member takes over.");
         }
         refusals.forEach((why, names) -> remarks.add("Refused by " + Plan.names(names) + ": " + why + "."));
-        return new Plan(Optional.empty(), "PostgreSQL of " + Plan.names(restarted) + " restarts" + order.at().map(at -> " at " + TimeText.iso(at)).orElse(""),
+        return new Plan(Optional.empty(), "PostgreSQL on " + Plan.names(restarted) + " restarts" + order.at().map(at -> " at " + TimeText.iso(at)).orElse(""),
                 new Plan.Outcome(ground.leader(), Optional.of(leader.isPresent() ? RESTART : Duration.ZERO), OptionalLong.of(0)), steps, remarks);
     }
 

@@ -30,19 +30,19 @@ public final class StandbyPlan {
         }
         MemberName leader = ground.leader().orElseThrow();
         if (!ground.reports().containsKey(leader)) {
-            return Plan.refused(leader + ", which leads, does not answer", List.of());
+            return Plan.refused("the leader " + leader + " does not respond", List.of());
         }
         return StandbyCluster.of(after).map(other -> demotion(ground, leader, other)).orElseGet(() -> promotion(ground, leader));
     }
 
     private static Plan demotion(PlanGround ground, MemberName leader, StandbyCluster other) {
-        String source = other.upstream().map(upstream -> upstream.host() + ":" + upstream.port()).orElse("the archive of another one");
+        String source = other.upstream().map(upstream -> upstream.host() + ":" + upstream.port()).orElse("the WAL archive of another cluster");
         return new Plan(Optional.empty(), "cluster " + ground.cluster() + " follows " + source, following(Optional.of(leader)), List.of(
                 leader + " stops PostgreSQL, which disconnects its clients",
                 leader + " starts as a standby of " + source,
                 "the other members follow " + leader),
-                List.of("Writes end here until 'matriarch promote-cluster'.",
-                        "Commits that the other cluster does not have are given up: " + leader + " is rewound, or reinitialized."));
+                List.of("This cluster accepts no writes until 'matriarch promote-cluster'.",
+                        "Commits that the other cluster does not have are lost: " + leader + " is rewound, or reinitialized."));
     }
 
     /** The state of a cluster that follows another one, whose commits nobody here knows. */
@@ -52,11 +52,11 @@ public final class StandbyPlan {
 
     private static Plan promotion(PlanGround ground, MemberName leader) {
         Duration time = LeaderPlan.gap(ground, leader);
-        return new Plan(Optional.empty(), "cluster " + ground.cluster() + " takes writes of its own",
+        return new Plan(Optional.empty(), "cluster " + ground.cluster() + " becomes a primary cluster and accepts writes",
                 new Plan.Outcome(Optional.of(leader), Optional.of(time), OptionalLong.empty()), List.of(
                 leader + " stops following the other cluster",
-                leader + " is promoted, and takes writes"),
+                leader + " is promoted, and accepts writes"),
                 List.of("The other cluster is not changed: unless its writes have stopped, both have commits that the other lacks.",
-                        "What " + leader + " has not received from there by then is missing here."));
+                        "WAL that " + leader + " has not received by then is missing in this cluster."));
     }
 }

@@ -19,22 +19,23 @@ final class AgentChecks {
 
     static void look(ClusterFacts cluster, Findings found) {
         cluster.each(MemberFacts::agent, (name, agent) -> {
-            agent.open().ifPresent(address -> found.add(Check.REST_OPEN, Severity.CRITICAL, name, "Everybody who reaches " + address
-                    + " may restart PostgreSQL and change its settings.", Remedy.run("Set restapi.authentication in the file of every member, then",
+            agent.open().ifPresent(address -> found.add(Check.REST_OPEN, Severity.CRITICAL, name, "The REST API at " + address
+                    + " has no authentication: any client can restart PostgreSQL and change its settings.",
+                    Remedy.run("Set restapi.authentication in the configuration file of every member, then",
                     "matriarch reload " + Words.shell(cluster.cluster()))));
-            agent.readable().forEach(file -> found.add(Check.SECRETS_READABLE, Severity.WARNING, name, "Everybody on this host can read " + file
-                    + " and the secrets in it.",
+            agent.readable().forEach(file -> found.add(Check.SECRETS_READABLE, Severity.WARNING, name, file
+                    + " contains secrets, and every user on this host can read it.",
                     Remedy.run("chmod 600 " + Words.shell(file)).on(name)));
             guard(cluster.cluster(), name, agent, found);
             if (!agent.strangers().isEmpty()) {
-                found.add(Check.PGPASS_SHARED, Severity.WARNING, name, "Somebody else writes " + agent.pgpass() + ", too, for "
+                found.add(Check.PGPASS_SHARED, Severity.WARNING, name, "Another process also writes " + agent.pgpass() + ", for "
                         + String.join(", ", agent.strangers())
-                        + ": a former primary may fail to come back.", "Give each cluster of this host a postgresql.pgpass of its own");
+                        + ": a former primary may fail to rejoin.", "Give each cluster on this host its own postgresql.pgpass");
             }
             agent.ignored().forEach(remark -> found.add(Check.CONFIG_IGNORED, Severity.WARNING, name, remark + ".",
                     Remedy.run("Correct the file, then", "matriarch reload " + Words.shell(cluster.cluster()) + " " + Words.shell(name))));
             if (!agent.founding().isEmpty()) {
-                found.add(Check.BOOTSTRAP_DIFFERS, Severity.HINT, name, "bootstrap.dcs was changed after the cluster was founded, and has no effect any more: "
+                found.add(Check.BOOTSTRAP_DIFFERS, Severity.HINT, name, "bootstrap.dcs was changed after the cluster was bootstrapped, so the change has no effect: "
                         + String.join(", ", agent.founding()) + ".", Remedy.run("matriarch edit-config"));
             }
             agent.certificates().forEach(certificate -> end(cluster.now(), name, certificate, found));
@@ -44,11 +45,12 @@ final class AgentChecks {
 
     private static void guard(String cluster, MemberName name, AgentFacts agent, Findings found) {
         if (agent.unguarded()) {
-            found.add(Check.GUARD_OFF, Severity.WARNING, name, "PostgreSQL runs without a guard: when the agent is killed or frozen, it goes on accepting writes beside"
-                    + " the next primary.", Remedy.run("Take guard: off from the file, then at a good moment",
+            found.add(Check.GUARD_OFF, Severity.WARNING, name,
+                    "PostgreSQL runs without a guard: if the agent is killed or frozen, PostgreSQL keeps accepting writes after a failover (split brain).",
+                    Remedy.run("Remove guard: off from the configuration file, then restart PostgreSQL at a convenient time",
                     "matriarch restart " + Words.shell(cluster) + " " + Words.shell(name)));
         } else if (!agent.trouble().isEmpty()) {
-            found.add(Check.GUARD_OFF, Severity.WARNING, name, "The watchdog is configured and cannot be used: " + agent.trouble() + ".",
+            found.add(Check.GUARD_OFF, Severity.WARNING, name, "The watchdog is configured but cannot be used: " + agent.trouble() + ".",
                     Remedy.run("modprobe softdog && chown postgres /dev/watchdog").on(name));
         }
     }
@@ -58,8 +60,8 @@ final class AgentChecks {
         if (left.compareTo(MONTH) < 0) {
             found.add(Check.CERT_END, left.compareTo(WEEK) < 0 ? Severity.CRITICAL : Severity.WARNING, name, "The certificate of " + certificate.of()
                     + " "
-                    + (left.isNegative() ? "has ended" : "ends in " + Words.time(left)) + ".", "Renew " + certificate.file()
-                    + "; it is read again without a restart");
+                    + (left.isNegative() ? "has expired" : "expires in " + Words.time(left)) + ".", "Renew " + certificate.file()
+                    + "; it is reloaded without a restart");
         }
     }
 
@@ -73,16 +75,16 @@ final class AgentChecks {
         if (trial && backups.tool().isEmpty()) {
             return;
         }
-        Remedy see = Remedy.run("See what the tool says on the primary", backups.tool().equals("wal-g") ? "wal-g backup-list" : "pgbackrest info");
+        Remedy see = Remedy.run("Run the backup tool on the primary to see its output", backups.tool().equals("wal-g") ? "wal-g backup-list" : "pgbackrest info");
         if (backups.tool().isEmpty()) {
-            found.add(Check.BACKUP_OLD, Severity.HINT, "No backup tool is known here: replicas repeat a DROP TABLE at once, and only a backup undoes it.",
-                    "Set archive_command for pgBackRest or WAL-G, and try a restore");
+            found.add(Check.BACKUP_OLD, Severity.HINT, "No backup tool was detected. Replicas are not backups: they replay a DROP TABLE immediately.",
+                    "Set archive_command for pgBackRest or WAL-G, and test a restore");
         } else if (!backups.problem().isEmpty()) {
-            found.add(Check.BACKUP_OLD, Severity.WARNING, "Whether there is a backup cannot be known: " + backups.problem() + ".", see);
+            found.add(Check.BACKUP_OLD, Severity.WARNING, "It is unknown whether a backup exists: " + backups.problem() + ".", see);
         } else if (backups.age().isEmpty() || backups.age().get() > OLD_BACKUP) {
             found.add(Check.BACKUP_OLD, Severity.CRITICAL, backups.age().map(age -> "The latest backup is " + Words.time(Duration.ofSeconds(age))
                     + " old.")
-                    .orElse("There is no backup: " + backups.tool() + " is set up, and has made none."), see);
+                    .orElse("There is no backup: " + backups.tool() + " is configured, but has not taken one."), see);
         }
     }
 }

@@ -31,13 +31,14 @@ final class DiskChecks {
                     .forEach(volume -> room(name, volume, found));
             disks.volume(DiskFacts.RAFT).filter(volume -> volume.free() < FOR_RAFT)
                     .ifPresent(volume -> found.add(Check.RAFT_SPACE, Severity.CRITICAL, name,
-                    "The Raft log has " + Words.bytes(volume.free()) + " left, and the peer stops when that is used up.", Remedy.run("Free some space there",
+                    "The disk of the Raft log has " + Words.bytes(volume.free()) + " of free space, and the Raft peer stops when the disk is full.",
+                    Remedy.run("Free space on that disk",
                     "df -h " + Words.shell(volume.path())).on(name)));
             disks.syncMillis().filter(millis -> millis > SLOW_MILLIS).ifPresent(millis -> slow(name, disks, millis, found));
             boolean full = disks.volume(DiskFacts.DATA).filter(volume -> volume.free() < Words.MIB).isPresent(); // disk-data has said why
             if (!disks.unwritable().isEmpty() && !full) {
-                found.add(Check.DATA_UNUSABLE, Severity.CRITICAL, name, "Nothing can be written to the data directory: " + disks.unwritable() + ".",
-                        Remedy.run("See the disk and its errors", "findmnt -T " + disks.volume(DiskFacts.DATA).map(volume -> Words.shell(volume.path()))
+                found.add(Check.DATA_UNUSABLE, Severity.CRITICAL, name, "The data directory is not writable: " + disks.unwritable() + ".",
+                        Remedy.run("Check the mount and the kernel's errors", "findmnt -T " + disks.volume(DiskFacts.DATA).map(volume -> Words.shell(volume.path()))
                         .orElse("DIRECTORY") + "; dmesg | tail").on(name));
             }
         });
@@ -54,8 +55,8 @@ final class DiskChecks {
         if (full || isBelow(volume, RATHER_FULL) || left.filter(time -> time.compareTo(SOON) < 0).isPresent()) {
             found.add(Check.DISK_DATA, full ? Severity.CRITICAL : Severity.WARNING, name, "The disk of " + volume.path() + " (" + volume.holds()
                     + ") has "
-                    + Words.bytes(volume.free()) + " of " + Words.bytes(volume.total()) + " left"
-                    + left.filter(time -> time.compareTo(SOON) < 0).map(time -> ", and is full in about " + Words.time(time)).orElse("") + ".",
+                    + Words.bytes(volume.free()) + " of " + Words.bytes(volume.total()) + " free"
+                    + left.filter(time -> time.compareTo(SOON) < 0).map(time -> ", and will be full in about " + Words.time(time)).orElse("") + ".",
                     Remedy.run("Enlarge the disk, or find files to remove (never from pg_wal)",
                             "du -xh --max-depth=2 " + Words.shell(volume.path()) + " | sort -h | tail").on(name));
         }
@@ -67,11 +68,12 @@ final class DiskChecks {
 
     private static void slow(MemberName name, DiskFacts disks, long millis, Findings found) {
         found.add(Check.RAFT_FSYNC, millis > STUCK_MILLIS ? Severity.CRITICAL : Severity.WARNING, name, "The disk of the Raft log takes " + millis
-                + " ms to make a small write durable, which delays every renewal of the leader lock.", Remedy.run("See what keeps it busy", "iostat -x 1").on(name));
+                + " ms to sync a small write, which delays every renewal of the leader lock.", Remedy.run("Find out what keeps the disk busy",
+                "iostat -x 1").on(name));
         Optional<String> raft = disks.volume(DiskFacts.RAFT).map(Volume::device);
         if (raft.isPresent() && raft.equals(disks.volume(DiskFacts.DATA).map(Volume::device))) {
-            found.add(Check.RAFT_SHARED_DISK, Severity.HINT, name, "The slow disk of the Raft log is that of PostgreSQL's data.",
-                    "Put raft.data_dir on a disk of its own, one member after another");
+            found.add(Check.RAFT_SHARED_DISK, Severity.HINT, name, "The Raft log shares its slow disk with the PostgreSQL data directory.",
+                    "Move raft.data_dir to a separate disk, one member at a time");
         }
     }
 }

@@ -49,7 +49,7 @@ public final class FactsDocument {
             Constructor<T> constructor = type.getDeclaredConstructor(types);
             return constructor.newInstance(values);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException("no facts: " + type, e);
+            throw new IllegalArgumentException("not a facts document: " + type, e);
         }
     }
 

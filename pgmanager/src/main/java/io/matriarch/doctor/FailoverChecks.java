@@ -65,8 +65,8 @@ final class FailoverChecks {
 
     private static void nobody(ClusterFacts cluster, Map<MemberName, String> obstacles, Findings found) {
         String reasons = obstacles.entrySet().stream().map(e -> e.getKey() + ": " + e.getValue()).collect(Collectors.joining("; "));
-        String what = cluster.leader().map(name -> "If " + name + " is lost now, nobody can take over")
-                .orElse("No member holds the leader lock, and nobody can take over");
+        String what = cluster.leader().map(name -> "If " + name + " is lost now, no member can take over")
+                .orElse("No member holds the leader lock, and no member can take over");
         boolean meant = cluster.view().members().size() == 1; // who runs one server knows it
         found.add(Check.FAILOVER_NOBODY, meant ? Severity.WARNING : Severity.CRITICAL, what
         + (reasons.isEmpty() ? ": there is no other member." : " (" + reasons + ")."),
@@ -93,9 +93,9 @@ final class FailoverChecks {
             boolean candidate = report != null && report.running() && !cluster.leader().equals(Optional.of(name)) && !Tags.nofailover(report.tags());
             long behind = candidate ? end - report.position().value() : 0;
             if (behind > limit) {
-                found.add(Check.FAILOVER_LAG, Severity.WARNING, name, "It could not take over: it is " + Words.bytes(behind)
-                        + " behind, and maximum_lag_on_failover is " + Words.bytes(limit) + ".",
-                        Remedy.run("If so much may be lost", "matriarch edit-config -s maximum_lag_on_failover=" + 2 * behind));
+                found.add(Check.FAILOVER_LAG, Severity.WARNING, name, "This replica cannot take over: it is " + Words.bytes(behind)
+                        + " behind, more than maximum_lag_on_failover (" + Words.bytes(limit) + ").",
+                        Remedy.run("If that much data loss is acceptable", "matriarch edit-config -s maximum_lag_on_failover=" + 2 * behind));
             }
         });
     }
@@ -109,9 +109,9 @@ final class FailoverChecks {
                         + " received and not replayed: queries return old data, and WAL accumulates.",
                         Remedy.query("", cluster.cluster(), name, "SELECT pg_wal_replay_resume()"));
             } else if (server.replica() && !delayed && takes.compareTo(LONG_REPLAY) > 0) {
-                found.add(Check.FAILOVER_REPLAY, Severity.WARNING, name, "It has " + Words.bytes(server.unreplayed())
-                        + " of WAL to replay before it could lead, which takes about " + Words.time(takes) + ".",
-                        Remedy.query("See what holds the replay up", cluster.cluster(), name,
+                found.add(Check.FAILOVER_REPLAY, Severity.WARNING, name, "This replica has " + Words.bytes(server.unreplayed())
+                        + " of WAL to replay before it can be promoted, which takes about " + Words.time(takes) + ".",
+                        Remedy.query("Find out what delays the replay", cluster.cluster(), name,
                                 "SELECT pid, query FROM pg_stat_activity WHERE state <> 'idle' ORDER BY xact_start"));
             }
         });
@@ -126,8 +126,9 @@ final class FailoverChecks {
         Set<Optional<String>> all = cluster.view().members().values().stream().map(FailoverChecks::site).collect(Collectors.toSet());
         boolean alone = successors.stream().map(cluster.view()::member).flatMap(Optional::stream).allMatch(member -> site(member).equals(here));
         if (here.isPresent() && all.size() > 1 && alone) {
-            found.add(Check.FAILOVER_SITE, Severity.WARNING, "If the site " + here.get() + " is lost, nobody can take over: all candidates ("
-                    + Words.names(successors) + ") are there.", Remedy.run("Let a member elsewhere lead: take the tag nofailover from its file, then",
+            found.add(Check.FAILOVER_SITE, Severity.WARNING, "If the site " + here.get() + " is lost, no member can take over: all candidates ("
+                    + Words.names(successors) + ") are there.",
+                    Remedy.run("Allow a member at another site to lead: remove the tag nofailover from its configuration file, then",
                     "matriarch reload " + Words.shell(cluster.cluster())));
         }
     }

@@ -20,10 +20,11 @@ final class HostChecks {
     static void look(ClusterFacts cluster, Findings found) {
         cluster.each(MemberFacts::host, (name, host) -> {
             host.rivals().forEach(unit -> found.add(Check.POSTGRES_TWICE, Severity.CRITICAL, name,
-                    "The system, too, starts a server on this member's data or port, by " + unit + ": after a reboot it may be a second primary.",
+                    unit + " also starts a server on this member's data directory or port: after a reboot, that server may be a second primary.",
                     Remedy.run(disabling(unit)).on(name)));
             if (host.restarted()) {
-                found.add(Check.AUTO_RESTART, Severity.WARNING, name, "needrestart may restart the agents of all members at the same time when a library is renewed.",
+                found.add(Check.AUTO_RESTART, Severity.WARNING, name,
+                        "needrestart may restart the agents of all members at the same time when a library is upgraded.",
                         Remedy.run("echo '$nrconf{override_rc}{qr(^matriarch)} = 0;' >/etc/needrestart/conf.d/matriarch.conf").on(name));
             }
             if (host.removesIpc()) {
@@ -53,20 +54,19 @@ final class HostChecks {
             return;
         }
         found.add(Check.STALL_LEASE, outlasted ? Severity.HINT : Severity.WARNING, name,
-                "This machine kept the leader lock from being renewed for up to "
+                "This machine stalled, and delayed the renewal of the leader lock by up to "
                 + Words.time(Duration.ofMillis(host.worstStall())) + (outlasted ? ", so a failover begins after "
                 + Words.time(Duration.ofMillis(host.lease())) + " instead of "
-                + Words.time(Duration.ofMillis(host.usualLease())) : ", and the lock lasts " + Words.time(Duration.ofMillis(host.lease()))
-                + " without a renewal") + ".",
-                "Look for snapshots, a lack of processor time (st in vmstat 1) and swapping");
+                + Words.time(Duration.ofMillis(host.usualLease())) : ", while the leader lease is " + Words.time(Duration.ofMillis(host.lease()))) + ".",
+                "Check for VM snapshots, CPU steal time (st in vmstat 1) and swapping");
     }
 
     private static void memory(MemberName name, HostFacts host, ServerFacts server, Findings found) {
         long buffers = server.number("shared_buffers").orElse(0L) * BLOCK;
         long sessions = server.number("max_connections").orElse(0L) * server.number("work_mem").orElse(0L) * Words.KIB;
         if (host.memory() > 0 && buffers + sessions > host.memory()) {
-            found.add(Check.MEMORY, Severity.WARNING, name, "PostgreSQL may take more memory than there is: shared_buffers and a work_mem for each of max_connections are "
-                    + Words.bytes(buffers + sessions) + ", and the machine has " + Words.bytes(host.memory()) + ".",
+            found.add(Check.MEMORY, Severity.WARNING, name, "PostgreSQL may run out of memory: shared_buffers plus one work_mem for each of max_connections is "
+                    + Words.bytes(buffers + sessions) + ", but the machine has " + Words.bytes(host.memory()) + ".",
                     Remedy.run("Lower work_mem or max_connections", "matriarch edit-config -p work_mem=4MB"));
         }
         if (buffers >= LARGE && host.hugePages() == 0) {

@@ -33,8 +33,8 @@ final class MeshChecks {
                         login(name, link, "rewind", link.rewind(), link.rewindState(), found);
                     }
                     link.ahead().map(Duration::ofMillis).filter(ahead -> ahead.compareTo(EXACT) > 0).ifPresent(ahead ->
-                            found.add(Check.CLOCK_OFFSET, Severity.WARNING, new MemberName(link.member()), "Its clock is " + Words.time(ahead)
-                            + " ahead of that of "
+                            found.add(Check.CLOCK_OFFSET, Severity.WARNING, new MemberName(link.member()), "This member's clock is " + Words.time(ahead)
+                            + " ahead of the clock of "
                                     + name + ".", Remedy.run("On both machines", "timedatectl set-ntp true")));
                 }));
         password(cluster, "replication", Link::replicationState, found);
@@ -49,7 +49,7 @@ final class MeshChecks {
         if (!rejections.isEmpty()) {
             found.add(Check.PASSWORD_REJECTED, Severity.CRITICAL, "PostgreSQL rejects the password of the " + user + " user (" + String.join(", ", rejections)
                     + "), so " + (user.equals("rewind") ? "pg_rewind fails after a failover." : "a replica can neither reconnect nor be reinitialized."),
-                    Remedy.run("Set postgresql.authentication." + user + ".password to the role's password in the file of every member, then",
+                    Remedy.run("Set postgresql.authentication." + user + ".password to the role's password in the configuration file of every member, then",
                             "matriarch reload " + Words.shell(cluster.cluster())));
         }
     }
@@ -67,17 +67,18 @@ final class MeshChecks {
         closed.put("PostgreSQL", runs ? link.postgres() : "");
         closed.values().removeIf(String::isEmpty);
         if (!closed.isEmpty()) {
-            found.add(Check.NET_PARTIAL, Severity.CRITICAL, name, "It cannot reach " + String.join(", ", closed.keySet()).replaceFirst(", ([^,]+)$", " and $1") + " of "
-                    + link.member() + ", which others reach: " + String.join("; ", closed.values()) + ".",
+            found.add(Check.NET_PARTIAL, Severity.CRITICAL, name, "This member cannot reach " + String.join(", ", closed.keySet()).replaceFirst(", ([^,]+)$",
+                    " and $1") + " of "
+                    + link.member() + ", which is reachable from elsewhere: " + String.join("; ", closed.values()) + ".",
                     Remedy.run("Repair the link or open the ports in the firewall; to test them", "matriarch setup --check").on(name));
         }
     }
 
     private static void login(MemberName name, Link link, String user, String problem, String sqlState, Findings found) {
         if (!problem.isEmpty() && !sqlState.equals(INVALID_PASSWORD)) {
-            found.add(Check.HBA_MESH, Severity.CRITICAL, name, "Its " + user + " user may not log in to " + link.member()
-                    + ", which it needs after a failover: "
-                    + problem + ".", Remedy.run("Let it in under postgresql.pg_hba, for all members", "matriarch edit-config"));
+            found.add(Check.HBA_MESH, Severity.CRITICAL, name, "This member's " + user + " user cannot log in to " + link.member()
+                    + ", which is necessary after a failover: "
+                    + problem + ".", Remedy.run("Add a rule for that user and all members to postgresql.pg_hba", "matriarch edit-config"));
         }
     }
 }

@@ -37,7 +37,8 @@ public final class PublicFacts {
 
     private static AgentFacts agent(AgentFacts agent) {
         return new AgentFacts(agent.open(), agent.readable(),
-                replaced(agent.ignored(), "Its configuration has warnings or errors; to list them, run on that host: matriarch agent --validate-config FILE"),
+                replaced(agent.ignored(), "This member's configuration has warnings or errors; to list them, run on that host: matriarch agent"
+                        + " --validate-config FILE"),
                 agent.unguarded(), agent.trouble(), replaced(agent.strangers(), "servers outside this cluster"), agent.pgpass(),
                 replaced(agent.founding(), "one or more keys"), agent.pausedFor(), agent.certificates());
     }

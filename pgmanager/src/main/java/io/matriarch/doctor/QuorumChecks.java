@@ -32,8 +32,8 @@ final class QuorumChecks {
     private static void even(PeerFacts peer, Findings found) {
         int voters = peer.voters().size();
         if (voters % 2 == 0) {
-            found.add(Check.QUORUM_EVEN, Severity.WARNING, "The group has " + voters + " peers with a vote, and survives no more failures than with "
-                    + (voters - 1) + ".", "Start a witness on a further machine, then: matriarch raft add ADDRESS");
+            found.add(Check.QUORUM_EVEN, Severity.WARNING, "The Raft group has " + voters + " voters, and tolerates no more failures than a group of "
+                    + (voters - 1) + ".", "Start a witness on another machine, then: matriarch raft add ADDRESS");
         }
     }
 
@@ -44,9 +44,10 @@ final class QuorumChecks {
         int needed = voters / 2 + 1;
         if (voters >= SAFE && voters - silent.size() <= needed) {
             String names = silent.stream().map(Voter::address).collect(Collectors.joining(", "));
-            found.add(Check.QUORUM_MARGIN, Severity.CRITICAL, "No further peer may fail: " + (voters - silent.size()) + " of " + voters
-                    + " answer, " + needed + " are needed, and " + names + (silent.size() == 1 ? " is" : " are") + " silent.",
-                    Remedy.run("Open the way from the Raft leader to " + silent.get(0).address() + " or, if no agent runs there", "systemctl start matriarch"));
+            found.add(Check.QUORUM_MARGIN, Severity.CRITICAL, "The Raft group cannot tolerate another failure: " + (voters - silent.size()) + " of " + voters
+                    + " voters respond, " + needed + " are needed, and " + names + (silent.size() == 1 ? " is" : " are") + " unreachable.",
+                    Remedy.run("Repair the network path from the Raft leader to " + silent.get(0).address() + " or, if no agent is running there",
+                            "systemctl start matriarch"));
         }
     }
 
@@ -56,9 +57,11 @@ final class QuorumChecks {
         cluster.each(MemberFacts::peer, (name, peer) -> {
             List<String> others = voters.stream().filter(voter -> !voter.equals(peer.self())).toList();
             if (!others.isEmpty() && others.stream().noneMatch(peer.listed()::contains)) {
-                found.add(Check.PEERS_DIFFER, Severity.WARNING, name, "Its raft.partner_addrs names no other voter of the Raft group (" + String.join(" ", voters)
+                found.add(Check.PEERS_DIFFER, Severity.WARNING, name, "This member's raft.partner_addrs names no other voter of the Raft group ("
+                        + String.join(" ", voters)
                         + "), so it would not find the group after the loss of its disk.",
-                        Remedy.run("Set raft.partner_addrs to the other voters in the file of " + name + "; to list them", "matriarch raft members"));
+                        Remedy.run("Set raft.partner_addrs to the other voters in the configuration file of " + name + "; to list them",
+                                "matriarch raft members"));
             }
         });
     }
@@ -71,8 +74,8 @@ final class QuorumChecks {
             String lists = cluster.members().entrySet().stream().filter(e -> e.getValue().peer().isPresent())
                     .map(e -> e.getKey() + ": " + String.join(" ", new TreeSet<>(e.getValue().peer().get().listed())))
                     .collect(Collectors.joining("; "));
-            found.add(Check.PEERS_DIFFER, Severity.WARNING, "The members do not name the same peers (" + lists + ").",
-                    Remedy.run("Make raft.self_addr and raft.partner_addrs name the same addresses in every file; see those of the group with",
+            found.add(Check.PEERS_DIFFER, Severity.WARNING, "The members list different Raft peers (" + lists + ").",
+                    Remedy.run("List the same addresses in raft.self_addr and raft.partner_addrs of every configuration file; to show the group's addresses",
                             "matriarch raft members"));
         }
     }

@@ -53,14 +53,15 @@ final class ReplicationChecks {
             return;
         }
         if (report == null) {
-            found.add(Check.REPLICA_DOWN, leads ? Severity.CRITICAL : Severity.WARNING, member.name(), (leads ? "It holds the leader lock and" : "It")
+            found.add(Check.REPLICA_DOWN, leads ? Severity.CRITICAL : Severity.WARNING, member.name(),
+                    (leads ? "This member holds the leader lock and" : "This member")
                     + " does not answer.", Remedy.run("systemctl start matriarch").on(member.name()));
         } else if (!report.running() && !coming) {
-            found.add(Check.REPLICA_DOWN, leads ? Severity.CRITICAL : Severity.WARNING, member.name(), "Its PostgreSQL does not run: "
+            found.add(Check.REPLICA_DOWN, leads ? Severity.CRITICAL : Severity.WARNING, member.name(), "PostgreSQL is not running: "
                     + Optional.ofNullable(cluster.members().get(member.name())).flatMap(MemberFacts::server).flatMap(ServerFacts::startFailure)
                             .orElse(member.record().extra().getOrDefault("problem", member.record().state()).toString()) + ".", READ_LOG.on(member.name()));
         } else if (report.running() && !leads && member.record().replicationState().isEmpty() && !cluster.isPasswordRejected(member.name())) {
-            found.add(Check.REPLICA_DOWN, Severity.WARNING, member.name(), "It runs and gets no WAL.", READ_LOG.on(member.name()));
+            found.add(Check.REPLICA_DOWN, Severity.WARNING, member.name(), "This replica is running, but receives no WAL.", READ_LOG.on(member.name()));
         }
     }
 
@@ -70,8 +71,9 @@ final class ReplicationChecks {
         cluster.reports().forEach((name, report) -> {
             if (right.filter(timeline -> report.running() && report.timeline().isKnown() && report.timeline().compareTo(timeline) < 0).isPresent()
                     && !cluster.isPasswordRejected(name)) {
-                found.add(Check.TIMELINE_BEHIND, Severity.WARNING, name, "It is on timeline " + report.timeline().value() + ", and the primary on "
-                        + right.get().value() + ".", Remedy.run("If that lasts", "matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(name)));
+                found.add(Check.TIMELINE_BEHIND, Severity.WARNING, name, "This replica is on timeline " + report.timeline().value()
+                        + ", but the primary is on timeline "
+                        + right.get().value() + ".", Remedy.run("If this persists", "matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(name)));
             }
         });
     }
@@ -81,9 +83,9 @@ final class ReplicationChecks {
             long here = server.number(setting).orElse(Long.MAX_VALUE);
             long there = primary.number(setting).orElse(0L);
             if (server.replica() && here < there) {
-                found.add(Check.STANDBY_PARAMS, Severity.CRITICAL, name, setting + " is " + here + " here and " + there
-                        + " on the primary: the replica stops replaying, and does not start again.",
-                        Remedy.run("Remove it from the member's own file, then", "matriarch edit-config -p " + setting + "=" + there));
+                found.add(Check.STANDBY_PARAMS, Severity.CRITICAL, name, setting + " is " + here + " on this replica, but " + there
+                        + " on the primary: the replica will stop replaying WAL and fail to start.",
+                        Remedy.run("Remove the setting from the member's configuration file, then", "matriarch edit-config -p " + setting + "=" + there));
             }
         }
     }
@@ -93,7 +95,7 @@ final class ReplicationChecks {
         long senders = primary.number("max_wal_senders").orElse(Long.MAX_VALUE);
         long needed = Math.max(replicas, primary.standbys().size()) + FOR_A_COPY;
         if (senders < needed) {
-            few(leader, "max_wal_senders", senders, "its standbys and one copy need " + needed, needed + FOR_A_COPY, found);
+            few(leader, "max_wal_senders", senders, "its standbys and one base backup need " + needed, needed + FOR_A_COPY, found);
         }
     }
 
@@ -107,7 +109,7 @@ final class ReplicationChecks {
     }
 
     private static void few(MemberName member, String setting, long is, String why, long better, Findings found) {
-        found.add(Check.SENDERS_FEW, Severity.WARNING, member, setting + " is " + is + ", and " + why + ".",
+        found.add(Check.SENDERS_FEW, Severity.WARNING, member, setting + " is " + is + ", but " + why + ".",
                 Remedy.run("matriarch edit-config -p " + setting + "=" + better + " && matriarch roll restart"));
     }
 
@@ -115,23 +117,24 @@ final class ReplicationChecks {
         Set<String> permanent = SlotSettings.of(cluster.dynamic()).permanent().keySet();
         for (Slot slot : primary.slots()) {
             if (slot.logical() && !slot.kept() && !permanent.contains(slot.name()) && cluster.view().members().size() > 1) {
-                found.add(Check.SLOTS_LOGICAL, Severity.WARNING, leader, "The logical slot " + slot.name() + " is lost with a failover.",
-                        Remedy.run("Name it under slots, with its database and plugin", "matriarch edit-config"));
+                found.add(Check.SLOTS_LOGICAL, Severity.WARNING, leader, "The logical slot " + slot.name() + " would be lost in a failover.",
+                        Remedy.run("List the slot under slots, with its database and plugin", "matriarch edit-config"));
             }
         }
     }
 
     private static void rewind(ClusterFacts cluster, MemberName name, ServerFacts server, Findings found) {
         if ("off".equals(server.settings().get("data_checksums")) && "off".equals(server.settings().get("wal_log_hints"))) {
-            found.add(Check.REWIND_IMPOSSIBLE, Severity.WARNING, name, "After a failover it has to be copied anew, since pg_rewind needs data checksums or wal_log_hints.",
+            found.add(Check.REWIND_IMPOSSIBLE, Severity.WARNING, name,
+                    "After a failover, this member has to be reinitialized, because pg_rewind needs data checksums or wal_log_hints.",
                     Remedy.run("matriarch edit-config -p wal_log_hints=on && matriarch roll restart " + Words.shell(cluster.cluster())));
         }
     }
 
     private static void source(ClusterFacts cluster, Findings found) {
         StandbyCluster.of(cluster.dynamic()).flatMap(StandbyCluster::host).filter(host -> host.indexOf(',') < 0).ifPresent(host ->
-                found.add(Check.STANDBY_SOURCE, Severity.HINT, "This standby cluster follows " + host
-                + " alone, also after a switchover at the other site,"
-                        + " unless that address moves with the primary.", "Name all members of the other site: matriarch edit-config -s standby_cluster.host=HOST1,HOST2"));
+                found.add(Check.STANDBY_SOURCE, Severity.HINT, "This standby cluster follows only " + host
+                + ", even after a switchover at the other site, unless that address moves with the primary.",
+                "List all members of the other site: matriarch edit-config -s standby_cluster.host=HOST1,HOST2"));
     }
 }

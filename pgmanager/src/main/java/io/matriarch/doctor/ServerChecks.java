@@ -26,7 +26,7 @@ final class ServerChecks {
     static void look(ClusterFacts cluster, Findings found) {
         cluster.each(MemberFacts::server, (name, server) -> {
             if (server.running() && !server.silence().isEmpty()) {
-                found.add(Check.POSTMASTER_SILENT, Severity.CRITICAL, name, "PostgreSQL runs and accepts no new session: " + server.silence() + ".",
+                found.add(Check.POSTMASTER_SILENT, Severity.CRITICAL, name, "PostgreSQL is running, but accepts no new sessions: " + server.silence() + ".",
                         Remedy.run("Read the PostgreSQL log of " + name + "; if nothing else helps",
                                 "matriarch restart " + Words.shell(cluster.cluster()) + " " + Words.shell(name)));
             }
@@ -36,7 +36,7 @@ final class ServerChecks {
             renewed(cluster, name, server, found);
             server.databases().forEach(database -> recorded(name, server, database, found));
             if (server.remoteClients() > 0 && server.number("tcp_keepalives_idle").filter(idle -> idle > LATE).isPresent()) {
-                found.add(Check.KEEPALIVE, Severity.HINT, name, "A client whose machine is gone keeps its session and its locks for up to two hours.",
+                found.add(Check.KEEPALIVE, Severity.HINT, name, "A client whose host has failed keeps its session and its locks for up to two hours.",
                         Remedy.run("matriarch edit-config -p tcp_keepalives_idle=60 -p tcp_keepalives_interval=10 -p tcp_keepalives_count=3"));
             }
         });
@@ -49,24 +49,26 @@ final class ServerChecks {
         long most = server.number("max_connections").orElse(0L) - server.number("superuser_reserved_connections").orElse(0L);
         if (most > 0 && server.clients() * PERCENT >= most * NEARLY_ALL) {
             found.add(Check.CONNECTIONS, Severity.WARNING, name, server.clients() + " of " + most + " connections are in use.",
-                    Remedy.query("See whose they are", cluster.cluster(), name, "SELECT usename, state, count(*) FROM pg_stat_activity GROUP BY 1, 2 ORDER BY 3 DESC"));
+                    Remedy.query("List the connections", cluster.cluster(), name,
+                            "SELECT usename, state, count(*) FROM pg_stat_activity GROUP BY 1, 2 ORDER BY 3 DESC"));
         }
     }
 
     private static void renewed(ClusterFacts cluster, MemberName name, ServerFacts server, Findings found) {
         String running = server.version() / MAJOR + "." + server.version() % MAJOR;
         if (server.programs().matches("\\d+[.]\\d+") && !server.programs().equals(running)) {
-            found.add(Check.PG_BINARY_NEWER, Severity.WARNING, name, "PostgreSQL " + running + " runs, and its programs on disk are "
+            found.add(Check.PG_BINARY_NEWER, Severity.WARNING, name, "PostgreSQL " + running + " is running, but the installed binaries are version "
                     + server.programs() + ".", Remedy.run("matriarch roll postgres " + Words.shell(cluster.cluster())));
         }
     }
 
     private static void age(MemberName leader, Database database, Findings found) {
         if (database.age() > OLD) {
-            found.add(Check.XID_AGE, database.age() > TOO_OLD ? Severity.CRITICAL : Severity.WARNING, leader, "The oldest rows of database "
-                    + database.name() + " are "
-                    + database.age() / 1_000_000 + " million transactions old, and at 2100 million PostgreSQL refuses writes.",
-                    "In that database: VACUUM (FREEZE, VERBOSE); see what holds it up: SELECT pid, backend_xmin FROM pg_stat_activity ORDER BY age(backend_xmin) DESC");
+            found.add(Check.XID_AGE, database.age() > TOO_OLD ? Severity.CRITICAL : Severity.WARNING, leader, "The transaction ID age of database "
+                    + database.name() + " is "
+                    + database.age() / 1_000_000 + " million; at 2100 million, PostgreSQL refuses writes to prevent wraparound.",
+                    "In that database: VACUUM (FREEZE, VERBOSE); to find what blocks it: SELECT pid, backend_xmin FROM pg_stat_activity ORDER BY"
+                    + " age(backend_xmin) DESC");
         }
     }
 
@@ -74,9 +76,9 @@ final class ServerChecks {
     private static void recorded(MemberName name, ServerFacts server, Database database, Findings found) {
         if (!server.replica() && database.sortsByLibrary() && !database.recorded().isEmpty() && !database.actual().isEmpty() && !database.recorded()
                 .equals(database.actual())) {
-            found.add(Check.COLLATION, Severity.CRITICAL, name, "The indexes of database " + database.name() + " were made with version "
+            found.add(Check.COLLATION, Severity.CRITICAL, name, "The indexes of database " + database.name() + " were built with version "
                     + database.recorded()
-                    + " of its collation, and the system now has " + database.actual() + ": searches may miss rows.",
+                    + " of its collation, but the system now has " + database.actual() + ": queries may miss rows.",
                     "In that database: REINDEX DATABASE CONCURRENTLY; ALTER DATABASE \"" + database.name().replace("\"", "\"\"")
                     + "\" REFRESH COLLATION VERSION");
         }
@@ -95,10 +97,10 @@ final class ServerChecks {
                         .equals(library.getKey()));
             });
             if (used[0] && Set.copyOf(versions.values()).size() > 1) {
-                found.add(Check.COLLATION, Severity.CRITICAL, "The members sort texts by different versions of " + library.getValue() + " ("
+                found.add(Check.COLLATION, Severity.CRITICAL, "The members collate strings with different versions of " + library.getValue() + " ("
                         + pairs(versions)
-                        + "): after a failover indexes miss rows and let duplicates in.",
-                        "Bring all nodes to the same release of the system before the next switchover");
+                        + "): after a failover, indexes can miss rows and allow duplicates.",
+                        "Upgrade all nodes to the same operating system release before the next switchover");
             }
         }
     }
@@ -112,7 +114,7 @@ final class ServerChecks {
             if (new TreeSet<>(versions.values()).size() > 1) {
                 found.add(Check.VERSIONS_MIXED, Severity.HINT, "The members run different versions of "
                         + (versions == agents ? "Matriarch" : "PostgreSQL") + " ("
-                        + pairs(versions) + ").", "Upgrade the others, replicas first");
+                        + pairs(versions) + ").", "Upgrade the other members, replicas first");
             }
         }
     }

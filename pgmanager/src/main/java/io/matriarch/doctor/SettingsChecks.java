@@ -27,11 +27,11 @@ final class SettingsChecks {
                     .max(Long::compare);
             seconds.map(Duration::ofSeconds).filter(pause -> pause.compareTo(LONG_PAUSE) > 0)
                     .ifPresent(pause -> found.add(Check.PAUSE_OLD, Severity.WARNING,
-                    "The cluster has been paused for " + Words.time(pause) + ", and nobody takes over meanwhile.", Remedy.run("matriarch resume")));
+                    "The cluster has been paused for " + Words.time(pause) + ", so there is no automatic failover.", Remedy.run("matriarch resume")));
         }
         cluster.view().members().forEach((name, member) -> {
             if (member.record().extra().get("pending_restart_reason") instanceof Map<?, ?> reasons) {
-                found.add(Check.RESTART_PENDING, Severity.HINT, name, "Settings wait for a restart of its PostgreSQL: "
+                found.add(Check.RESTART_PENDING, Severity.HINT, name, "PostgreSQL needs a restart to apply these settings: "
                         + String.join(", ", reasons.keySet().stream().map(String::valueOf).toList()) + ".",
                         Remedy.run("matriarch roll restart " + Words.shell(cluster.cluster())));
             }
@@ -56,8 +56,8 @@ final class SettingsChecks {
         long ttl = DynamicNumber.TTL.in(dynamic);
         long needed = neededTtl(dynamic);
         if (ttl < needed) {
-            found.add(Check.TTL_RULE, Severity.WARNING, "ttl is " + ttl + " and has to be at least loop_wait + 2 * retry_timeout, which is " + needed
-                    + ": the agents use shorter times than those that are set.", Remedy.run("matriarch edit-config -s ttl=" + needed));
+            found.add(Check.TTL_RULE, Severity.WARNING, "ttl is " + ttl + ", but must be at least loop_wait + 2 * retry_timeout, which is " + needed
+                    + ": the agents use shorter intervals than configured.", Remedy.run("matriarch edit-config -s ttl=" + needed));
         }
     }
 }

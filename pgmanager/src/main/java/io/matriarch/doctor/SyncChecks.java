@@ -25,8 +25,8 @@ final class SyncChecks {
         if (isWanted(cluster)) {
             missing(cluster, found);
         } else if (!alone && cluster.dynamic().get(MODE) == null && StandbyCluster.of(cluster.dynamic()).isEmpty()) {
-            found.add(Check.ASYNC_LOSS, Severity.HINT, "Nobody has decided whether a failover may lose commits: replication is asynchronous, and those of"
-                    + " the last moments may be lost.", Remedy.run("Set synchronous_mode to off if that is acceptable, or else",
+            found.add(Check.ASYNC_LOSS, Severity.HINT, "synchronous_mode is not set, so replication is asynchronous, and a failover may lose the most"
+                    + " recent commits.", Remedy.run("Set synchronous_mode to off if that is acceptable; otherwise",
                     "matriarch edit-config -s synchronous_mode=quorum"));
         }
     }
@@ -36,9 +36,9 @@ final class SyncChecks {
                 .filter(names -> cluster.leader().map(leader -> !names.stream().allMatch(leader::equals)).orElse(false)).isEmpty();
         if (none) {
             boolean strict = DynamicConfig.isOn(cluster.dynamic().get("synchronous_mode_strict"));
-            found.add(Check.SYNC_MISSING, strict ? Severity.CRITICAL : Severity.WARNING, "Replication is to be synchronous, and no replica is: "
-                    + (strict ? "commits wait for ever." : "commits are acknowledged that only the primary has."),
-                    Remedy.run("See what keeps the replicas from being synchronous", "matriarch explain"));
+            found.add(Check.SYNC_MISSING, strict ? Severity.CRITICAL : Severity.WARNING, "Synchronous mode is on, but there is no synchronous standby: "
+                    + (strict ? "commits wait indefinitely." : "acknowledged commits exist only on the primary."),
+                    Remedy.run("Find out why no replica is synchronous", "matriarch explain"));
         }
     }
 }

@@ -43,20 +43,20 @@ final class WalChecks {
         Optional<MemberName> user = cluster.view().members().keySet().stream().filter(name -> !slot.logical() && SlotName.of(name).equals(slot.name())).findFirst();
         if (slot.status().equals("lost") && user.isPresent()) {
             if (cluster.leader().equals(Optional.of(member)) && !isStranded(cluster, user.get())) { // else that is said, with its position
-                lost(cluster, user.get(), member + " has removed the WAL that the slot " + slot.name() + " kept for it: ", found);
+                lost(cluster, user.get(), member + " has removed the WAL that the slot " + slot.name() + " retained for this replica: ", found);
             }
         } else if (slot.status().equals("lost")) {
             found.add(Check.WAL_GONE, Severity.CRITICAL, member, "The WAL that the slot " + slot.name()
-                    + " needs has been removed: who uses it cannot go on.",
+                    + " needs has been removed: its client cannot continue.",
                     slot.logical() ? drop : new Remedy("Reinitialize the replica that uses it. " + drop.step(), drop.command(), drop.node()));
         } else if (slot.retained() > MUCH) {
             Optional<Duration> full = disk.flatMap(Volume::secondsToFull).map(Duration::ofSeconds).filter(left -> left.compareTo(SOON) < 0);
             boolean tight = disk.filter(volume -> volume.free() < slot.retained()).isPresent();
-            String keeps = "The slot " + slot.name() + " keeps " + Words.bytes(slot.retained()) + " of WAL"
-                    + (slot.active() ? "" : ", and nobody reads from it");
+            String keeps = "The slot " + slot.name() + " retains " + Words.bytes(slot.retained()) + " of WAL"
+                    + (slot.active() ? "" : ", and is inactive");
             if (full.isPresent() || tight) {
-                found.add(Check.SLOT_RETAINS, Severity.CRITICAL, member, keeps + "; " + Words.bytes(disk.get().free()) + " are left on the disk"
-                        + full.map(left -> ", which is full in about " + Words.time(left)).orElse("") + ".", drop);
+                found.add(Check.SLOT_RETAINS, Severity.CRITICAL, member, keeps + "; the disk has " + Words.bytes(disk.get().free()) + " of free space"
+                        + full.map(left -> ", and will be full in about " + Words.time(left)).orElse("") + ".", drop);
             } else if (!slot.active()) {
                 found.add(Check.SLOT_RETAINS, Severity.WARNING, member, keeps + ".", drop);
             }
@@ -67,7 +67,7 @@ final class WalChecks {
     private static void lost(ClusterFacts cluster, MemberName replica, String removed, Findings found) {
         if (restores(cluster, replica)) {
             found.add(Check.WAL_GONE, Severity.WARNING, replica, removed + "it catches up only if its restore_command finds that WAL.",
-                    reinit("Watch its lag in matriarch list. If that does not shrink, reinitialize it", cluster, replica));
+                    reinit("Watch its lag in matriarch list. If the lag does not shrink, reinitialize it", cluster, replica));
         } else {
             found.add(Check.WAL_GONE, Severity.CRITICAL, replica, removed + "it cannot catch up.", reinit(COPY, cluster, replica));
         }
@@ -83,18 +83,19 @@ final class WalChecks {
         Optional<Slot> foreign = server.slots().stream().filter(slot -> slot.logical()
                 || (!own.contains(slot.name()) && !cluster.view().status().retainSlots().contains(slot.name()))).findFirst();
         if (foreign.isPresent() && !server.replica() && server.number("max_slot_wal_keep_size").filter(size -> size < 0).isPresent()) {
-            found.add(Check.SLOT_UNBOUNDED, Severity.WARNING, member, "Once nobody reads from the slot " + foreign.get().name()
-                    + ", the WAL that it keeps fills the disk: max_slot_wal_keep_size is -1.",
-                    Remedy.run("With less than the disk has", "matriarch edit-config -p max_slot_wal_keep_size=100GB"));
+            found.add(Check.SLOT_UNBOUNDED, Severity.WARNING, member, "max_slot_wal_keep_size is -1: if the slot " + foreign.get().name()
+                    + " becomes inactive, the WAL that it retains fills the disk.",
+                    Remedy.run("Set a limit below the size of the disk", "matriarch edit-config -p max_slot_wal_keep_size=100GB"));
         }
     }
 
     private static void archiving(ClusterFacts cluster, MemberName member, Archiver archiver, Findings found) {
-        found.add(Check.ARCHIVE_FAILS, Severity.CRITICAL, member, "The archiver fails with " + archiver.segment()
+        found.add(Check.ARCHIVE_FAILS, Severity.CRITICAL, member, "The archiver fails on " + archiver.segment()
                 + archiver.idle().map(seconds -> ", has archived nothing for " + Words.time(Duration.ofSeconds(seconds)))
                 .orElse(" and has never archived anything")
-                + ", and WAL is kept until it succeeds.",
-                    Remedy.query("Make archive_command succeed; the PostgreSQL log has its error. To see the command", cluster.cluster(), member, "SHOW archive_command"));
+                + ", and WAL is retained until it succeeds.",
+                    Remedy.query("Correct archive_command; the PostgreSQL log has its error. To see the command", cluster.cluster(), member,
+                            "SHOW archive_command"));
     }
 
     private static void gap(MemberName member, ArchiveFacts backlog, Findings found) {
@@ -118,7 +119,7 @@ final class WalChecks {
 
     private static void gone(ClusterFacts cluster, MemberName leader, Findings found) {
         cluster.view().members().keySet().stream().filter(name -> isStranded(cluster, name)).forEach(name -> found.add(Check.WAL_GONE, Severity.CRITICAL, name,
-                "It stopped at " + cluster.reports().get(name).position() + ", and " + leader + " has removed the WAL that follows: it cannot catch up.",
+                "This replica stopped at " + cluster.reports().get(name).position() + ", and " + leader + " has removed the WAL that follows: it cannot catch up.",
                 reinit(COPY, cluster, name)));
     }
 

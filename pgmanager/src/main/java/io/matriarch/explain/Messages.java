@@ -1,6 +1,7 @@
 package io.matriarch.explain;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
 import io.matriarch.doctor.Words;
 import io.matriarch.explain.Assessment.MemberState;
@@ -42,10 +43,10 @@ public final class Messages {
     public String headline(boolean durations) {
         String cluster = "Cluster " + state.cluster();
         if (state.switchover().isPresent() && state.faults().stream().noneMatch(fault -> fault.finding().isPresent())) {
-            return cluster + " switches over" + state.switchover().get().candidate().map(name -> " to " + name).orElse("") + ".";
+            return cluster + " is switching over" + state.switchover().get().candidate().map(name -> " to " + name).orElse("") + ".";
         }
         String since = state.lastChange().filter(LeaderChange::isFailover).map(change -> " since " + time.apply(change.ended())
-                + (durations ? "; until then it was " + change.from().map(MemberName::value).orElse("another member") : "")).orElse("");
+                + (durations ? "; the previous primary was " + change.from().map(MemberName::value).orElse("another member") : "")).orElse("");
         String verdict = cluster + (state.isHealthy() ? " works. " : state.situation() == Situation.PRIMARY ? " accepts writes, but needs attention. "
                 : " needs attention. ") + leader;
         String unknown = "It is UNKNOWN whether cluster " + state.cluster() + " accepts writes. ";
@@ -63,7 +64,7 @@ public final class Messages {
             case UNFENCED -> unknown + (leader.isEmpty() ? "No member holds the leader lock" : leader + " has taken the leader lock")
                     + ", but an unreachable member may still be a primary.";
             case NOTHING_KNOWN -> unknown + observer() + " cannot read the store, and knows no member.";
-            case NO_MEMBERS -> "The store knows no member of cluster " + state.cluster() + ". Is the name right, and does any agent run?";
+            case NO_MEMBERS -> "The store has no member of cluster " + state.cluster() + ". Check the cluster name, and that an agent is running.";
             case NO_MAJORITY, PROMOTING, HOLDER_NOT_READY, NO_LEADER -> cluster + " has NO PRIMARY" + outage + ". Writes fail.";
         };
     }
@@ -76,8 +77,8 @@ public final class Messages {
             case NO_MAJORITY -> lines.add("All members answer, but no majority of the store is reachable, and no member may lead without one.");
             case MINORITY -> lines.add("The unreachable members have a primary only if they have a majority.");
             case HOLDER_UNREACHABLE -> lines.add("The lock expires within seconds unless the agent of " + leader + " is running and renews it.");
-            case PROMOTING -> lines.add(leader + " holds the leader lock, and is not promoted yet.");
-            case HOLDER_NOT_READY -> lines.add(leader + " holds the leader lock, and its PostgreSQL is not ready: "
+            case PROMOTING -> lines.add(leader + " holds the leader lock, but is not promoted yet.");
+            case HOLDER_NOT_READY -> lines.add(leader + " holds the leader lock, but its PostgreSQL is not ready: "
                     + holder.map(status -> status.state() + status.problem().map(problem -> ": " + problem).orElse("")).orElse("unknown") + ".");
             default -> { }
         }
@@ -96,15 +97,15 @@ public final class Messages {
         String lag = member.flatMap(MemberState::lag).map(bytes -> "; it is " + Words.bytes(bytes) + " behind.").orElse(".");
         return switch (fault.kind()) {
             case FINDING -> (name.isEmpty() ? "" : name + ": ") + fault.finding().orElseThrow().meaning();
-            case UNREACHABLE -> member.flatMap(MemberState::status).isEmpty() ? name + " is down or cut off: its member key has expired."
+            case UNREACHABLE -> member.flatMap(MemberState::status).isEmpty() ? name + " is down or unreachable: its member key has expired."
                     : name + " is unreachable from here" + error + ".";
             case UNREACHABLE_FROM_HERE -> name + " is up, and " + member.flatMap(known -> known.up().source()).orElseThrow()
                     + " reaches it, but it is unreachable from here" + error + ".";
-            case BROKEN_LINK -> name + " does not reach " + fault.detail() + ", which is up.";
-            case VOTER_DOWN -> "The Raft leader does not hear from the voter " + fault.detail() + (name.isEmpty() ? "." : " (" + name + ").");
+            case BROKEN_LINK -> name + " cannot reach " + fault.detail() + ", which is up.";
+            case VOTER_DOWN -> "The Raft leader gets no response from the voter " + fault.detail() + (name.isEmpty() ? "." : " (" + name + ").");
             case NO_MAJORITY -> "No majority of the store is reachable from here.";
             case NOT_RUNNING -> "PostgreSQL on " + name + " is not ready" + error + ". Its agent is running.";
-            case NOT_STREAMING -> name + " does not stream WAL" + lag;
+            case NOT_STREAMING -> name + " is not streaming WAL" + lag;
             case REPLAY_PAUSED -> name + " has a backlog of WAL, because its replay is paused" + lag;
             case REPLAY_BACKLOG -> name + " has a backlog of WAL to replay.";
             case CLONING -> name + " is being cloned.";
@@ -118,23 +119,24 @@ public final class Messages {
     public String advice(Advice step) {
         String name = step.member().map(MemberName::value).orElse("");
         return switch (step.kind()) {
-            case WAIT -> "wait a few seconds, and ask again";
+            case WAIT -> "wait a few seconds, then check again";
             case START_AGENT -> "start " + (name.isEmpty() ? "the agent of each node" : name) + " if it is down, which loses nothing";
-            case CHECK_ACCESS -> "ask on another node; if " + name + " answers there, check the network path and the TLS settings from here to its REST API";
+            case CHECK_ACCESS -> "run this command on another node; if " + name
+                    + " responds there, check the network path and the TLS settings from here to its REST API";
             case CHECK_NETWORK -> "check the network between these members";
-            case CHECK_RAFT -> "check the network: every Raft voter has to be running and reachable at its raft.self_addr";
+            case CHECK_RAFT -> "check the network: every Raft voter must be running and reachable at its raft.self_addr";
             case RECOVER_GROUP -> "only after you have confirmed that those nodes are permanently lost, read how to recover the Raft group";
             case READ_LOG -> step.member().flatMap(this::member).flatMap(MemberState::status).flatMap(MemberStatus::problem).isPresent()
-                    ? "correct that error on " + name + "; its log has more" : "read the reason in the log of " + name;
+                    ? "correct that error on " + name + "; its agent's log has details" : "read the reason in the agent's log on " + name;
             case RESUME_REPLAY -> "resume the replay on " + name;
             case RESUME -> "management is paused" + state.pause().flatMap(Assessment.Pause::event).map(event -> " since " + time.apply(event.at()) + " by "
                     + event.facts().getOrDefault("by", "an operator") + " from " + event.facts().getOrDefault("from", "an unknown address")).orElse("")
                     + ", so there is no automatic failover";
-            case REMOVE_NOFAILOVER -> "let " + name + " lead: take nofailover out of the tags in its configuration file, then";
-            case RAISE_LAG_LIMIT -> "or let " + name + " lead in spite of its lag, with a greater maximum_lag_on_failover";
+            case REMOVE_NOFAILOVER -> "let " + name + " lead: remove nofailover from the tags in its configuration file, then";
+            case RAISE_LAG_LIMIT -> "or let " + name + " lead despite its lag, by raising maximum_lag_on_failover";
             case PROMOTE -> "or see what a promotion of " + name + " would lose";
             case ADD_MEMBER -> "add a node: an automatic failover needs a second member and three Raft voters";
-            case REMOVE_OBSTACLES -> "remove what keeps the other members from leading";
+            case REMOVE_OBSTACLES -> "fix what prevents the promotion of the other members";
             case RUN_DOCTOR -> "see which checks fail";
             case REMEDY -> (name.isEmpty() ? "" : name + ": ") + step.finding().map(finding -> finding.fix().step()).filter(text -> !text.isEmpty()).orElse("run");
         };
@@ -144,8 +146,9 @@ public final class Messages {
     public String outlook() {
         Assessment.Outlook outlook = state.outlook();
         boolean partial = outlook.cost().isEmpty() && outlook.majority() != Truth.NO && isOutlookPartial();
-        return "If " + leader + " is lost now, " + successor(outlook) + (partial ? ", as far as is known here." : ".") + outlook.cost().map(cost -> cost.lossless()
-                ? " No acknowledged commit is lost." : " The commits of the last moments may be lost: replication is asynchronous.").orElse("");
+        return "If " + leader + " is lost now, " + successor(outlook) + (partial ? ", based on the members that are reachable from here." : ".")
+                + outlook.cost().map(cost -> cost.lossless()
+                ? " No acknowledged commit is lost." : " The most recent commits may be lost: replication is asynchronous.").orElse("");
     }
 
     /** Returns a clause that says who would take over, and when. */
@@ -188,11 +191,11 @@ public final class Messages {
     public static String cause(LeaderChange change) {
         String former = change.from().map(MemberName::value).orElse("the former leader");
         return switch (change.cause()) {
-            case SWITCHOVER -> "an operator asked for it" + change.events().stream().filter(LeaderChanges::isRequest).findFirst()
+            case SWITCHOVER -> "an operator requested it" + change.events().stream().filter(LeaderChanges::isRequest).findFirst()
                     .flatMap(event -> LeaderChanges.fact(event, "from")).map(address -> " from " + address).orElse("");
             case DECISION -> former + ": " + change.decision().orElseThrow().text();
             case GUARD -> "the guard on " + former + " fenced PostgreSQL, because the agent did not renew the leader lock in time";
-            case NO_MAJORITY -> former + " was running, but could not reach a majority of the store: it was cut off, or the other voters were down";
+            case NO_MAJORITY -> former + " was running, but could not reach a majority of the store: it was partitioned, or the other voters were down";
             case REBOOT -> "the host of " + former + " was rebooted or lost power";
             case POSTGRES_EXITED -> "PostgreSQL on " + former + " exited while its agent held the leader lock";
             case AGENT_INTERRUPTED -> "the agent of " + former + " was interrupted, and then found PostgreSQL stopped";
@@ -205,7 +208,7 @@ public final class Messages {
             case SAME_PRIMARY, HANDED_OVER -> "No acknowledged commit is lost.";
             case SYNCHRONOUS -> "No acknowledged commit is lost: replication is synchronous.";
             case ASYNCHRONOUS -> loss.bytes() > 0 ? "At least " + Words.bytes(loss.bytes()) + " of WAL are lost, with any commits in them: replication is asynchronous."
-                    : "The commits of the last moment before may be lost: replication is asynchronous.";
+                    : "The most recent commits may be lost: replication is asynchronous.";
             case FORCED -> "Acknowledged commits may be lost: an operator forced the promotion.";
             case JOURNAL_INCOMPLETE -> "It is unknown whether commits are lost: another member may have been the primary in between.";
         };
@@ -224,7 +227,7 @@ public final class Messages {
     private static String seconds(Duration time) {
         long seconds = time.toSeconds();
         return seconds < 60 ? String.format(Locale.ROOT, "%.1f s", time.toMillis() / MILLIS)
-                : seconds < 7200 ? seconds / 60 + " min " + seconds % 60 + " s" : seconds / 3600 + " h " + seconds % 3600 / 60 + " min";
+                : HumanUnits.duration(Duration.ofSeconds(seconds));
     }
 
     private String unreachable() {

@@ -10,6 +10,7 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Tags;
 import io.matriarch.config.DynamicNumber;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
 import io.matriarch.ha.HaMemory.Asked;
 import io.matriarch.ha.HaMemory.Purpose;
@@ -163,7 +164,7 @@ public final class Succession {
             return Optional.of(new Obstacle(Obstacle.Kind.UNREACHABLE, "does not answer"));
         }
         if (!answer.running()) {
-            return Optional.of(new Obstacle(Obstacle.Kind.NOT_RUNNING, "its PostgreSQL does not run: " + member.record().state()));
+            return Optional.of(new Obstacle(Obstacle.Kind.NOT_RUNNING, "its PostgreSQL is not running: " + member.record().state()));
         }
         if (view.isPaused()) {
             return Optional.of(new Obstacle(Obstacle.Kind.PAUSED, "management is paused"));
@@ -182,8 +183,8 @@ public final class Succession {
         Optional<SyncState> key = Election.key(facts).filter(k -> !k.leader().equals(Optional.of(facts.me())));
         Set<MemberName> voters = new TreeSet<>(key.map(SyncState::standbys).orElse(Set.of()));
         long votes = voters.stream().filter(answers::containsKey).count();
-        return key.filter(k -> votes <= k.quorum()).map(k -> new Obstacle(Obstacle.Kind.MISSING_VOTES, "of " + voters + " " + (k.quorum() + 1)
-                + " have to say that no commit is lost, and " + votes + (votes == 1 ? " answers" : " answer")));
+        return key.filter(k -> votes <= k.quorum()).map(k -> new Obstacle(Obstacle.Kind.MISSING_VOTES, "promotion needs the WAL positions of " + (k.quorum()
+                + 1) + " of the synchronous standbys " + voters + ", but " + votes + (votes == 1 ? " is" : " are") + " reachable"));
     }
 
     private Obstacle reason(PeerReport answer, Observation seen, Decision decision) {
@@ -196,7 +197,8 @@ public final class Succession {
             return new Obstacle(Obstacle.Kind.WATCHDOG, "its watchdog cannot be used");
         }
         if (behind > settings.maximumLagOnFailover()) {
-            return new Obstacle(Obstacle.Kind.LAG, behind + " bytes behind, maximum_lag_on_failover is " + settings.maximumLagOnFailover());
+            return new Obstacle(Obstacle.Kind.LAG, HumanUnits.size(behind) + " behind, more than maximum_lag_on_failover ("
+                    + HumanUnits.size(settings.maximumLagOnFailover()) + ")");
         }
         if (view.sync().filter(key -> settings.sync().isOn() && !Election.isNamed(key, settings.me())).isPresent()) {
             return new Obstacle(Obstacle.Kind.NOT_SYNCHRONOUS, "not synchronous");

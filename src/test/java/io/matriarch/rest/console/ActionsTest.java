@@ -44,7 +44,7 @@ class ActionsTest {
 
     @Test
     void badActionsAreRefusedWithTheirReason() {
-        assertRefused(400, "action: one of", post("action", "drop"));
+        assertRefused(400, "action: must be one of", post("action", "drop"));
         assertRefused(400, "member:", post("action", "restart"));
         assertRefused(400, "patch:", post("action", "config", "patch", "ttl"));
         assertRefused(409, "ttl", post("action", "config", "patch", Map.of("ttl", "soon")));
@@ -72,7 +72,8 @@ class ActionsTest {
         }
 
         assertEquals(List.of("POST /switchover {\"leader\": \"node1\", \"candidate\": \"node2\"}"), sent);
-        assertEquals(Map.of("state", "failed", "lines", List.of("node1 refused it: 503, Switchover failed")), JsonText.read(actions.progress(id).body()));
+        assertEquals(Map.of("state", "failed", "lines", List.of("node1 refused the request: 503, Switchover failed")),
+                JsonText.read(actions.progress(id).body()));
     }
 
     @Test
@@ -83,7 +84,7 @@ class ActionsTest {
         assertEquals(Optional.empty(), ActionProgress.end(action, before, before));
 
         cluster.node("node2").status.put("postmaster_start_time", "today");
-        assertEquals(Optional.of("node2 runs again."), ActionProgress.end(action, before, cluster.snapshot()));
+        assertEquals(Optional.of("node2 is running again."), ActionProgress.end(action, before, cluster.snapshot()));
 
         cluster.node("node2").status.remove("replication_state");
         assertEquals(Optional.empty(), ActionProgress.end(action, before, cluster.snapshot()));

@@ -120,7 +120,7 @@ class StateDocumentTest {
         Map<String, Object> document = assertDocument("alone");
         assertEquals("It is UNKNOWN whether cluster main accepts writes. node3 cannot reach node1 and node2, and has no majority.",
                 part(document, "verdict").get("sentence"));
-        assertEquals("node3 cannot reach a majority of the agents; what follows is of 2026-12-22T03:04:08Z.", part(document, "view").get("sentence"));
+        assertEquals("node3 cannot reach a majority of the agents; the state below is from 2026-12-22T03:04:08Z.", part(document, "view").get("sentence"));
     }
 
     @Test
@@ -135,7 +135,7 @@ class StateDocumentTest {
         cluster.follow("node1", "node3");
         cluster.servedBy = "node3";
         cluster.node("node2").findings.add(Map.of("id", "net-partial", "severity", "critical", "member", "node2", "meaning",
-                "node2 does not reach node1 (no connection to node1:5432), which others do.", "remedy", "Look at the firewall between them."));
+                "node2 cannot reach node1 (no connection to node1:5432), which others do.", "remedy", "Look at the firewall between them."));
         Map<String, Object> document = assertDocument("partition");
         assertEquals(Map.of("node1", true, "node2", false, "node3", true), member(document, "node1").get("seen_by"));
     }

@@ -100,7 +100,7 @@ record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unans
             return (has(Severity.CRITICAL) ? String.join(", ", counts) : "UNKNOWN") + ". No member could be examined.";
         }
         String unknown = exitCode() == UNKNOWN ? "UNKNOWN for " + String.join(", ", unanswered.stream().map(MemberName::value).toList()) + "; " : "";
-        return unknown + (counts.isEmpty() ? "nothing found" : String.join(", ", counts)) + " by " + Check.values().length + " checks on " + members
+        return unknown + (counts.isEmpty() ? "no findings" : String.join(", ", counts)) + " from " + Check.values().length + " checks on " + members
                 + (members == 1 ? " member." : " members.");
     }
 }

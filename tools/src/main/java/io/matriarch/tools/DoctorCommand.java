@@ -92,7 +92,7 @@ final class DoctorCommand implements Callable<Integer> {
                 unexamined.put("the roll", e.getMessage());
             }
         } else {
-            unexamined.put("the store", "no majority answers, so the list of members may be out of date");
+            unexamined.put("the store", "no majority of the Raft voters responds, so the list of members may be out of date");
         }
         findings.sort(Comparator.comparing(Finding::severity));
         return new DiagnosisText(session.cluster(), new Diagnosis(findings, ofMembers.examined(), unexamined), unanswered);

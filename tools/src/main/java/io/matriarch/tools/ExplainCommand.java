@@ -131,7 +131,7 @@ final class ExplainCommand implements Callable<Integer> {
 
     private int explain(CtlSession session, ClusterAccess.Known known, Optional<Integer> failover, Optional<MemberName> member) {
         if (format == OutputFormat.JSON && (failover.isPresent() || member.isPresent())) {
-            throw new UsageError("--format json describes the whole cluster. Leave out '" + about.get(0) + "'.");
+            throw new UsageError("--format json describes the whole cluster. Omit '" + about.get(0) + "'.");
         }
         ClusterView view = known.view();
         MemberApi api = session.api();

@@ -51,7 +51,7 @@ final class HttpMemberApi implements MemberApi {
                     + login.password().map(p -> p.reveal()).orElse("")).getBytes(StandardCharsets.UTF_8))));
             return client(uri).send(request.build(), HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
         } catch (ConnectException e) {
-            throw new IOException("nobody answers at " + apiUrl, e); // it says nothing itself
+            throw new IOException("no agent responds at " + apiUrl, e); // it says nothing itself
         } catch (IllegalArgumentException e) {
             throw new IOException("not a URL: " + apiUrl, e);
         } catch (TlsException e) {

@@ -15,7 +15,7 @@ final class PlanOption {
     static final List<List<String>> FORCE = List.of(List.of("--force"));
     /** A member that takes longer counts as silent. */
     private static final Duration PATIENCE = Duration.ofSeconds(4);
-    static final String DESCRIPTION = "Say what would come of it, and change nothing. Exit code 1: it would be refused.";
+    static final String DESCRIPTION = "Show the predicted result and change nothing. Exit code 1 if the request would be refused.";
 
     @Option(names = "--plan", required = true, description = DESCRIPTION)
     private boolean ignored; // true wherever there is a plan
@@ -39,7 +39,7 @@ final class PlanOption {
     static int show(MatriarchCommand root, CtlSession session, ClusterView view, OutputFormat format, Function<PlanGround, Plan> planner,
                     Function<Plan, List<List<String>>> exactly) {
         if (format == OutputFormat.TSV) {
-            throw new UsageError("Invalid value for '--format': a plan is no table; choose 'pretty', 'json', 'yaml' or 'yml'.");
+            throw new UsageError("Invalid value for '--format': a plan is not a table; choose 'pretty', 'json', 'yaml' or 'yml'.");
         }
         PlanGround ground = PlanGround.of(session.cluster(), view, new MemberAnswers(view, session.api(), "patroni").within(PATIENCE), root.context().clock().instant());
         Plan plan = plan(ground, planner);

@@ -26,7 +26,7 @@ final class QueryCommand implements Runnable {
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
 
-    @Option(names = {"-c", "--command"}, paramLabel = "SQL", description = "What to ask.")
+    @Option(names = {"-c", "--command"}, paramLabel = "SQL", description = "The query to run.")
     private Optional<String> command;
 
     @Option(names = {"-f", "--file"}, paramLabel = "FILE", description = "A file with the query, - for standard input.")
@@ -44,7 +44,7 @@ final class QueryCommand implements Runnable {
     @Option(names = "--superuser", description = "Log in with postgresql.authentication.superuser of the agent's configuration file.")
     private boolean superuser;
 
-    @Option(names = "--strict", description = "Exit with 1 if there is no connection or the query fails.")
+    @Option(names = "--strict", description = "Exit with code 1 if there is no connection or the query fails.")
     private boolean strict;
 
     @Option(names = {"--role", "-r"}, paramLabel = "ROLE", converter = MemberRole.Converter.class,
@@ -57,7 +57,7 @@ final class QueryCommand implements Runnable {
     @Option(names = "--format", paramLabel = "FORMAT", converter = OutputFormat.Converter.class, defaultValue = "tsv", description = "Output format: pretty, tsv, json or yaml.")
     private OutputFormat format;
 
-    @Option(names = "--delimiter", paramLabel = "TEXT", defaultValue = "\t", description = "What parts columns.")
+    @Option(names = "--delimiter", paramLabel = "TEXT", defaultValue = "\t", description = "The column delimiter.")
     private String delimiter;
 
     @Mixin

@@ -1,6 +1,7 @@
 package io.matriarch.tools;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.doctor.Words;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,7 +51,7 @@ final class TopScreen {
     /** @param stale the age of the state, when no newer one can be had */
     static List<Line> of(JsonNode state, Optional<Duration> stale, ZoneId zone, int columns) {
         TopScreen screen = new TopScreen(state, zone, columns);
-        stale.ifPresent(age -> screen.add(Style.INVERSE, "", "NO NEWS: what follows is " + age.toSeconds() + " s old."));
+        stale.ifPresent(age -> screen.add(Style.INVERSE, "", "NOT LIVE: this state is " + HumanUnits.duration(Duration.ofSeconds(age.toSeconds())) + " old."));
         screen.verdict();
         screen.members();
         screen.details();
@@ -70,14 +71,15 @@ final class TopScreen {
     }
 
     private void verdict() {
-        add(Style.DIM, "", text("/cluster") + " as " + text("/served_by") + " sees it, " + text("/time"));
+        add(Style.DIM, "", text("/cluster") + " as seen by " + text("/served_by") + ", " + text("/time"));
         add(switch (text("/verdict/level")) {
             case "fine" -> Style.FINE;
             case "degraded" -> Style.DEGRADED;
             default -> Style.DOWN;
         }, "", text("/verdict/sentence"));
         if (state.hasNonNull("no_primary_since")) {
-            add(Style.DOWN, "", "No writes for " + Duration.between(Instant.parse(text("/no_primary_since")), Instant.parse(text("/time"))).toSeconds() + " s.");
+            long outage = Duration.between(Instant.parse(text("/no_primary_since")), Instant.parse(text("/time"))).toSeconds();
+            add(Style.DOWN, "", "No writes for " + HumanUnits.duration(Duration.ofSeconds(outage)) + ".");
         }
         add(Style.DOWN, "", text("/view/sentence"));
         state.at("/verdict/lines").forEach(line -> add(Style.PLAIN, "", line.asText()));
@@ -87,7 +89,7 @@ final class TopScreen {
         }
         add(Style.PLAIN, "Leader", text("/leader/name") + optional(" since ", state.at("/leader/since"), "") + optional(": ", state.at("/leader/why"), ""));
         add(state.at("/next/successors").isEmpty() ? Style.DOWN : Style.PLAIN, "Next", text("/next/sentence"));
-        state.at("/next/obstacles").forEach(one -> add(Style.PLAIN, " ", "Not " + one.path("member").asText() + ": " + one.path("why").asText()));
+        state.at("/next/obstacles").forEach(one -> add(Style.PLAIN, " ", one.path("member").asText() + " cannot lead: " + one.path("why").asText()));
     }
 
     private void members() {
@@ -107,7 +109,7 @@ final class TopScreen {
                     member.path("sync").asBoolean() && !member.path("leads").asBoolean() ? "yes" : "", member.path("timeline").asText("")));
             JsonNode work = member.path("work");
             add(Style.DEGRADED, " ", work.path("what").asText("") + (work.hasNonNull("done") ? " " + Math.round(work.path("done").asDouble() * 100) + " %" : "")
-                    + optional(", about ", work.path("seconds_left"), " s left"));
+                    + (work.hasNonNull("seconds_left") ? ", about " + HumanUnits.duration(Duration.ofSeconds(work.path("seconds_left").asLong())) + " left" : ""));
             add(Style.DOWN, " ", member.path("problem").asText(""));
         }
         lines.add(new Line(Style.PLAIN, ""));
@@ -116,7 +118,7 @@ final class TopScreen {
     private void details() {
         add(Style.PLAIN, "Quorum", !state.at("/view/quorum").asBoolean() ? "no majority"
                 : optional("", state.at("/group/answer"), " of " + text("/group/voters") + " voters up, " + text("/group/may_fail") + " more may fail"));
-        state.path("left_behind").forEach(left -> add(Style.PLAIN, "Left", left.asText()));
+        state.path("left_behind").forEach(left -> add(Style.PLAIN, "Pending", left.asText()));
         JsonNode gap = state.at("/outages/0");
         add(Style.PLAIN, "Last gap", optional((gap.path("lower_bound").asBoolean() ? "at least " : "") + seconds(gap.path("seconds")) + " s without writes at ",
                 gap.path("began"), ". " + gap.path("loss").asText()));

@@ -59,14 +59,14 @@ record Action(Kind kind, Optional<MemberName> member, Map<String, Object> patch)
      */
     static Action parse(Map<String, ?> fields) {
         Kind kind = Stream.of(Kind.values()).filter(known -> known.word().equals(fields.get("action"))).findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("action: one of " + Stream.of(Kind.values()).map(Kind::word).collect(Collectors.joining(", "))
-                        + " is expected"));
+                .orElseThrow(() -> new IllegalArgumentException("action: must be one of "
+                        + Stream.of(Kind.values()).map(Kind::word).collect(Collectors.joining(", "))));
         Optional<String> name = Optional.ofNullable(fields.get("member")).map(String::valueOf).filter(text -> !text.isEmpty());
         if (name.filter(text -> text.indexOf('/') >= 0).isPresent()) {
-            throw new IllegalArgumentException("member: no member has a slash in its name");
+            throw new IllegalArgumentException("member: a member name cannot contain a slash");
         }
         if (name.isEmpty() && (kind == Kind.RESTART || kind == Kind.REINITIALIZE)) {
-            throw new IllegalArgumentException("member: the name of a member is expected");
+            throw new IllegalArgumentException("member: must be the name of a member");
         }
         return new Action(kind, name.map(MemberName::new), kind == Kind.CONFIG ? patch(fields.get("patch")) : Map.of());
     }
@@ -77,7 +77,7 @@ record Action(Kind kind, Optional<MemberName> member, Map<String, Object> patch)
             map.forEach((key, value) -> patch.put(String.valueOf(key), value));
             return patch;
         }
-        throw new IllegalArgumentException("patch: a JSON object with the settings to change is expected");
+        throw new IllegalArgumentException("patch: must be a JSON object with the settings to change");
     }
 
     /** The name that has to be typed: whose clients are disconnected, or whose data is removed. */
@@ -126,9 +126,10 @@ record Action(Kind kind, Optional<MemberName> member, Map<String, Object> patch)
         return switch (kind) {
             case SWITCHOVER -> LeaderPlan.of(ground, kind.word(), switchover(view.leader().map(LeaderLock::holder)), events);
             case RESTART -> RestartPlan.of(ground, member.stream().toList(), Map.of(), false);
-            case REINITIALIZE -> member.filter(view::isLockedBy).isPresent() ? Plan.refused(member.get() + " leads the cluster: its data is what the others copy", List.of())
+            case REINITIALIZE -> member.filter(view::isLockedBy).isPresent() ? Plan.refused(member.get()
+                    + " is the leader, and cannot be reinitialized: the replicas are cloned from it", List.of())
                     : ReinitPlan.of(ground, member.stream().toList(), false, false, facts);
-            case PAUSE -> view.isPaused() ? Plan.refused("the cluster is paused already", List.of()) : PausePlan.of(ground);
+            case PAUSE -> view.isPaused() ? Plan.refused("the cluster is already paused", List.of()) : PausePlan.of(ground);
             case RESUME -> view.isPaused() ? resume(view) : Plan.refused("the cluster is not paused", List.of());
             case CONFIG -> ConfigPlan.of(ground, ConfigPatch.apply(view.config().document(), patch).document(), "");
         };
@@ -136,7 +137,7 @@ record Action(Kind kind, Optional<MemberName> member, Map<String, Object> patch)
 
     private static Plan resume(ClusterView view) {
         return new Plan(Optional.empty(), "the agents manage the cluster again", new Plan.Outcome(view.leader().map(LeaderLock::holder), Optional.of(Duration.ZERO),
-                OptionalLong.of(0)), List.of("a PostgreSQL that is down is started, and a lost primary replaced"), List.of());
+                OptionalLong.of(0)), List.of("a stopped PostgreSQL server is started, and a failed primary is replaced"), List.of());
     }
 
     /** The same for a terminal. */

@@ -73,8 +73,8 @@ final class ActionProgress {
             case SWITCHOVER -> now.seen().leader().filter(name -> now.seen().works() && !before.seen().leader().equals(Optional.of(name)))
                     .filter(name -> before.seen().leader().filter(former -> !isBack(before, now, former)).isEmpty())
                     .map(name -> name + " leads" + before.seen().leader().map(former -> ", and " + former + " follows it.").orElse("."));
-            case REINITIALIZE, RESTART -> action.member().filter(name -> isBack(before, now, name)).map(name -> name + " runs again.");
-            case PAUSE, RESUME, CONFIG -> isApplied(action, before, now) ? Optional.of("All members that answer have read the change.") : Optional.empty();
+            case REINITIALIZE, RESTART -> action.member().filter(name -> isBack(before, now, name)).map(name -> name + " is running again.");
+            case PAUSE, RESUME, CONFIG -> isApplied(action, before, now) ? Optional.of("All reachable members have read the change.") : Optional.empty();
         };
     }
 

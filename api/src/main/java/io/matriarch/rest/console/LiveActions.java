@@ -61,7 +61,7 @@ final class LiveActions {
         }
         Snapshot now = snapshot.get();
         if (!now.seen().cluster().equals(fields.get("cluster"))) {
-            return refused(409, "cluster: this address serves cluster " + now.seen().cluster() + "; load the page again");
+            return refused(409, "cluster: this address serves cluster " + now.seen().cluster() + "; reload the page");
         }
         if (!now.seen().current()) {
             return refused(503, me + " cannot reach a majority of the agents: nothing can be changed from here");
@@ -86,14 +86,14 @@ final class LiveActions {
     /** The body of {@code GET /console/action}. */
     Answer progress(Optional<String> id) {
         return id.flatMap(started::find).map(progress -> answer(200, progress.document()))
-                .orElseGet(() -> refused(404, me + " knows no such action: it was given to another agent, or this one was restarted since"));
+                .orElseGet(() -> refused(404, me + " does not know this action: it was sent to another agent, or this agent has restarted"));
     }
 
     private Answer begin(Action action, Snapshot now, Console.Operator operator) {
         String id = HexFormat.of().formatHex(bytes());
         Optional<ActionProgress.Progress> progress = started.begin(id);
         if (progress.isEmpty()) {
-            return refused(503, "too many actions are under way");
+            return refused(503, "too many actions are in progress");
         }
         Thread thread = new Thread(() -> run(action, now, operator, progress.get()), "console-action");
         thread.setDaemon(true);
@@ -115,8 +115,8 @@ final class LiveActions {
             progress.goesOn("Waiting for " + call.to().or(before.seen()::leader).orElse(me) + (action.kind() == Action.Kind.SWITCHOVER ? " to hand over" : ""));
             Answer answer = to.equals(me) ? operator.api().send(call.method(), call.path(), JsonText.write(call.body())) : forward(call, view, operator);
             if (answer.status() < 200 || answer.status() >= 300) {
-                progress.end(false, to + " refused it: " + answer.status() + ", " + answer.body().lines().findFirst().orElse("")
-                        + (answer.status() == 401 || answer.status() == 403 ? ". Use the console of " + to + ", or let " + me + " in there (restapi.allowlist)." : ""));
+                progress.end(false, to + " refused the request: " + answer.status() + ", " + answer.body().lines().findFirst().orElse("")
+                        + (answer.status() == 401 || answer.status() == 403 ? ". Use the console of " + to + ", or add " + me + " to its restapi.allowlist." : ""));
                 return;
             }
             if (action.kind().isOfServers()) {
@@ -124,10 +124,10 @@ final class LiveActions {
             }
             follow(action, before, progress);
         } catch (IOException e) {
-            progress.end(false, "No answer came: " + e.getMessage() + ". Look at the events whether it was done.");
+            progress.end(false, "The member did not respond: " + e.getMessage() + ". Check the events to see whether the action was performed.");
         } catch (RuntimeException e) {
             LOG.warn("an action of the console failed", e);
-            progress.end(false, "Failed, see the log of " + me + ".");
+            progress.end(false, "The action failed; see the agent's log on " + me + ".");
         }
     }
 
@@ -151,10 +151,10 @@ final class LiveActions {
                 progress.goesOn(ActionProgress.present(action, before, now));
                 TimeUnit.SECONDS.sleep(1);
             }
-            progress.end(false, "It was accepted, and is still not complete: matriarch explain says why.");
+            progress.end(false, "The action was accepted, but is not complete yet. To see why, run: matriarch explain");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            progress.end(false, "The agent ends.");
+            progress.end(false, "The agent is shutting down.");
         }
     }
 

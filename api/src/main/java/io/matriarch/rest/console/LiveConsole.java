@@ -133,8 +133,8 @@ public final class LiveConsole implements Console, AutoCloseable {
 
     @Override
     public void serve(RestApiConfig config) {
-        refusal = !config.consoleActions() ? Optional.of("The cluster can be changed from here with console: {actions: true} in the configuration file of "
-                + me + ".") : config.authentication().isEmpty() ? Optional.of("The cluster can be changed from here once restapi.authentication has a login.")
+        refusal = !config.consoleActions() ? Optional.of("To enable actions, set console: {actions: true} in the configuration file of "
+                + me + ".") : config.authentication().isEmpty() ? Optional.of("To enable actions, set credentials in restapi.authentication.")
                 : Optional.empty();
     }
 
@@ -190,13 +190,13 @@ public final class LiveConsole implements Console, AutoCloseable {
     private Answer outage(Map<String, String> query) {
         String number = query.getOrDefault("n", "1");
         if (!number.matches("[1-9]\\d{0,5}")) {
-            return LiveActions.refused(400, "n: a number from 1 on is expected");
+            return LiveActions.refused(400, "n: must be a positive number");
         }
         try {
             Evidence seen = now().snapshot().seen().in(ZoneId.of(query.getOrDefault("zone", "Z")));
             return new Answer(200, JsonText.write(Map.of("lines", ExplanationOfPast.failover(seen, Integer.parseInt(number)))));
         } catch (DateTimeException e) {
-            return LiveActions.refused(400, "zone: a name such as Europe/Berlin is expected");
+            return LiveActions.refused(400, "zone: must be a time zone name, such as Europe/Berlin");
         }
     }
 

@@ -70,7 +70,7 @@ public final class StateDocument {
         document.put("actions", map("allowed", snapshot.server().refusal().isEmpty(), "why_not", snapshot.server().refusal().orElse(null)));
         document.put("verdict", Verdict.document(assessment, messages, works ? leader.flatMap(name -> history.since(seen.events(), name)) : lost));
         document.put("view", map("quorum", seen.current(), "sentence", seen.current() ? null : snapshot.server().name() + " cannot reach a majority of the agents"
-                + (snapshot.asOf().equals(Instant.EPOCH) ? "." : "; what follows is of " + seconds(snapshot.asOf()) + ".")));
+                + (snapshot.asOf().equals(Instant.EPOCH) ? "." : "; the state below is from " + seconds(snapshot.asOf()) + ".")));
         document.put("leader", leader.map(name -> map("name", name.value(), "since", history.since(seen.events(), name).map(Instant::toString).orElse(null),
                 "why", history.last(name).map(Messages::cause).orElse(null))).orElse(null));
         document.put("no_primary_since", seen.current() ? lost.map(Instant::toString).orElse(null) : null);

@@ -20,7 +20,7 @@ final class Verdict {
         List<String> lines = new ArrayList<>();
         List<Advice> advice = state.advice();
         if (state.switchover().isPresent()) { // a primary that stops and replicas that do not stream are expected
-            lines.add("Writes stop for a moment.");
+            lines.add("Writes pause briefly.");
             state.faults().stream().filter(fault -> fault.finding().isPresent()).map(messages::fault).forEach(lines::add);
             advice = advice.stream().filter(step -> step.finding().isPresent()).toList();
         } else {

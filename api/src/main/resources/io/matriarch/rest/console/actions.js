@@ -78,7 +78,7 @@ const SUBMIT = {
   edit(run, form) {
     run.text = form.get('config');
     const edited = JSON.parse(run.text);
-    if (!isObject(edited)) throw new Error('The configuration has to be a JSON object.');
+    if (!isObject(edited)) throw new Error('The configuration must be a JSON object.');
     run.fields.patch = patch(run.config, edited);
     if (!Object.keys(run.fields.patch).length) throw new Error('Nothing was changed.');
     return plan(run);
@@ -86,7 +86,7 @@ const SUBMIT = {
   async plan(run) {
     run.stage = null; // a plan is used once, also when the answer is lost
     const {id} = await post('action', {...run.fields, confirm: run.typed}).catch(error => {
-      throw error.status ? error : new Error(`${error.message} The journal shows whether the action began.`);
+      throw error.status ? error : new Error(`${error.message} Check the event journal to see whether the action started.`);
     });
     Object.assign(run, {stage: 'progress', progress: {state: 'running', lines: []}});
     follow(run, id);
@@ -115,7 +115,7 @@ const roleOf = (state, name) => find(state, name) ? role(find(state, name)) : 'u
 
 const BODY = {
   login: () => html`
-    <p>Log in with the user of <code>restapi.authentication</code>. You see the plan before anything is done.</p>
+    <p>Log in with the credentials of <code>restapi.authentication</code>. The plan is shown before anything is changed.</p>
     <label>User<input name="user" autocomplete="username" autocapitalize="off" required></label>
     <label>Password<input name="password" type="password" autocomplete="current-password"></label>`,
   edit: run => html`<label>Dynamic configuration, as JSON<textarea name="config" rows="16" spellcheck="false" .value=${run.text}></textarea></label>`,
@@ -136,12 +136,12 @@ const BODY = {
           @input=${event => { run.typed = event.target.value; redraw(); }}></label>` : nothing}`,
   progress(run, state) {
     const work = find(state, run.fields.member)?.work;
-    const [level, word] = {running: ['', 'Under way. It goes on if you close this.'], done: ['fine', 'Done.'], failed: ['down', 'Not completed.'],
-      unknown: ['degraded', 'The outcome is not known. See the journal.']}[run.progress.state];
+    const [level, word] = {running: ['', 'In progress. The action continues if you close this dialog.'], done: ['fine', 'Done.'], failed: ['down', 'Not completed.'],
+      unknown: ['degraded', 'The outcome is unknown. Check the event journal.']}[run.progress.state];
     return html`
       <div class="stack" role="status"><p class="note ${level}"><b>${word}</b></p>
         <ul class="lines">${run.progress.lines.map(line => html`<li>${line}</li>`)}</ul></div>
-      ${run.progress.state !== 'running' ? nothing : work ? progress(work) : html`<progress aria-label="under way"></progress>`}`;
+      ${run.progress.state !== 'running' ? nothing : work ? progress(work) : html`<progress aria-label="in progress"></progress>`}`;
   },
 };
 
@@ -160,7 +160,7 @@ function form(run, state, stale) {
         ${member ? html`<span class="pill">Member <b>${member}</b></span><span class="pill">Role <b>${roleOf(state, member)}</b></span>` : nothing}</p>
       ${BODY[run.stage]?.(run, state)}
       ${run.busy ? html`<progress aria-label="waiting for the agent"></progress>` : nothing}
-      ${run.error || stale ? html`<p class="note down" role="alert">${run.error ?? `No news from ${state.served_by}.`}</p>` : nothing}
+      ${run.error || stale ? html`<p class="note down" role="alert">${run.error ?? `No updates from ${state.served_by}.`}</p>` : nothing}
       <div class="buttons">
         ${planned && action === 'config' ? html`<button type="button" @click=${() => advance(run, edit)}>Back</button>` : nothing}
         <button type="button" class="close" @click=${() => dialog().close()}>${SUBMIT[run.stage] ? 'Cancel' : 'Close'}</button>

@@ -47,7 +47,7 @@ const details = button => html`
   <div class="pair">${sections.quorum(state)}${sections.leftBehind(state)}</div>
   ${parts.history(state, heard + clock.offset)}
   <div class="pair">
-    <section class="card"><h2>Replay lag <small>up to an hour back</small></h2><div id="lag" class="chart"></div></section>
+    <section class="card"><h2>Replay lag <small>last hour</small></h2><div id="lag" class="chart"></div></section>
     <section class="card"><h2>Write rate <small>WAL per second</small></h2><div id="writes" class="chart"></div></section>
   </div>
   ${sections.findings(state)}
@@ -57,18 +57,18 @@ const page = (stale, button) => html`
   <header>
     <p class="brand"><img src="console/icon.svg" alt="" width="28" height="28"><span>Matriarch</span><b>${state.cluster}</b></p>
     <p class="source"><span class="pill ${stale ? '' : 'fine'}">${stale ? 'Not live' : 'Live'}</span>
-      <span>as <b>${state.served_by}</b> sees it, ${time(heard + clock.offset)}</span>
+      <span>as seen by <b>${state.served_by}</b>, ${time(heard + clock.offset)}</span>
       <button aria-pressed=${clock.utc} @click=${toggleUtc}>UTC</button></p>
   </header>
   <main class=${stale ? 'stale' : ''}>
-    ${stale ? html`<p class="banner lost"><span><b role="alert">No news from ${state.served_by}.</b>
-      What you see is ${duration(Math.round((Date.now() - heard) / 1000))} old. Reconnecting; every other member serves this page, too.</span></p>` : nothing}
+    ${stale ? html`<p class="banner lost"><span><b role="alert">No updates from ${state.served_by}.</b>
+      This state is ${duration(Math.round((Date.now() - heard) / 1000))} old. Reconnecting; you can also open this page on any other member.</span></p>` : nothing}
     ${sections.banners(state, button)}
     ${sections.verdict(state, stale)}
     ${sections.leadership(state)}
     ${parts ? details(button) : nothing}
   </main>
-  <footer>Matriarch ${state.version} · times in ${clock.utc ? 'UTC' : 'your zone'} · <a href="console/licences.txt">licences</a></footer>
+  <footer>Matriarch ${state.version} · times in ${clock.utc ? 'UTC' : 'your time zone'} · <a href="console/licences.txt">licences</a></footer>
   ${parts?.actionDialog(state, stale)}${parts?.outageDialog()}`;
 
 function draw() {

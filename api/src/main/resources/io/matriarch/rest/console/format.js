@@ -58,8 +58,8 @@ export const colour = (state, name) => state.members.findIndex(member => member.
 /** Fetches a document of the agent. A failure has the agent's reason as its message, and its status where there was an answer. */
 export async function request(path, options = {}) {
   const response = await fetch(new URL(path, import.meta.url), {signal: AbortSignal.timeout(20000), ...options})
-    .catch(cause => { throw new Error('The agent does not answer.', {cause}); });
+    .catch(cause => { throw new Error('The agent does not respond.', {cause}); });
   if (response.ok) return response.json();
   const reason = response.headers.get('Content-Type') === 'application/json' ? (await response.json()).error : await response.text();
-  throw Object.assign(new Error(reason || `The agent answers with status ${response.status}.`), {status: response.status});
+  throw Object.assign(new Error(reason || `The agent returned status ${response.status}.`), {status: response.status});
 }

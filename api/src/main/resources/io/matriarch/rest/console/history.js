@@ -39,7 +39,7 @@ export function history(state, now) {
   const fill = name => name === null ? 'gap' : `c${colour(state, name)}`;
   return html`
     <section class="card">
-      <div class="title"><h2>Who was primary</h2>
+      <div class="title"><h2>Primary history</h2>
         <div class="buttons">${RANGES.map(([label, length]) => html`
           <button aria-pressed=${length === range} @click=${() => { chosenRange = length; redraw(); }}>${label}</button>`)}</div></div>
       <svg class="strip" aria-hidden="true">

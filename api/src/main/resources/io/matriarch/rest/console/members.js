@@ -11,14 +11,14 @@ export function role(member) {
   return {standby_leader: 'standby leader', uninitialized: 'no data yet'}[member.role] ?? member.role;
 }
 
-const lag = member => member.lag_bytes === null ? 'not known'
+const lag = member => member.lag_bytes === null ? 'unknown'
   : bytes(member.lag_bytes) + (member.lag_seconds === null ? '' : ` · ${duration(member.lag_seconds)}`);
 
 export const progress = work => html`
   <div class="work">
-    <p><b>${capital(work.what)}</b><span>${work.done === null ? 'size not known' : `${Math.round(work.done * 100)} %`}</span></p>
+    <p><b>${capital(work.what)}</b><span>${work.done === null ? 'size unknown' : `${Math.round(work.done * 100)} %`}</span></p>
     <progress aria-label=${work.what} value=${work.done ?? nothing}></progress>
-    <p><span>${work.bytes_left ? `${bytes(work.bytes_left)} to go` : ''}</span><span>${work.seconds_left ? `about ${duration(work.seconds_left)} left` : ''}</span></p>
+    <p><span>${work.bytes_left ? `${bytes(work.bytes_left)} remaining` : ''}</span><span>${work.seconds_left ? `about ${duration(work.seconds_left)} left` : ''}</span></p>
   </div>`;
 
 function edges(state) {

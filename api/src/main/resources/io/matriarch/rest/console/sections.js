@@ -8,8 +8,8 @@ const FIRST_EVENTS = 5;
 
 export function headline({verdict}) {
   if (verdict.writes === 'unknown' && verdict.level === 'degraded') return 'Unknown from here';
-  if (verdict.level === 'degraded') return verdict.to_do.length ? 'Needs attention' : 'Keep an eye on it';
-  return verdict.level === 'fine' ? 'All is well' : 'Act now';
+  if (verdict.level === 'degraded') return verdict.to_do.length ? 'Needs attention' : 'Degraded';
+  return verdict.level === 'fine' ? 'Healthy' : 'Act now';
 }
 
 const list = lines => lines.length ? html`<ul class="lines">${lines.map(line => html`<li>${sentence(line)}</li>`)}</ul>` : nothing;
@@ -45,20 +45,20 @@ export function verdict(state, stale) {
 export const leadership = ({leader, next, outages: [last]}) => !leader ? nothing : html`
   <div class="pair">
     <section class="card">
-      <h2>Who leads, and why</h2>
+      <h2>Current leader</h2>
       <p class="figure">${leader.name} ${leader.since ? html`<small>since ${time(leader.since)}</small>` : nothing}</p>
       <p>${leader.why ? html`Because ${sentence(leader.why)}. Writes stopped for ${last.lower_bound ? 'at least ' : ''}${duration(last.seconds)}.
-        <button class="link" @click=${async () => (await import('./history.js')).explain(last)}>What happened</button>` : 'The journal knows no other leader before it.'}</p>
+        <button class="link" @click=${async () => (await import('./history.js')).explain(last)}>What happened</button>` : 'The event journal records no earlier leader.'}</p>
     </section>
     <section class="card">
       <h2>If ${leader.name} is lost now</h2>
       ${next.successors.length ? html`
         <p class="figure">${next.successors.join(' or ')} <small>leads after about ${next.seconds} s</small></p>
-        <p>${next.lossless ? 'No acknowledged commit is lost.' : 'The last commits may be lost: replication is asynchronous.'}
+        <p>${next.lossless ? 'No acknowledged commit is lost.' : 'The most recent commits may be lost: replication is asynchronous.'}
           ${next.majority === 'unknown' ? 'This requires a majority of the store, and it is unknown whether one would be left.' : ''}</p>`
-      : html`<p class="figure alarm">Nobody can take over</p>
+      : html`<p class="figure alarm">No member can take over</p>
         ${next.majority === 'no' ? html`<p>No majority of the Raft voters would be left.</p>` : nothing}`}
-      ${list(next.obstacles.map(obstacle => `Not ${obstacle.member}: ${obstacle.why}`))}
+      ${list(next.obstacles.map(obstacle => `${obstacle.member} cannot lead: ${obstacle.why}`))}
     </section>
   </div>`;
 
@@ -68,18 +68,18 @@ export const mark = (name, yes) => html`<span class="pill ${yes === null ? '' : 
 
 export const quorum = ({group, view}) => html`
   <section class="card">
-    <h2>How many nodes may still fail</h2>
+    <h2>Node failures tolerated</h2>
     ${group ? html`
-      <p class="figure ${group.may_fail === 0 || !view.quorum ? 'alarm' : ''}">${view.quorum ? ['None', 'One', 'Two', 'Three'][group.may_fail] ?? group.may_fail ?? 'Not known' : 'No majority'}
+      <p class="figure ${group.may_fail === 0 || !view.quorum ? 'alarm' : ''}">${view.quorum ? ['None', 'One', 'Two', 'Three'][group.may_fail] ?? group.may_fail ?? 'Unknown' : 'No majority'}
         <small>${group.answer === null ? `${group.voters} voters` : `${group.answer} of ${group.voters} voters ${view.quorum ? 'up' : 'reachable from here'}`},
           ${!view.quorum && group.answer > group.voters / 2 ? 'but not connected' : `${Math.floor(group.voters / 2) + 1} needed`}</small></p>
       <p class="pills">${group.peers.map(peer => mark(peer.name + (peer.leader ? ' · Raft leader' : ''), peer.answers))}</p>`
-    : html`<p>Not known here: this agent has no vote in the store.</p>`}
+    : html`<p>Unknown: this agent is not a Raft voter.</p>`}
   </section>`;
 
 export function leftBehind(state) {
   const all = [...state.pause ? ['management is paused'] : [], ...state.left_behind];
-  return html`<section class="card"><h2>Left behind</h2>
+  return html`<section class="card"><h2>Pending and temporary settings</h2>
     ${all.length ? list(all) : html`<p class="figure">Nothing</p><p>No pause, pending restart, restricting tag or scheduled action.</p>`}</section>`;
 }
 
@@ -88,11 +88,11 @@ const remedy = finding => finding.command
 
 export const findings = state => html`
   <section class="card" id="doctor">
-    <h2>Doctor <small>what two checks in a row found</small></h2>
+    <h2>Doctor <small>findings of two consecutive checks</small></h2>
     ${state.findings.length ? html`<ul class="rows findings">${state.findings.map(finding => html`
       <li><span class="pill ${SEVERITIES[finding.severity] ?? ''}">${finding.severity}</span>
         <div><p><b>${finding.id}</b>${finding.member ? ` on ${finding.member}` : ''}: ${sentence(finding.meaning)}</p>${remedy(finding)}</div></li>`)}</ul>`
-    : html`<p>No findings so far. For all checks, now: <code>matriarch doctor</code></p>`}
+    : html`<p>No findings so far. To run all checks now: <code>matriarch doctor</code></p>`}
   </section>`;
 
 const events = some => html`<ol class="rows journal">${some.map(event => html`
@@ -100,7 +100,7 @@ const events = some => html`<ol class="rows journal">${some.map(event => html`
 
 export const journal = state => html`
   <section class="card">
-    <h2>Journal <small>newest first</small></h2>
+    <h2>Event journal <small>newest first</small></h2>
     ${events(state.events.slice(0, FIRST_EVENTS))}
     ${state.events.length > FIRST_EVENTS ? html`<details><summary>Earlier events</summary>${events(state.events.slice(FIRST_EVENTS))}</details>` : nothing}
   </section>`;

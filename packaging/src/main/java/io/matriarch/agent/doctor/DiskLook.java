@@ -84,7 +84,7 @@ final class DiskLook {
             return Optional.of(syncNanos(directory.resolve("doctor.tmp"), 1 + SYNCS).stream().skip(1).sorted().toList().get(SYNCS / 2))
                     .map(nanos -> Duration.ofNanos(nanos).toMillis());
         } catch (IOException e) {
-            LOG.debug("The disk of {} cannot be timed", directory, e);
+            LOG.debug("cannot measure the write latency of the disk of {}", directory, e);
             return Optional.empty();
         }
     }

@@ -1,5 +1,6 @@
 package io.matriarch.agent.doctor;
 
+import io.matriarch.config.HumanUnits;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -43,9 +44,9 @@ final class Looks implements AutoCloseable {
             try {
                 return Optional.of(result.get(Math.max(1, begun + patience.toNanos() - System.nanoTime()), TimeUnit.NANOSECONDS));
             } catch (TimeoutException e) {
-                unknown.put(name, "no answer within " + patience.toMillis() + " ms");
+                unknown.put(name, "no answer within " + HumanUnits.duration(patience));
             } catch (ExecutionException e) {
-                LOG.debug("The doctor cannot examine {}", name, e);
+                LOG.debug("the doctor cannot examine {}", name, e);
                 unknown.put(name, String.valueOf(e.getCause().getMessage()));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

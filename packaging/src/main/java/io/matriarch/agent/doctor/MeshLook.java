@@ -85,7 +85,7 @@ final class MeshLook {
         long begun = System.nanoTime();
         boolean answers = peers.ask(urls, urls.keySet(), Set.of(), TO_CONNECT).containsKey(member.name());
         boolean late = System.nanoTime() - begun >= TO_CONNECT.toNanos();
-        return new Rest(answers, answers || late ? "" : urls.get(member.name()) + " gives no proper answer");
+        return new Rest(answers, answers || late ? "" : urls.get(member.name()) + " returned an invalid response");
     }
 
     private static String closed(List<HostPort> addresses) {

@@ -163,7 +163,7 @@ final class PoolClients implements AutoCloseable {
         Wait.until(() -> awaited.stream().allMatch(client -> client.worksSince(now)), PATIENCE);
         for (PoolClient client : awaited) {
             if (!client.worksSince(now)) {
-                throw cluster.failure(client.name() + " does not write; its log is in " + dir + ", and its errors are "
+                throw cluster.failure(client.name() + " does not write; its output is in " + dir + ", and its errors are "
                         + client.since(now).stream().filter(request -> !request.ok()).map(PoolClient.Request::detail).distinct().limit(5).toList());
             }
         }

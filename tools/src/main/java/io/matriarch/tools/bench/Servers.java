@@ -80,7 +80,7 @@ final class Servers implements AutoCloseable {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
         while (!answers(member)) {
             if (System.nanoTime() - deadline > 0 || !processes[member].isAlive()) {
-                throw new BenchException(name + " m" + member + " did not start; its log is " + dir.resolve("m" + member + ".log"));
+                throw new BenchException(name + " m" + member + " did not start; its output is in " + dir.resolve("m" + member + ".log"));
             }
             pause();
         }

@@ -91,6 +91,15 @@ class ChronicleTest {
     }
 
     @Test
+    void theEndOfARestartIsToldAlthoughNoTickSawTheServerStopped() {
+        assertEquals("LEADING", name(Situation.leading()));
+        Situation restart = Situation.leading();
+        restart.intent = new OperatorIntent(false, Optional.of(new OperatorIntent.Restart(4, Duration.ofSeconds(30))), Optional.empty(), false);
+        assertEquals("RESTART", name(restart));
+        assertEquals("LEADING", name(Situation.leading()));
+    }
+
+    @Test
     void aLeaderRecordsWhetherItHasAGuard() {
         for (GuardState guard : List.of(GuardState.NONE, GuardState.OFF)) {
             Situation leading = Situation.leading();

@@ -150,7 +150,9 @@ class ExplainIT {
         PatientSql.run(replica.sql(), "select pg_wal_replay_pause()");
         PatientSql.run(running.primary().sql(), "select count(pg_logical_emit_message(true, 'test', repeat('x', 20 << 20)))");
         operator.seeConsole("replay-paused", all, "its replay is paused; it is 20 MB behind");
-        operator.follow(operator.explain(all, 1, replica.name() + "  streaming, replay paused, 20 MB behind"), "matriarch query");
+        String printed = operator.explain(all, 1, replica.name() + "  streaming, replay paused, ");
+        assertTrue(Pattern.compile("replay paused, 2\\d MB behind").matcher(printed).find(), printed); // the writer adds to the 20 MB
+        operator.follow(printed, "matriarch query");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.matriarch.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
@@ -96,5 +97,12 @@ class HttpMemberApiTest {
         assertThrows(IOException.class, () -> ask(Optional.empty(), !INSECURE));
         assertThrows(IOException.class, () -> ask(Optional.of(client), INSECURE));
         assertEquals(204, ask(Optional.empty(), INSECURE), "nothing is looked at");
+    }
+
+    @Test
+    void aWrongCaIsNamedWithItsKey() throws Exception {
+        serve(stranger);
+        String error = assertThrows(IOException.class, () -> ask(Optional.empty(), !INSECURE)).getMessage();
+        assertTrue(error.contains("certificate") && error.contains("ctl.cacert"), error);
     }
 }

@@ -87,13 +87,13 @@ public final class Assessor {
         if (anyPrimary().isPresent()) {
             return Situation.PRIMARY_WITHOUT_LOCK;
         }
+        FormerPrimaries former = new FormerPrimaries(seen);
         if (seen.view().members().isEmpty() && seen.holder().isEmpty()) {
-            return seen.current() ? Situation.NO_MEMBERS : Situation.NOTHING_KNOWN;
+            return !seen.current() ? Situation.NOTHING_KNOWN : former.mayAcceptWrites() ? Situation.UNFENCED : Situation.NO_MEMBERS;
         }
         if (seen.holder().filter(seen::isSilent).isPresent()) {
             return Situation.PRIMARY_SILENT;
         }
-        FormerPrimaries former = new FormerPrimaries(seen);
         if (!seen.current()) {
             return !seen.unreachable().isEmpty() ? Situation.MINORITY : former.mayAcceptWrites() ? Situation.UNFENCED : Situation.NO_MAJORITY;
         }

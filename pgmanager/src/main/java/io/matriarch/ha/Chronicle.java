@@ -64,6 +64,7 @@ public final class Chronicle {
         boolean changes = rule != before && (weighs || TELLING.contains(rule));
         boolean demotes = demotion(seen, decision).isPresent();
         boolean demotesAnew = demotes && (rule != before || !demotedBefore);
+        leads &= failed.isPresent() || decision.effects().stream().noneMatch(Chronicle::restarts); // no tick may see the server stopped
         before = rule;
         demotedBefore = demotes;
         if (!begins && !demotesAnew && !(changes && isNew(rule, decision.reason(), seen.now()))) {
@@ -97,6 +98,10 @@ public final class Chronicle {
         }
         return decision.effects().stream().anyMatch(effect -> effect instanceof Effect.Begin begin && begin.operation() instanceof Operation.Stop)
                 ? Optional.of("stop") : Optional.empty();
+    }
+
+    private static boolean restarts(Effect effect) {
+        return effect instanceof Effect.Begin begin && begin.operation() instanceof Operation.Restart;
     }
 
     /** Upkeep and questions leave the cluster as it is. */

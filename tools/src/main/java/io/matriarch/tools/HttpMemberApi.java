@@ -2,6 +2,7 @@ package io.matriarch.tools;
 
 import io.matriarch.config.CtlConfig;
 import io.matriarch.tls.ChainTrust;
+import io.matriarch.tls.Refusals;
 import io.matriarch.tls.TlsException;
 import io.matriarch.tls.TlsIdentity;
 import io.matriarch.tls.UrlHosts;
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
+import javax.net.ssl.SSLHandshakeException;
 
 /** The REST API over HTTP, with the login of the section {@code ctl}. One thread. */
 final class HttpMemberApi implements MemberApi {
@@ -52,6 +54,9 @@ final class HttpMemberApi implements MemberApi {
             return client(uri).send(request.build(), HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
         } catch (ConnectException e) {
             throw new IOException("no agent responds at " + apiUrl, e); // it says nothing itself
+        } catch (SSLHandshakeException e) {
+            throw new IOException("TLS handshake with " + apiUrl + " failed: " + Refusals.reason(e)
+                    + ". Check that ctl.cacert is the CA of the member's certificate, and ctl.certfile if the member requires one", e);
         } catch (IllegalArgumentException e) {
             throw new IOException("not a URL: " + apiUrl, e);
         } catch (TlsException e) {

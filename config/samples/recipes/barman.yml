@@ -1,6 +1,6 @@
 # Barman: a backup server that the nodes reach over SSH. New members are cloned from it, and a lost cluster is bootstrapped from
-# it. Put this file next to the configuration file: an agent that is given a directory reads all its *.yml in the order of their
-# names. Needed on every node: barman-cli, and an SSH key with which its user reaches barman@backup.example.com.
+# it. Put this file into /etc/matriarch/conf.d, where it overrides matriarch.yml.
+# Needed on every node: barman-cli, and an SSH key with which its user reaches barman@backup.example.com.
 
 postgresql:
   create_replica_methods:

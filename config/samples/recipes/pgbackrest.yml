@@ -1,6 +1,6 @@
 # pgBackRest: WAL goes to its repository, new members are cloned from there, and a lost cluster is bootstrapped from it.
-# Put this file next to the configuration file: an agent that is given a directory reads all its *.yml in the order of their
-# names. Needed on every node: pgBackRest with a stanza "main" whose pg1-path is the data directory.
+# Put this file into /etc/matriarch/conf.d, where it overrides matriarch.yml.
+# Needed on every node: pgBackRest with a stanza "main" whose pg1-path is the data directory.
 
 postgresql:
   # Tried in order: the repository, which puts no load on the primary, then a base backup.

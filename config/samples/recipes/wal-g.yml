@@ -1,6 +1,6 @@
 # WAL-G: WAL goes to object storage, new members are cloned from there, and a lost cluster is bootstrapped from it.
-# Put this file next to the configuration file: an agent that is given a directory reads all its *.yml in the order of their
-# names. Needed on every node: WAL-G, and its settings in /etc/wal-g/main.json, readable only by the agent's user.
+# Put this file into /etc/matriarch/conf.d, where it overrides matriarch.yml.
+# Needed on every node: WAL-G, and its settings in /etc/wal-g/main.json, readable only by the agent's user.
 
 postgresql:
   create_replica_methods:

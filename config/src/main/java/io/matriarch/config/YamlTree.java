@@ -51,7 +51,10 @@ final class YamlTree {
         this.findings = findings;
     }
 
-    /** A file, or all {@code *.yml} and {@code *.yaml} of a directory in name order, later ones patched over earlier. */
+    /**
+     * A file, or all {@code *.yml} and {@code *.yaml} of a directory in name order, later ones patched over earlier. The files of {@code conf.d}
+     * follow a file named {@code matriarch.yml}, but no other: a router or a witness has its file in the same directory.
+     */
     Optional<Setting.Block> read(Path fileOrDirectory) {
         Setting.Block merged = null;
         for (Path file : files(fileOrDirectory)) {
@@ -80,18 +83,24 @@ final class YamlTree {
     }
 
     private List<Path> files(Path fileOrDirectory) {
-        if (!Files.isDirectory(fileOrDirectory)) {
-            return List.of(fileOrDirectory);
+        if (Files.isDirectory(fileOrDirectory)) {
+            return filesIn(fileOrDirectory, true);
         }
-        try (Stream<Path> entries = Files.list(fileOrDirectory)) {
+        Path additions = fileOrDirectory.resolveSibling("conf.d");
+        return !fileOrDirectory.endsWith("matriarch.yml") || !Files.isDirectory(additions) ? List.of(fileOrDirectory)
+            : Stream.concat(Stream.of(fileOrDirectory), filesIn(additions, false).stream()).toList();
+    }
+
+    private List<Path> filesIn(Path directory, boolean required) {
+        try (Stream<Path> entries = Files.list(directory)) {
             List<Path> found = entries.filter(p -> p.toString().endsWith(".yml") || p.toString().endsWith(".yaml"))
                 .filter(Files::isRegularFile).sorted().toList();
-            if (found.isEmpty()) {
-                findings.problem(fileOrDirectory + ": no *.yml or *.yaml file in this directory");
+            if (found.isEmpty() && required) {
+                findings.problem(directory + ": no *.yml or *.yaml file in this directory");
             }
             return found;
         } catch (IOException e) {
-            findings.problem(fileOrDirectory + ": cannot list this directory: " + reason(e));
+            findings.problem(directory + ": cannot list this directory: " + reason(e));
             return List.of();
         }
     }

@@ -97,6 +97,12 @@ class AuthenticatedReadsTest {
     }
 
     @Test
+    void bothPasswordsOfARotationAreAccepted() throws Exception {
+        start(", authentication: {username: admin, password: secret, next_password: fresh}, authenticate_reads: true");
+        assertEquals(List.of(200, 200, 401), List.of(get("/doctor", "secret").status(), get("/doctor", "fresh").status(), get("/doctor", "other").status()));
+    }
+
+    @Test
     void theDoctorQuotesFilesAndProgramsOnlyToAClientWithCredentials() throws Exception {
         start(CREDENTIALS);
         for (RawHttp.Answer open : List.of(get("/doctor"), get("/doctor", "wrong"))) {

@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,7 @@ final class AccessRules {
     private final boolean certificates;
     private final boolean authenticateReads;
     private final Optional<byte[]> token;
+    private final Optional<byte[]> alternateToken;
     private final Supplier<Optional<ClusterView>> view;
 
     /**
@@ -50,6 +52,7 @@ final class AccessRules {
         this.allowed = networks(config.allowlist());
         this.certificates = config.tls().filter(tls -> tls.clients() != ClientCheck.NONE).isPresent();
         this.token = config.authentication().map(AccessRules::token);
+        this.alternateToken = config.authentication().flatMap(login -> login.alternate().map(login::withOnly)).map(AccessRules::token);
         this.authenticateReads = config.authenticateReads();
         this.view = view;
     }
@@ -73,13 +76,13 @@ final class AccessRules {
             throw Refusal.text(403, "client certificate required");
         }
         if (token.isPresent()) {
-            checkToken(request.authorization(), token.get());
+            checkToken(request.authorization());
         }
     }
 
     /** Returns whether credentials are configured and the header has them. Never waits. */
     boolean isAuthenticated(Optional<String> authorization) {
-        return token.isPresent() && authorization.filter(given -> matches(given, token.get())).isPresent();
+        return authorization.filter(given -> Stream.concat(token.stream(), alternateToken.stream()).anyMatch(known -> matches(given, known))).isPresent();
     }
 
     /** Returns the reply that refuses a read to which {@code restapi.authenticate_reads} applies; empty if it is allowed. Never waits. */
@@ -94,11 +97,11 @@ final class AccessRules {
                 .filter(name -> request.authorization().isPresent());
     }
 
-    private static void checkToken(Optional<String> header, byte[] expected) throws Refusal {
+    private void checkToken(Optional<String> header) throws Refusal {
         if (header.isEmpty()) {
             throw unauthorized("no auth header received");
         }
-        if (!matches(header.get(), expected)) {
+        if (!isAuthenticated(header)) {
             throw unauthorized("not authenticated");
         }
     }

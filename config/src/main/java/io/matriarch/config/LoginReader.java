@@ -28,6 +28,18 @@ final class LoginReader {
         return username.map(name -> new Credentials(name, password, Map.of()));
     }
 
+    /** Adds the section's {@code next_password} or {@code previous_password} to its credentials. */
+    static Optional<Credentials> withAlternate(Optional<Credentials> login, Section section) {
+        Optional<Secret> next = section.secret("next_password");
+        Optional<Secret> previous = section.secret("previous_password");
+        refuse(section, "next_password", next.map(Secret::reveal), NOT_IN_A_LINE);
+        refuse(section, "previous_password", previous.map(Secret::reveal), NOT_IN_A_LINE);
+        if (next.isPresent() && previous.isPresent()) {
+            section.bad("next_password", "either this key or previous_password, not both");
+        }
+        return login.map(found -> new Credentials(found.username(), found.password(), found.options(), next.or(() -> previous)));
+    }
+
     /** A user of PostgreSQL; empty when the section has no user name. */
     static Optional<Credentials> database(Section section) {
         Optional<String> username = section.text("username");

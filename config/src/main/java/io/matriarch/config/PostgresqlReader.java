@@ -106,14 +106,18 @@ final class PostgresqlReader {
      * The logins. Besides their usual place, the superuser may stand directly under {@code authentication}, and each
      * login directly under {@code postgresql}, as old files have it.
      */
+    private static Optional<Credentials> role(Section role) {
+        return LoginReader.withAlternate(LoginReader.database(role), role);
+    }
+
     private Authentication authentication() {
         Section usual = section.child("authentication");
-        Optional<Credentials> rewind = LoginReader.database(usual.child("rewind", "REWIND_"))
+        Optional<Credentials> rewind = role(usual.child("rewind", "REWIND_"))
             .or(() -> LoginReader.database(section.child("pg_rewind")));
-        Optional<Credentials> superuser = LoginReader.database(usual.child("superuser", "SUPERUSER_"))
+        Optional<Credentials> superuser = role(usual.child("superuser", "SUPERUSER_"))
             .or(() -> LoginReader.database(usual)).or(() -> LoginReader.database(section.child("superuser")))
             .or(() -> LoginReader.database(section.child("pg_rewind")));
-        Optional<Credentials> replication = LoginReader.database(usual.child("replication", "REPLICATION_"))
+        Optional<Credentials> replication = role(usual.child("replication", "REPLICATION_"))
             .or(() -> LoginReader.database(section.child("replication")));
         if (superuser.isEmpty()) {
             usual.missing("superuser.username", "the name of the superuser the agent connects as");

@@ -66,7 +66,7 @@ final class RestApiReader {
     /** The login of unsafe requests; user name and password directly under {@code restapi} serve too. */
     static Optional<Credentials> authentication(Section restapi) {
         Section nested = restapi.child("authentication", "RESTAPI_");
-        return LoginReader.web(nested.block().isPresent() ? nested : restapi);
+        return LoginReader.withAlternate(LoginReader.web(nested.block().isPresent() ? nested : restapi), nested);
     }
 
     /**

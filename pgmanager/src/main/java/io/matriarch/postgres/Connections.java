@@ -59,7 +59,7 @@ final class Connections {
         Properties p = properties(target, applicationName, answer);
         p.setProperty("options", SessionOptions.PLAIN + " -c statement_timeout=" + statementTimeout.toMillis()
                 + commits + (target.superuser() ? " -c pg_stat_statements.track=none" : ""));
-        Connection connection = DriverManager.getConnection(address(target), p);
+        Connection connection = connect(target, p);
         try {
             SessionOptions.lift(connection);
             return connection;
@@ -76,7 +76,24 @@ final class Connections {
         p.setProperty("options", SessionOptions.WRITABLE);
         p.setProperty("assumeMinServerVersion", "13");
         p.setProperty("preferQueryMode", "simple");
-        return DriverManager.getConnection(address(target), p);
+        return connect(target, p);
+    }
+
+    /** Tries the alternate password if the server rejects the first. */
+    private static Connection connect(Target target, Properties p) throws SQLException {
+        try {
+            return DriverManager.getConnection(address(target), p);
+        } catch (SQLException e) {
+            if (!isWrongPassword(e) || target.login().alternate().isEmpty()) {
+                throw e;
+            }
+            p.setProperty("password", target.login().alternate().get().reveal());
+            return DriverManager.getConnection(address(target), p);
+        }
+    }
+
+    static boolean isWrongPassword(SQLException e) {
+        return "28P01".equals(e.getSQLState());
     }
 
     private static Properties properties(Target target, String applicationName, Duration answer) {

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,6 +23,8 @@ final class PgPass {
     private final Path file;
     /** Lines of each server, the latest at the end: a replica reads those of its source long after another server was asked. */
     private final Map<String, String> lines = new LinkedHashMap<>();
+    /** The credentials whose alternate password was accepted last. libpq can try only one password. */
+    private final Set<Credentials> alternates = new HashSet<>();
     private Optional<String> written = Optional.empty();
 
     PgPass(Path file) {
@@ -32,12 +35,26 @@ final class PgPass {
         return file;
     }
 
+    /** Returns the password of these credentials that the file gets. */
+    synchronized Credentials chosen(Credentials login) {
+        return (alternates.contains(login) ? login.alternate() : login.password()).map(login::withOnly).orElse(login);
+    }
+
+    /** Chooses the other password of these credentials, from the next write on. */
+    synchronized void reject(Credentials login, Credentials rejected) {
+        if (rejected.password().equals(login.password())) {
+            alternates.add(login);
+        } else {
+            alternates.remove(login);
+        }
+    }
+
     /** Makes every password given valid for that host and port. Beside a data directory to come there may be no directory yet. */
     synchronized void write(String host, int port, List<Credentials> logins) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent());
         String server = host + ":" + port;
         lines.remove(server);
-        lines.put(server, content(host, port, logins));
+        lines.put(server, content(host, port, logins.stream().map(this::chosen).toList()));
         if (lines.size() > SERVERS) {
             lines.remove(lines.keySet().iterator().next());
         }

@@ -151,7 +151,7 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
     private static Credentials withService(Credentials login, String service) {
         Map<String, String> options = new java.util.TreeMap<>(login.options());
         options.put("krbsrvname", service);
-        return new Credentials(login.username(), login.password(), options);
+        return new Credentials(login.username(), login.password(), options, login.alternate());
     }
 
     ServerHooks hooks() {

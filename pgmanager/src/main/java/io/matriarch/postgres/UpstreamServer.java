@@ -177,8 +177,33 @@ final class UpstreamServer {
         }
     }
 
-    /** Writes the files with the secrets for it and returns the environment that makes programs use it. */
+    /** Writes the files with the secrets for it and returns the environment that makes programs use it. Logs in first during a password rotation. */
     Map<String, String> environment() throws OperationFailedException {
+        choosePassword(authentication().replication(), login -> Connections.openReplication(target(login), QUESTION));
+        choosePassword(rewindLogin(), login -> Connections.open(target(login), "Matriarch", QUESTION, QUESTION));
+        return writeSecrets();
+    }
+
+    private interface Login {
+        Connection open(Credentials login) throws SQLException;
+    }
+
+    private void choosePassword(Credentials login, Login attempt) {
+        if (login.alternate().isEmpty()) {
+            return;
+        }
+        Credentials chosen = pgpass.chosen(login);
+        try {
+            attempt.open(chosen).close();
+        } catch (SQLException e) {
+            if (Connections.isWrongPassword(e)) {
+                LOG.info("{} rejects one of the two passwords of {}; using the other", this, login.username());
+                pgpass.reject(login, chosen);
+            }
+        }
+    }
+
+    private Map<String, String> writeSecrets() throws OperationFailedException {
         try {
             pgpass.write(upstream.host(), upstream.port(), List.of(authentication().replication(), rewindLogin(),
                     authentication().superuser()));
@@ -196,7 +221,7 @@ final class UpstreamServer {
 
     /** The source for a replica. Writes the password file that it names. */
     ConfigurationFiles.Source source() throws OperationFailedException {
-        environment();
+        writeSecrets();
         Map<String, String> values = conninfo(authentication().replication());
         values.put("passfile", pgpass.file().toString());
         values.put("application_name", upstream.remote() ? PrivateName.abroad(settings.scope(), settings.me()) : upstream.nameFor(settings.me()));
@@ -210,9 +235,13 @@ final class UpstreamServer {
 
     /**
      * Creates this member's slot where it is missing: the primary would do it a moment later, while PostgreSQL retries only
-     * after seconds.
+     * after seconds. During a password rotation it first gives the WAL receiver the password that the server accepts; the receiver
+     * reads the password file at every attempt.
      */
-    void ensureSlot() {
+    void ensureSlot() throws OperationFailedException {
+        if (authentication().replication().alternate().isPresent()) {
+            environment();
+        }
         if (!settings.useSlots() || upstream.remote()) {
             return;
         }

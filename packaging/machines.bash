@@ -32,7 +32,7 @@ end_machines() {
         while [ -e "/proc/$pid" ]; do sleep 0.1; done
         find /sys/fs/cgroup -depth -path "*/matriarch-nodes-$pid*" -type d -exec rmdir {} + 2>/dev/null || true
     fi
-    rm -rf --one-file-system "$work/first" "$work"/{node1,node2,node3,proxy}
+    rm -rf --one-file-system "$work/first" "$work"/{node[1-5],proxy}
 }
 
 start_namespaces() {

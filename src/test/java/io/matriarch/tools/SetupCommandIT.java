@@ -6,10 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.ConfigLoader;
+import io.matriarch.config.HostPort;
 import io.matriarch.config.Network;
 import io.matriarch.config.RouterConfig;
-import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
+import io.matriarch.tls.CertificateNames;
 import io.matriarch.tls.TestCertificates;
 import io.matriarch.tools.drill.HaproxyProcess;
 import io.matriarch.tools.drill.ServerAccount;
@@ -52,7 +53,9 @@ class SetupCommandIT {
     void writesWhatTheAgentAcceptsAndKeepsSecrets() throws Exception {
         Path made = directory.resolve("it's new");
         assertEquals(0, world.run("", "setup", "--dir", made.toString(), "--node", "node1=10.0.0.11", "--node", "node_2=2001:db8::1:1234",
-                "--witness", "w.3=10.0.0.13", "--client", "10.0.0.0/24"), world::err);
+                "--witness", "w.3=10.0.0.13", "--client", "10.0.0.0/24", "--proxy", "db.example.org"), world::err);
+        assertTrue(CertificateNames.hosts(ClusterDirectory.certificate(made.resolve("node1/node.crt"))).contains("db.example.org"));
+        assertEquals(List.of("10.0.0.11"), List.copyOf(CertificateNames.hosts(ClusterDirectory.certificate(made.resolve("node1/raft.crt")))));
         Map<String, String> modes = modes(made);
         assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(made)));
         modes.forEach((file, mode) -> assertTrue(mode.equals("rw-------") || !file.matches(".*(matriarch\\.yml|\\.key)"), file + " " + mode));
@@ -111,7 +114,8 @@ class SetupCommandIT {
         String matriarch = System.getProperty("matriarch.home") + "/bin/matriarch";
         String sent = TestCertificates.run("sh", "-c", setup + "2>&1", matriarch, directory.toString());
         assertTrue(sent.contains("Sent to n, 203.0.113.1\nSent to w, 203.0.113.3\n") && !sent.contains("tar -C"), sent);
-        assertTrue(sent.endsWith("renew them with matriarch tls issue.\n"), sent);
+        assertTrue(sent.contains("renew them with matriarch rotate certificates.\n") && sent.contains("https://203.0.113.1:8008/console"), sent);
+        assertTrue(sent.endsWith("psql 'host=203.0.113.1 target_session_attrs=read-write user=app sslmode=verify-full sslrootcert=ca.crt'\n"), sent);
         assertEquals("-rw------- postgres matriarch/matriarch.yml\n-rw-r--r-- postgres matriarch/witness.yml\n", TestCertificates.run("sh", "-c",
                 "for host in 1 3; do tar -tvf \"$0.root@203.0.113.$host\"; done | sed -n 's,/[^ ]* .* , ,; /yml/p'", ssh.toString()));
 

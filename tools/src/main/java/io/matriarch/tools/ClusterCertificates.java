@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  */
 final class ClusterCertificates {
 
+    static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
     private static final int AUTHORITY_DAYS = 3650;
     private static final String PEERS = "raft-ca";
     private static final String CLIENTS = "ca";
@@ -69,10 +70,16 @@ final class ClusterCertificates {
 
     /** @param hosts where the node is reached; clients on the node itself may use the loopback address as well */
     void node(String name, List<String> hosts, int days) throws TlsException, IOException {
+        node(name, hosts, List.of(), days);
+    }
+
+    /** @param proxies further names under which clients reach the node; they are not valid on the Raft port */
+    void node(String name, List<String> hosts, List<String> proxies, int days) throws TlsException, IOException {
         peer(name, hosts, days);
         Path own = directory.resolve(name);
         List<String> all = new ArrayList<>(hosts);
-        all.addAll(List.of("localhost", "127.0.0.1", "::1"));
+        all.addAll(proxies);
+        all.addAll(LOOPBACK);
         clients.issue(own.resolve("node"), "node " + name, all, Use.MEMBER, days);
         copy(clients, own.resolve(CLIENTS + ".crt"));
     }

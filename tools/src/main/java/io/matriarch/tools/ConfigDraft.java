@@ -135,7 +135,7 @@ public final class ConfigDraft {
         return file.substring(0, Math.max(0, file.lastIndexOf('/')));
     }
 
-    private static List<String> lines(String file) {
+    static List<String> lines(String file) {
         List<String> lines = new ArrayList<>();
         file.lines().map(line -> line.replaceFirst("^\\s*#.*", "").strip()).filter(line -> !line.isEmpty()).forEach(lines::add);
         return lines;

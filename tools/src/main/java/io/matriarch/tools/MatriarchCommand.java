@@ -240,6 +240,8 @@ public final class MatriarchCommand implements Runnable {
         all.put("history", HistoryCommand::new);
         all.put("show-config", ShowConfigCommand::new);
         all.put("edit-config", EditConfigCommand::new);
+        all.put("node", NodeCommand::new);
+        all.put("rotate", RotateCommand::new);
         all.put("raft", RaftCommand::new);
         all.put("setup", SetupCommand::new);
         all.put("tls", TlsCommand::new);

@@ -54,13 +54,17 @@ record RunningServer(String user, Optional<String> replicationUser, String binDi
         return parse(said);
     }
 
-    static RunningServer parse(String json) {
-        Map<?, ?> all;
+    /** Parses the JSON object that a query has returned. */
+    static Map<?, ?> json(String json) {
         try {
-            all = (Map<?, ?>) JsonText.read(json);
+            return (Map<?, ?>) JsonText.read(json);
         } catch (IOException e) {
             throw new CtlError("the running server did not return its settings as JSON: " + e.getMessage());
         }
+    }
+
+    static RunningServer parse(String json) {
+        Map<?, ?> all = json(json);
         Map<String, String> files = new TreeMap<>();
         for (String file : List.of("pg_hba", "pg_ident")) {
             Optional.ofNullable(all.get(file)).ifPresent(content -> files.put(file, content.toString()));

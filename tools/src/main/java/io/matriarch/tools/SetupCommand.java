@@ -3,6 +3,7 @@ package io.matriarch.tools;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Network;
 import io.matriarch.tools.drill.PostgresPrograms;
+import io.matriarch.tools.setup.ClusterFiles;
 import io.matriarch.tools.setup.ClusterPlan;
 import io.matriarch.tools.setup.ClusterPlan.Node;
 import java.nio.file.Path;
@@ -47,6 +48,10 @@ final class SetupCommand implements Callable<Integer> {
             description = "Clients that may connect to PostgreSQL, such as 10.0.0.0/24; include HAProxy's host. May be repeated.")
     private List<String> clients = new ArrayList<>();
 
+    @Option(names = "--proxy", paramLabel = "NAME", description = {"A host name or address at which clients reach HAProxy or a virtual IP address.",
+        "The nodes' certificates get it, for sslmode=verify-full. May be repeated."})
+    private List<String> proxies = new ArrayList<>();
+
     @Option(names = "--pgbouncer", description = "Start a router on each node, and write a pgbouncer.ini for the machines named by --client.")
     private boolean pgbouncer;
 
@@ -64,6 +69,17 @@ final class SetupCommand implements Callable<Integer> {
         "Existing files are kept, with ~ appended to their names."})
     private boolean send;
 
+    @Option(names = "--adopt", paramLabel = "CLUSTER", description = {"Make the running server on this machine the primary, with one restart, and start all",
+        "nodes. CLUSTER is a Debian cluster such as 15/main, or a data directory.",
+        "Without --send, it prints the steps for the other nodes. With --force, it does not ask."})
+    private Optional<String> adopt = Optional.empty();
+
+    @Option(names = "--plan", description = "With --adopt: check the server and the nodes, print the steps, and change nothing.")
+    private boolean planOnly;
+
+    @Option(names = "--skip-check", description = "With --adopt: start the other nodes even if setup --check would report a problem there.")
+    private boolean skipCheck;
+
     @Option(names = "--check", description = {"On a configured node: check for problems that prevent the agent from starting or",
         "the other nodes from reaching it, and suggest fixes. Changes nothing."})
     private boolean check;
@@ -78,6 +94,9 @@ final class SetupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (adopt.isEmpty() && (planOnly || skipCheck)) {
+            throw new UsageError("--plan and --skip-check need --adopt.");
+        }
         if (check) {
             return new SetupCheck(root.context()).run(root.file());
         }
@@ -85,6 +104,7 @@ final class SetupCommand implements Callable<Integer> {
             ask(root.context().terminal());
         }
         clients.forEach(SetupCommand::requireClient);
+        proxies.forEach(SetupCommand::requireProxy);
         if (pgbouncer && (clients.isEmpty() || clients.stream().anyMatch(client -> Network.parse(client).isEmpty()))) {
             throw new UsageError("--pgbouncer needs --client with the addresses of PgBouncer's machines, as in 10.0.0.0/24. Routers cannot admit"
                     + " clients by host name.");
@@ -95,8 +115,13 @@ final class SetupCommand implements Callable<Integer> {
                         .map(found -> new ClusterPlan.Programs(found.binDir().toString(), found.version())));
         requireDistinct(plan.voters());
         Terminal terminal = root.context().terminal();
+        SetupFiles files = new SetupFiles(directory, force, pgbouncer, proxies);
+        if (adopt.isPresent()) {
+            adopt(plan, files, terminal);
+            return 0;
+        }
         SetupSteps steps = new SetupSteps(directory, plan);
-        terminal.print(steps.written(new SetupFiles(directory, force, pgbouncer).write(plan)));
+        terminal.print(steps.written(files.write(plan)));
         if (send) {
             new SetupSending(steps, terminal).send(plan);
         } else {
@@ -107,7 +132,18 @@ final class SetupCommand implements Callable<Integer> {
             terminal.line("On each application's machine, copy pgbouncer.ini and ca.crt to /etc/pgbouncer, and list its roles in userlist.txt there.");
             terminal.line("The routers use port 5000, as haproxy.cfg does, so do not run HAProxy on a node.");
         }
+        terminal.print(steps.toConnect(proxies.stream().findFirst()));
         return 0;
+    }
+
+    private void adopt(ClusterPlan plan, SetupFiles files, Terminal terminal) {
+        // The new cluster is reached with the file that is installed here, whichever other one the environment names.
+        CtlContext own = root.context();
+        try (LiveCluster cluster = new LiveCluster(new MatriarchCommand(new CtlContext(terminal, Map.of("MATRIARCH_CONFIG_FILE", ClusterFiles.PLACE + "/matriarch.yml"),
+                own.configs(), own.store(), own.api(), own.clock(), own.group())))) {
+            new Adoption(LocalServer.find(adopt.orElseThrow()), plan, files, new ShellHosts(terminal, send), cluster, Waiting.of(terminal))
+                    .plan(!skipCheck).run(terminal, planOnly, force ? Optional.empty() : Optional.of("Adopt the server, and restart it once?"));
+        }
     }
 
     private void ask(Terminal terminal) {
@@ -146,7 +182,7 @@ final class SetupCommand implements Callable<Integer> {
         }
     }
 
-    private static Node node(String option, String typed) {
+    static Node node(String option, String typed) {
         Map.Entry<String, List<String>> node = NodeOption.parse(option, List.of(typed)).entrySet().iterator().next();
         String addresses = typed.substring(typed.indexOf('=') + 1).replaceAll("[\\[\\]\\s]", "");
         if (!addresses.equals(String.join(",", node.getValue()))
@@ -166,6 +202,12 @@ final class SetupCommand implements Callable<Integer> {
         if (!client.equals(client.strip()) || !isNetworkOrName(client)) {
             throw new UsageError("Invalid value for option '--client': '" + client + "' is not an address, a network or a host name,"
                     + " as in 10.0.0.7, 10.0.0.0/24 or app.example.org, without a port");
+        }
+    }
+
+    static void requireProxy(String proxy) {
+        if (!proxy.matches("[A-Za-z0-9_:][A-Za-z0-9_.:-]*") || proxy.endsWith(".") || !isNetworkOrName(proxy)) {
+            throw new UsageError("Invalid value for option '--proxy': '" + proxy + "' is not a host name or an address, such as db.example.org, without a port");
         }
     }
 

@@ -1,7 +1,9 @@
 package io.matriarch.tools;
 
+import io.matriarch.config.AgentConfig;
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
+import io.matriarch.config.Credentials;
 import io.matriarch.tls.TlsException;
 import io.matriarch.tools.setup.ClusterFiles;
 import io.matriarch.tools.setup.ClusterPlan;
@@ -22,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -30,7 +33,7 @@ import java.util.stream.Stream;
  */
 final class SetupFiles {
 
-    private static final int DAYS = 365;
+    static final int DAYS = 365;
     private static final String CONFIGURATION = "matriarch.yml";
     private static final String OF_WITNESS = "witness.yml";
     private static final String HAPROXY = "haproxy.cfg";
@@ -38,25 +41,54 @@ final class SetupFiles {
     private final Path directory;
     private final boolean force;
     private final boolean pgbouncer;
+    private final List<String> proxies;
 
-    /** @param pgbouncer whether the nodes run routers, with PgBouncer in front of them */
-    SetupFiles(Path directory, boolean force, boolean pgbouncer) {
+    /**
+     * @param pgbouncer whether the nodes run routers, with PgBouncer in front of them
+     * @param proxies   further names for the nodes' certificates
+     */
+    SetupFiles(Path directory, boolean force, boolean pgbouncer, List<String> proxies) {
         this.directory = directory;
         this.force = force;
         this.pgbouncer = pgbouncer;
+        this.proxies = List.copyOf(proxies);
+    }
+
+    Path directory() {
+        return directory;
     }
 
     /** Writes the files, and tells whether the passwords are those of before. */
     boolean write(ClusterPlan plan) {
+        return write(plan, Optional.empty(), (node, text) -> text);
+    }
+
+    /** Writes the files for the adoption of a data directory, or rewrites those of an earlier attempt. */
+    void writeAdopted(ClusterPlan plan, Path dataDirectory, BiFunction<Node, String, String> adapt) {
+        write(plan, Optional.of(dataDirectory), adapt);
+    }
+
+    /** Refuses a directory that {@link #writeAdopted} would refuse. */
+    void requireUsable(Path dataDirectory) {
         try {
-            boolean again = isMadeBefore();
-            Optional<Passwords> kept = again ? passwords() : Optional.empty();
+            if (isMadeBefore(true)) {
+                passwords(Optional.of(dataDirectory));
+            }
+        } catch (IOException e) {
+            throw new CtlError("cannot read " + directory + ": " + e.getMessage());
+        }
+    }
+
+    private boolean write(ClusterPlan plan, Optional<Path> adopted, BiFunction<Node, String, String> adapt) {
+        try {
+            boolean again = isMadeBefore(force || adopted.isPresent());
+            Optional<Passwords> kept = again ? passwords(adopted) : Optional.empty();
             ClusterFiles files = new ClusterFiles(plan, kept.orElseGet(() -> Passwords.generated(SetupFiles::secret)), SetupFiles::addresses);
-            Map<Path, String> texts = texts(plan, files);
+            Map<Path, String> texts = texts(plan, files, adapt);
             Path absolute = directory.toAbsolutePath();
             ClusterCertificates certificates = again ? ClusterCertificates.open(absolute) : ClusterCertificates.create(absolute);
             for (Node node : plan.nodes()) {
-                certificates.node(node.name(), node.hosts(), DAYS);
+                certificates.node(node.name(), node.hosts(), proxies, DAYS);
             }
             for (Node witness : plan.witnesses()) {
                 certificates.peer(witness.name(), witness.hosts(), DAYS);
@@ -71,7 +103,7 @@ final class SetupFiles {
         }
     }
 
-    private boolean isMadeBefore() throws IOException {
+    private boolean isMadeBefore(boolean rewrite) throws IOException {
         if (!Files.exists(directory)) {
             return false;
         }
@@ -83,18 +115,18 @@ final class SetupFiles {
         if (!ClusterCertificates.areIn(directory)) {
             throw new CtlError(directory + " contains other files, so nothing was written. Name a new directory with --dir");
         }
-        if (!force) {
+        if (!rewrite) {
             throw new CtlError(directory + " contains the files of a cluster, so nothing was written. Name a new directory with --dir, or add"
                     + " --force to rewrite the files with the same passwords and CAs");
         }
         return true;
     }
 
-    private Map<Path, String> texts(ClusterPlan plan, ClusterFiles files) throws IOException {
+    private Map<Path, String> texts(ClusterPlan plan, ClusterFiles files, BiFunction<Node, String, String> adapt) throws IOException {
         NodeRouters routers = new NodeRouters(plan);
         Map<Path, String> texts = new LinkedHashMap<>();
         for (Node node : plan.nodes()) {
-            texts.put(directory.resolve(node.name()).resolve(CONFIGURATION), files.ofNode(node) + (pgbouncer ? routers.section(node) : ""));
+            texts.put(directory.resolve(node.name()).resolve(CONFIGURATION), adapt.apply(node, files.ofNode(node) + (pgbouncer ? routers.section(node) : "")));
         }
         for (String text : texts.values()) {
             try {
@@ -118,10 +150,19 @@ final class SetupFiles {
     }
 
     /** Those of the first node that was written before. */
-    private Optional<Passwords> passwords() throws IOException {
+    private Optional<Passwords> passwords(Optional<Path> adopted) throws IOException {
         try (Stream<Path> found = Files.list(directory)) {
             for (Path file : found.map(d -> d.resolve(CONFIGURATION)).filter(Files::exists).sorted().toList()) {
-                return Optional.of(Passwords.of(ConfigLoader.load(Optional.of(file), Map.of()).config())
+                AgentConfig config = ConfigLoader.load(Optional.of(file), Map.of()).config();
+                Credentials superuser = config.postgresql().authentication().superuser();
+                if (superuser.alternate().isPresent()) {
+                    throw new CtlError("a password rotation is unfinished, so nothing was written. First run: matriarch rotate passwords");
+                }
+                if (!adopted.equals(Optional.of(config.postgresql().dataDir()).filter(data -> superuser.username().equals(AdoptedServer.SUPERUSER)))) {
+                    throw new CtlError(directory + " contains the files of " + (adopted.isPresent() ? "another cluster" : "an adopted server")
+                            + ", so nothing was written. Name a new directory with --dir, or change that cluster with matriarch node");
+                }
+                return Optional.of(Passwords.of(config)
                         .orElseThrow(() -> new CtlError(file + " lacks a password, so nothing was written. Name a new directory with --dir")));
             }
             return Optional.empty();
@@ -131,7 +172,7 @@ final class SetupFiles {
     }
 
     /** Whole or not at all, and never open to others for a moment when it holds a secret. */
-    private static void put(Path file, String text) throws IOException {
+    static void put(Path file, String text) throws IOException {
         boolean secret = file.endsWith(CONFIGURATION);
         Path fresh = Files.createTempFile(file.getParent(), ".new", "", PosixFilePermissions.asFileAttribute(
                 PosixFilePermissions.fromString("rw-------")));
@@ -143,7 +184,7 @@ final class SetupFiles {
     }
 
     /** A machine's own name often leads to its loopback address, at which nobody else sees it. */
-    private static List<String> addresses(String host) {
+    static List<String> addresses(String host) {
         try {
             return Arrays.stream(InetAddress.getAllByName(host)).filter(address -> !address.isLoopbackAddress())
                     .map(address -> address.getHostAddress()).toList();
@@ -153,7 +194,7 @@ final class SetupFiles {
         }
     }
 
-    private static String secret() {
+    static String secret() {
         byte[] bytes = new byte[16];
         new SecureRandom().nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);

@@ -1,5 +1,6 @@
 package io.matriarch.tools;
 
+import io.matriarch.config.HostPort;
 import io.matriarch.tools.setup.ClusterPlan;
 import io.matriarch.tools.setup.ClusterPlan.Node;
 import io.matriarch.tools.setup.ShellWord;
@@ -7,9 +8,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** What was written, and what is left to type. */
 final class SetupSteps {
+
+    static final int REST_PORT = 8008;
 
     private final Path directory;
     private final ClusterPlan plan;
@@ -49,20 +55,41 @@ final class SetupSteps {
     String toStart() {
         return "\nThen on each node, as root:\n\n  matriarch setup --check\n  systemctl enable --now matriarch\n"
                 + (plan.witnesses().isEmpty() ? "" : "\nand on a witness:\n\n  systemctl enable --now matriarch-witness\n")
-                + "\nhaproxy.cfg is for the machine with HAProxy. Certificates are valid for a year; renew them with matriarch tls issue.\n";
+                + "\nhaproxy.cfg is for the machine with HAProxy. Certificates are valid for a year; renew them with matriarch rotate certificates.\n";
+    }
+
+    String console() {
+        return "The console is at https://" + new HostPort(plan.nodes().get(0).hosts().get(0), REST_PORT) + "/console. Trust the CA " + directory.resolve("ca.crt")
+                + ", and log in with restapi.authentication from matriarch.yml.";
+    }
+
+    /** @param proxy the name under which clients reach HAProxy, if the certificates have one */
+    String toConnect(Optional<String> proxy) {
+        String hosts = proxy.map(name -> name + " port=5000").orElseGet(() -> plan.nodes().stream().map(node -> node.hosts().get(0))
+                .collect(Collectors.joining(",")) + " target_session_attrs=read-write");
+        return "\n" + console() + "\n\nTo create an application's user and database, run on the primary (see matriarch list):\n\n"
+                + "  runuser -u postgres -- createuser --pwprompt app\n  runuser -u postgres -- createdb --owner app app\n\n"
+                + "Then connect, with a copy of ca.crt:\n\n  psql 'host=" + hosts + " user=app sslmode=verify-full sslrootcert=ca.crt'\n";
     }
 
     /** What brings a machine its files. Those that are there already are kept, with ~ at the end of their names. */
     String sending(Node node) {
-        return "tar -C " + ShellWord.of(directory.toString()) + " --owner=postgres --group=postgres --transform 's,^" + node.name()
-                + ",matriarch,' -c " + node.name() + (isHere(node.hosts().get(0)) ? " | " : " | ssh root@" + node.hosts().get(0) + " ")
-                + "tar -C /etc --backup -x";
+        return sending(directory, node, List.of());
     }
 
-    /** Whether an address, not a name, is of the machine that this runs on. */
-    private static boolean isHere(String host) {
+    /** @param files names in the node's subdirectory; all of them if there is none */
+    static String sending(Path directory, Node node, List<String> files) {
+        return "tar -C " + ShellWord.of(directory.toString()) + " --owner=postgres --group=postgres --transform 's,^" + node.name() + ",matriarch,' -c "
+                + (files.isEmpty() ? node.name() : files.stream().map(file -> node.name() + "/" + file).collect(Collectors.joining(" ")))
+                + (isHere(node.hosts().get(0)) ? " | " : " | ssh root@" + node.hosts().get(0) + " ") + "tar -C /etc --backup -x";
+    }
+
+    /** Returns whether an address or a host name belongs to this machine. */
+    static boolean isHere(String host) {
         try {
-            return host.matches("[0-9.]+|.*:.*") && NetworkInterface.getByInetAddress(InetAddress.getByName(host)) != null;
+            InetAddress address = InetAddress.getByName(host);
+            // Debian resolves a machine's own name to 127.0.1.1, which no interface has.
+            return NetworkInterface.getByInetAddress(address) != null || (address.isLoopbackAddress() && !NodeFiles.isAddress(host));
         } catch (IOException e) {
             // an address of a card that is not here
             return false;

@@ -3,6 +3,7 @@ package io.matriarch.tools.setup;
 import io.matriarch.config.HostPort;
 import io.matriarch.tools.setup.ClusterPlan.Node;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -69,11 +70,17 @@ public final class ClusterFiles {
      * @param shipped that of the distribution, which has other nodes and checks without TLS
      */
     public String ofHaproxy(String shipped) {
-        String servers = plan.nodes().stream().map(node -> "    server " + node.name() + " " + node.at(ClusterPlan.POSTGRES)
-                + " maxconn 500 check port " + ClusterPlan.REST + "\n").collect(Collectors.joining());
-        return SERVERS.matcher(shipped).replaceAll(Matcher.quoteReplacement(servers))
+        Map<String, HostPort> servers = new LinkedHashMap<>();
+        plan.nodes().forEach(node -> servers.put(node.name(), node.at(ClusterPlan.POSTGRES)));
+        return withServers(shipped, servers)
                 .replaceFirst("(?m)^# Change the .*\\n", "").replaceFirst("in front of three members", "in front of the members of this cluster")
                 .replaceAll("(?m)^(    default-server .*)$", "$1 check-ssl verify none");
+    }
+
+    /** Replaces the server lines of a configuration of HAProxy. The map gives PostgreSQL's address for each node's name. */
+    public static String withServers(String haproxy, Map<String, HostPort> servers) {
+        return SERVERS.matcher(haproxy).replaceAll(Matcher.quoteReplacement(servers.entrySet().stream().map(server -> "    server " + server.getKey()
+                + " " + server.getValue() + " maxconn 500 check port " + ClusterPlan.REST + "\n").collect(Collectors.joining())));
     }
 
     private static String address(HostPort address) {

@@ -1,29 +1,34 @@
 package io.matriarch.tools.setup;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.setup.ClusterPlan.Node;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The lines of {@code pg_hba.conf} for those who come from elsewhere: nodes replicate, and the clients that were named log in.
  *
  * @param addresses what a host name leads to; PostgreSQL itself knows a name only where its address leads back to it
  */
-record LoginRules(Function<String, List<String>> addresses) {
+@Internal
+public record LoginRules(Function<String, List<String>> addresses) {
 
     List<String> of(ClusterPlan plan) {
-        List<String> lines = new ArrayList<>();
-        for (Node node : plan.nodes()) {
-            for (String from : from(node.hosts())) {
-                lines.add("hostssl replication replicator " + from + " scram-sha-256");
-                lines.add("hostssl all all " + from + " scram-sha-256");
-            }
-        }
-        from(plan.clients()).forEach(from -> lines.add("hostssl all all " + from + " scram-sha-256"));
-        return lines.stream().distinct().toList();
+        return Stream.concat(plan.nodes().stream().flatMap(node -> ofNode(node, "replicator", "all").stream()), ofClients(plan.clients()).stream())
+                .distinct().toList();
+    }
+
+    /** Returns the lines for a node. {@code users} lists the roles that may connect to databases from it, as in {@code pg_hba.conf}. */
+    public List<String> ofNode(Node node, String replicationUser, String users) {
+        return from(node.hosts()).stream().flatMap(from -> Stream.of("hostssl replication " + replicationUser + " " + from + " scram-sha-256",
+                "hostssl all " + users + " " + from + " scram-sha-256")).toList();
+    }
+
+    public List<String> ofClients(List<String> clients) {
+        return from(clients).stream().map(from -> "hostssl all all " + from + " scram-sha-256").toList();
     }
 
     private Set<String> from(List<String> hosts) {

@@ -1,0 +1,78 @@
+package io.matriarch.tools;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.tools.setup.Passwords;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PasswordRotationTest {
+
+    private static final String REST = "restapi.authentication";
+    private static final String SUPERUSER = "postgresql.authentication.superuser";
+
+    @TempDir
+    private Path directory;
+
+    private static Function<Deployment, Procedure> rotation(String password) {
+        return deployment -> new PasswordRotation(deployment).plan(Passwords.generated(() -> password));
+    }
+
+    /** After every change, each agent must be able to log in to each server and each other agent. */
+    private FakeDeployment cluster() throws IOException {
+        FakeDeployment cluster = new FakeDeployment(directory);
+        cluster.invariant = () -> cluster.loaded.keySet().forEach(agent -> cluster.loaded.keySet().forEach(other -> {
+            assertTrue(cluster.held(agent, SUPERUSER).contains(cluster.passwords.get(other)), agent + " cannot log in to the server of " + other);
+            assertTrue(cluster.held(other, REST).contains(cluster.held(agent, REST).get(0)), other + " rejects the agent of " + agent);
+        }));
+        return cluster;
+    }
+
+    @Test
+    void locksNoAgentOutWhereverItIsKilledAndFinishesAfterAFailover() throws IOException {
+        int point = 1;
+        for (FakeDeployment cluster = cluster(); cluster.killAfter(point, rotation("Hunter2")); cluster = cluster(), point++) {
+            cluster.world.leader = Optional.of("b");
+            cluster.run(false, rotation("unused"));
+            assertEquals(Set.of("Hunter2"), Set.copyOf(cluster.passwords.values()));
+            for (String node : List.of("a", "b", "c")) {
+                assertEquals(List.of("Hunter2"), cluster.held(node, REST));
+                assertEquals(List.of("Hunter2"), cluster.held(node, "postgresql.authentication.rewind"));
+                assertEquals(cluster.files.get(node), Files.readString(directory.resolve(node).resolve("matriarch.yml")));
+            }
+            assertFalse(cluster.out.toString().contains("Hunter2"));
+        }
+        assertTrue(point > 18, "only " + point + " points");
+    }
+
+    @Test
+    void keepsTheOperatorsChangesAndUpdatesTheClientPassword() throws IOException {
+        FakeDeployment cluster = cluster();
+        cluster.files.put("b", cluster.files.get("b").replace("\nctl:\n", "\n# mine\nctl:\n  authentication: {username: matriarch, password: old}\n"));
+        cluster.run(false, rotation("new"));
+        assertTrue(cluster.files.get("b").contains("# mine\nctl:\n  authentication: {username: matriarch, password: \"new\"}\n"), cluster.files.get("b"));
+    }
+
+    @Test
+    void changesNothingInAPlanOrIfAMemberIsDownOrTheDirectoryIsStale() throws IOException {
+        FakeDeployment cluster = cluster();
+        cluster.run(true, rotation("new"));
+        cluster.dead.add("c");
+        assertTrue(assertThrows(CtlError.class, () -> cluster.run(false, rotation("new"))).getMessage().startsWith("c is not running"));
+        cluster.dead.clear();
+        cluster.passwords.put("a", "changed manually");
+        assertTrue(assertThrows(CtlError.class, () -> cluster.run(false, rotation("new"))).getMessage().contains("If the passwords were changed manually"));
+        assertEquals(0, cluster.changes);
+        assertEquals(cluster.files.get("a"), Files.readString(directory.resolve("a/matriarch.yml")));
+    }
+}

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.explain.LeaderChange;
+import io.matriarch.explain.LeaderChanges;
+import io.matriarch.explain.Messages;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -31,5 +34,14 @@ class OutageTest {
         List<JournalEvent> events = List.of(event(0, "a", "LEADING"), event(10_000, "a", "SWITCHOVER_STOPS"), event(10_200, "a", "HAND_OVER"),
                 event(10_500, "b", "LEADING"), event(20_000, "a", "DRAINED"));
         assertEquals(List.of(Duration.ofMillis(400)), PastSwitchovers.among(events).times());
+    }
+
+    @Test
+    void aHandOverAfterACrashNamesTheCrashAndLosesNothing() {
+        LeaderChange change = LeaderChanges.in(List.of(event(0, "a", "LEADING"), event(10_000, "a", "CRASH_FENCES"), event(10_300, "a", "CRASH_HANDS_OVER"),
+                event(10_400, "b", "PROMOTE"), event(10_600, "b", "LEADING"))).get(0);
+        assertEquals("a: CRASH_FENCES", Messages.cause(change));
+        assertEquals(Duration.ofMillis(600), change.length());
+        assertEquals(LeaderChange.Loss.Reason.HANDED_OVER, change.loss().reason());
     }
 }

@@ -223,6 +223,9 @@ final class Nemesis {
         boolean orphan = chance.happens(world.options().server().orphans());
         world.journal().happened("postmaster of " + host.name() + " dies" + (orphan ? ", a backend lives on" : ""));
         server.crash(orphan);
+        if (Long.bitCount(server.end()) % 2 == 0) { // about half of the crashes
+            server.crash().recoversLong();
+        }
     }
 
     private void freezePostgres(Host host, long time) {

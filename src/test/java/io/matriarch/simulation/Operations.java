@@ -77,6 +77,10 @@ final class Operations {
                 server.kill(true);
                 cloneFrom(server, run, again.source());
             });
+        } else if (operation instanceof Operation.SendWalTail tail) {
+            run.work(some(60), () -> server.crash().send(run, tail, reachable(server, Optional.of(tail.to()))));
+        } else if (operation instanceof Operation.AppendWalTail tail) {
+            run.work(some(30), () -> server.crash().append(run, tail.epoch(), streaming));
         } else {
             throw new IllegalStateException("an operation the simulation does not know: " + operation);
         }

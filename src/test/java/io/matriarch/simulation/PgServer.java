@@ -45,6 +45,7 @@ final class PgServer {
     private boolean syncManaged;
     private long cutEpoch;
     private final HotStandby hotStandby = new HotStandby();
+    private final SimulatedCrash crash = new SimulatedCrash(this);
 
     PgServer(Machine machine, EventLoop loop, Streaming streaming, PgListener listener) {
         this.machine = machine;
@@ -194,6 +195,10 @@ final class PgServer {
 
     boolean isConnectable() {
         return (process == Process.PRIMARY || process == Process.REPLICA && hotStandby.isOpen()) && !life.isFrozen();
+    }
+
+    SimulatedCrash crash() {
+        return crash;
     }
 
     HotStandby hotStandby() {

@@ -39,7 +39,8 @@ class PlantedBugsTest {
     }
 
     static Stream<Defect> defects() {
-        return Stream.of(PlantedBug.values(), MembersBug.values(), LeaseBug.values(), HoldBug.values(), StallBug.values()).flatMap(Arrays::stream);
+        return Stream.of(PlantedBug.values(), MembersBug.values(), LeaseBug.values(), HoldBug.values(), StallBug.values(), CrashBug.values())
+                .flatMap(Arrays::stream);
     }
 
     @AfterAll

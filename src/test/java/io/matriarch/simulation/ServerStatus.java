@@ -37,6 +37,7 @@ final class ServerStatus {
             facts.systemIdentifier = server.systemIdentifier();
             facts.control = control(server);
             facts.walEnd = facts.control.isPresent() && !server.hasStandbyFile() ? end : Lsn.ZERO;
+            facts.handover = server.crash().facts();
             facts.state = state(server, task);
             facts.role = role(server);
             facts.mayWrite = server.mayWrite();

@@ -111,7 +111,9 @@ final class SimulatedPeers implements PeerProbe {
     private PeerReport report(NodeStatus status) {
         PostgresStatus postgres = status.postgres();
         return new PeerReport(me.now(), postgres.connectable() || postgres.closed() == Closed.CONSISTENT, postgres.role(), postgres.position(),
-                postgres.timeline(), postgres.guard().trouble().isPresent(), status.tags()).with(postgres.vitals().report());
+                postgres.timeline(), postgres.guard().trouble().isPresent(), status.tags()).with(postgres.vitals().report())
+                .waitingFor(Math.max(0, postgres.received().value() - postgres.replayed().value()), Optional.empty())
+                .withSlotCopies(Optional.of(postgres.handover().slotCopies()).filter(copies -> postgres.isRunningReplica()));
     }
 
     @Override

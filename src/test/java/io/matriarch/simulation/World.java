@@ -56,7 +56,7 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
         this.journal = new Journal(loop, printer);
         this.operatorDeeds = new OperatorDeeds(loop, locks);
         this.invariants = List.of(new OneValidHold(), new PrimaryUnderLock(), new OneWriter(), new SyncCommitsKept(),
-                new CommitsKept(), new NothingGoesBack(),
+                new CommitsKept(), new CrashLosesNothing(), new NothingGoesBack(),
                 new LastCopyKept(), new HealthyPrimaryStays(), new TagsKept(), new SlotsKept(), new HoldsEnd(), new StallsProven());
         Streaming streaming = new Streaming(loop, network, options.settings().slots(), options.server().lag());
         streaming.onTwin((replica, source) -> {

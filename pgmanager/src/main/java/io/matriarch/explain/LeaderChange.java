@@ -127,7 +127,8 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
             return during(Rule.FOLLOW, Rule.CLONE, Rule.REINITIALIZE).anyMatch(this::isOfFormerLeader)
                     ? new Loss(Truth.UNKNOWN, Loss.Reason.JOURNAL_INCOMPLETE, 0) : new Loss(Truth.NO, Loss.Reason.SAME_PRIMARY, 0);
         }
-        if (isPlanned() && during(Rule.SWITCHOVER_FENCES, Rule.HAND_OVER_TO_ELECT).findAny().isEmpty()) {
+        boolean afterCrash = during(Rule.CRASH_HANDS_OVER).anyMatch(this::isOfFormerLeader) && during(Rule.ACQUIRE).findAny().isEmpty();
+        if (afterCrash || (isPlanned() && during(Rule.SWITCHOVER_FENCES, Rule.HAND_OVER_TO_ELECT).findAny().isEmpty())) {
             return new Loss(Truth.NO, Loss.Reason.HANDED_OVER, 0);
         }
         Optional<JournalEvent> won = events.stream().filter(event -> event.member().equals(to) && event.facts().containsKey("position")).findFirst();

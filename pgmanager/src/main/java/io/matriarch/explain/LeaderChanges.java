@@ -25,7 +25,8 @@ public final class LeaderChanges {
     private static final Rule[] STOPS = {Rule.SWITCHOVER_STOPS, Rule.RESTART, Rule.SCHEDULED_RESTART, Rule.SHUTDOWN_STOPS};
     private static final Rule[] FENCES = {Rule.FENCE_NO_LOCK, Rule.FENCE_NOT_RENEWED, Rule.FENCE_STORE_UNREACHABLE, Rule.FENCE_DURING_TASK,
         Rule.FENCE_WITHOUT_DATA};
-    private static final Rule[] HANDS_OVER = {Rule.HAND_OVER, Rule.HAND_OVER_TO_ELECT, Rule.HAND_OVER_TO_VOTER, Rule.HAND_OVER_STANDBY};
+    private static final Rule[] HANDS_OVER = {Rule.HAND_OVER, Rule.HAND_OVER_TO_ELECT, Rule.HAND_OVER_TO_VOTER, Rule.HAND_OVER_STANDBY,
+        Rule.CRASH_HANDS_OVER};
     /** A member that records one of these may have been down, and cannot know for how long there was no primary. */
     private static final Rule[] STARTS = {Rule.START_REPLICA, Rule.START_READONLY, Rule.STARTING_UNLOCKED};
     private static final Set<String> REQUESTS = Set.of("switchover", "failover", "restart");
@@ -134,7 +135,7 @@ public final class LeaderChanges {
 
     static boolean endsLeadership(JournalEvent event) {
         return is(event, STOPS) || is(event, FENCES) || event.name().equals(GuardKill.EVENT)
-                || is(event, Rule.START_PRIMARY, Rule.LOCK_LOST, Rule.FROZEN_PRIMARY, Rule.STALLED_PRIMARY);
+                || is(event, Rule.CRASH_FENCES, Rule.START_PRIMARY, Rule.LOCK_LOST, Rule.FROZEN_PRIMARY, Rule.STALLED_PRIMARY);
     }
 
     static boolean isFence(JournalEvent event) {

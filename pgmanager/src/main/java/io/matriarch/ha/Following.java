@@ -41,7 +41,7 @@ final class Following {
         if (!f.postgres().canFollow()) {
             return f.decide(Rule.STARTING_REPLICA, "Still starting up as a standby.", Facts.CALM);
         }
-        return follow(f, leader, f.postgres().connectable() ? noAction(f, leader) : "Still starting up as a standby.");
+        return CrashHandover.appendTail(f).orElseGet(() -> follow(f, leader, f.postgres().connectable() ? noAction(f, leader) : "Still starting up as a standby."));
     }
 
     static String noAction(Facts f, MemberName leader) {

@@ -182,11 +182,12 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
      * @param leftBehind        the WAL that a replica misses for good
      * @param ahead             the position of a replica that seems to be ahead of its primary
      * @param replayWait        the last wait for the candidate of a switchover to replay its WAL
+     * @param crash             the hand-over after a crash
      */
     public record Upkeep(Optional<Tick> statusAt, Lsn statusWritten, Applied applied,
                          Map<String, Object> config, Optional<Tick> historyAt, Optional<Tick> notStreamingSince,
                          Optional<Tick> nudgedAt, Optional<Tick> refollowAt, long restartTried,
-                         long reinitializeTried, Optional<Gap> leftBehind, Optional<Ahead> ahead, Optional<ReplayWait> replayWait) {
+                         long reinitializeTried, Optional<Gap> leftBehind, Optional<Ahead> ahead, Optional<ReplayWait> replayWait, CrashMemory crash) {
 
         public static final Upkeep NONE = new Draft().done();
 
@@ -195,7 +196,7 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
                       Optional<Tick> notStreamingSince, Optional<Tick> nudgedAt, Optional<Tick> refollowAt, long restartTried, long reinitializeTried,
                       Optional<Gap> leftBehind) {
             this(statusAt, statusWritten, applied, config, historyAt, notStreamingSince, nudgedAt, refollowAt, restartTried, reinitializeTried, leftBehind,
-                    Optional.empty(), Optional.empty());
+                    Optional.empty(), Optional.empty(), CrashMemory.NONE);
         }
 
         /** The upkeep of a member that misses no WAL. */
@@ -219,6 +220,7 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
             Optional<Gap> leftBehind = Optional.empty();
             Optional<Ahead> ahead = Optional.empty();
             Optional<ReplayWait> replayWait = Optional.empty();
+            CrashMemory crash = CrashMemory.NONE;
 
             private Draft() {
             }
@@ -237,11 +239,12 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
                 leftBehind = known.leftBehind;
                 ahead = known.ahead;
                 replayWait = known.replayWait;
+                crash = known.crash;
             }
 
             private Upkeep done() {
                 return new Upkeep(statusAt, statusWritten, applied, config, historyAt, notStreamingSince, nudgedAt, refollowAt,
-                        restartTried, reinitializeTried, leftBehind, ahead, replayWait);
+                        restartTried, reinitializeTried, leftBehind, ahead, replayWait, crash);
             }
         }
     }

@@ -3,19 +3,26 @@ package io.matriarch.ha;
 import io.matriarch.config.Internal;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
  * The facts of a server that only a hand-over of the leader lock needs.
  *
- * @param slotCopies the logical slots of a replica that have not been invalidated, and whether each is known to be usable after a promotion
+ * @param slotCopies   the logical slots of a replica that have not been invalidated, and whether each is known to be usable after a promotion
+ * @param tailReceived whether a crashed primary has sent WAL to this replica that has yet to be appended
+ * @param crash        present if the primary died, or if its postmaster is recovering from the crash of a backend
  */
 @Internal
-public record HandoverFacts(Map<String, Boolean> slotCopies) {
+public record HandoverFacts(Map<String, Boolean> slotCopies, boolean tailReceived, Optional<CrashedWal> crash) {
 
-    public static final HandoverFacts NONE = new HandoverFacts(Map.of());
+    public static final HandoverFacts NONE = ofPrimary(Optional.empty());
 
     public HandoverFacts {
         slotCopies = Collections.unmodifiableMap(new TreeMap<>(slotCopies));
+    }
+
+    public static HandoverFacts ofPrimary(Optional<CrashedWal> crash) {
+        return new HandoverFacts(Map.of(), false, crash);
     }
 }

@@ -1,6 +1,10 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -197,6 +201,30 @@ public sealed interface Operation {
         @Override
         public String label() {
             return "reinitialize";
+        }
+    }
+
+    /**
+     * Sends a standby the WAL that it lacks from this fenced primary, after syncing and verifying it. Changes nothing here.
+     *
+     * @param epoch of the leader lock that this member holds
+     */
+    @Internal
+    record SendWalTail(Upstream to, Revision epoch, Timeline timeline, Lsn end) implements Operation {
+
+        @Override
+        public String label() {
+            return "sending WAL after a crash";
+        }
+    }
+
+    /** Appends the WAL that a {@link SendWalTail} has delivered, if it was sent under the lock of this epoch, and discards it otherwise. */
+    @Internal
+    record AppendWalTail(Revision epoch) implements Operation {
+
+        @Override
+        public String label() {
+            return "appending the WAL of a crashed primary";
         }
     }
 

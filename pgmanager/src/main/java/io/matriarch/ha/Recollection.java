@@ -26,11 +26,14 @@ final class Recollection {
         return facts.note(memory -> {
             pauseAndStart(facts, memory);
             foundation(facts, memory);
-            facts.ended().ifPresent(task -> memory.backoff = backoff(facts, task, memory.backoff.failures() + 1));
+            // WAL that could not be sent must not count as a failed start, after which the lock is released
+            facts.ended().filter(task -> !(task.operation() instanceof Operation.SendWalTail))
+                    .ifPresent(task -> memory.backoff = backoff(facts, task, memory.backoff.failures() + 1));
             facts.view().ifPresent(view -> view(facts, view, memory));
             SyncReplication.remember(facts, memory.sync);
             lock(facts, memory);
             streaming(facts, memory.upkeep);
+            CrashHandover.remember(facts, memory.upkeep);
             LeftBehind.remember(facts, memory.upkeep);
             AheadOfPrimary.remember(facts, memory.upkeep);
             memory.slots = SlotDuty.forgetCopies(facts, SlotDuty.remember(facts, memory.slots));

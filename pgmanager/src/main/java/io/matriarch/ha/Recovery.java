@@ -27,6 +27,10 @@ final class Recovery {
 
     /** PostgreSQL does not run. */
     static Decision startAgain(Facts f) {
+        return CrashHandover.decide(f, Recovery::startInPlace);
+    }
+
+    private static Decision startInPlace(Facts f) {
         // a primary that the sync key does not name first has to be elected, and is promoted like any other
         boolean wasPrimary = f.postgres().role() != PostgresRole.REPLICA && Election.isLeader(f);
         boolean tryOthers = f.settings().primaryStartTimeout().isZero() || f.memory().backoff().failures() > 0
@@ -72,6 +76,10 @@ final class Recovery {
 
     /** PostgreSQL runs and does not answer: it starts, or it is frozen. */
     static Decision notWritable(Facts f) {
+        return CrashHandover.decide(f, Recovery::awaitWrites);
+    }
+
+    private static Decision awaitWrites(Facts f) {
         boolean starting = f.postgres().state() == PostgresState.STARTING;
         if (f.postgres().refusesAgent() && f.postgres().role() == PostgresRole.PRIMARY) {
             return f.decide(Rule.PRIMARY_SILENT, "PostgreSQL runs and does not let the agent in", Facts.CALM);

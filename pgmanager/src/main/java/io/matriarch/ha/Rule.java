@@ -134,6 +134,16 @@ public enum Rule {
     /** The primary takes the next step of synchronous replication. */
     SYNC_STEP,
 
+    // The hand-over after a crash
+    CRASH_ASKS,
+    /** Crash recovery would take long: kill what is left of the server, so that its WAL is final. */
+    CRASH_FENCES,
+    CRASH_SENDS_WAL,
+    /** The candidate has replayed all WAL of the crashed primary and gets the lock. */
+    CRASH_HANDS_OVER,
+    /** The candidate appends the WAL that the crashed primary has sent. */
+    APPEND_WAL_TAIL,
+
     // Switchover and manual failover
     SWITCHOVER_ASKS, SWITCHOVER_CLEARED, SWITCHOVER_STOPS, SWITCHOVER_FENCES, SWITCHOVER_CATCHES_UP,
     SWITCHOVER_ABANDONED,

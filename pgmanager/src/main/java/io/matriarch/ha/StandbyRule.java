@@ -56,6 +56,14 @@ record StandbyRule(boolean any, int number, Set<MemberName> names) {
         return new StandbyRule(any, Math.min(number, names.size()), Set.copyOf(names));
     }
 
+    /** Checks whether the given standbys are enough to acknowledge a commit under a value, which may contain {@code *}. */
+    static boolean isSatisfiedBy(String text, Collection<MemberName> standbys) {
+        Set<MemberName> names = parse(text).names();
+        Matcher counted = COUNTED.matcher(text);
+        return text.isBlank() || (counted.matches() ? Integer.parseInt(counted.group(2)) : 1) <= standbys.stream()
+                .filter(standby -> names.stream().anyMatch(name -> name.value().equals("*") || name.value().equalsIgnoreCase(standby.value()))).count();
+    }
+
     /** The same value with other names; as it was when none changes. */
     static String renamed(String text, UnaryOperator<String> names) {
         StandbyRule rule = parse(text);

@@ -22,7 +22,8 @@
  * <li>Elections (no acknowledged commit is lost where replication is synchronous): {@link Election}, {@link CutRules},
  * {@link CutVote}
  * <li>The holder of the lock (is the primary, or leads a standby cluster): {@link Holder}, {@link PrimaryDuties},
- * {@link Recovery}, {@link StaleData}, {@link StandbyLeader}
+ * {@link Recovery}, {@link StaleData},
+ * {@link CrashHandover}, {@link CrashCandidates}, {@link CrashMemory}, {@link CrashedWal}, {@link StandbyLeader}
  * <li>A replica (whom it follows, and what becomes of one that cannot): {@link Following}, {@link Upstreams}, {@link Upstream},
  * {@link LeftBehind}, {@link AheadOfPrimary}
  * <li>Synchronous replication (the sync key and {@code synchronous_standby_names}, one safe step at a time):

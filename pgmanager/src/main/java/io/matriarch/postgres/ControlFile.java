@@ -42,8 +42,9 @@ final class ControlFile {
      * @param data   what decisions need
      * @param limits the settings a standby must not undercut, by parameter name, as the primary had them
      * @param inBackup whether recovery from a base backup or a rewind has yet to reach the end of the backup
+     * @param redo   where crash recovery begins; zero if it is unknown
      */
-    record Contents(ControlData data, Map<String, Integer> limits, int walSegmentBytes, boolean inBackup) {
+    record Contents(ControlData data, Map<String, Integer> limits, int walSegmentBytes, boolean inBackup, Lsn redo) {
     }
 
     /** Empty when the file is missing or unreadable. */
@@ -140,7 +141,8 @@ final class ControlFile {
                 }
             }
             int segment = Integer.parseInt(values.getOrDefault("Bytes per WAL segment", "16777216"));
-            return Optional.of(new Contents(data, Map.copyOf(limits), segment, Lsn.parse(values.getOrDefault("Backup start location", "0/0")).isKnown()));
+            return Optional.of(new Contents(data, Map.copyOf(limits), segment, Lsn.parse(values.getOrDefault("Backup start location", "0/0")).isKnown(),
+                    Lsn.parse(values.getOrDefault("Latest checkpoint's REDO location", "0/0"))));
         } catch (IllegalArgumentException e) {
             LOG.warn("pg_controldata says something unexpected: {}", e.getMessage());
             return Optional.empty();

@@ -36,7 +36,7 @@ final class ControlLayout {
                 new Lsn(b.getLong(32)), new Lsn(b.getLong(136)), new Timeline(b.getInt(144)), b.getInt(252) != 0, b.get(176) != 0);
         return Optional.of(new ControlFile.Contents(data, Map.of("max_connections", b.getInt(180), "max_worker_processes", b.getInt(184),
                 "max_wal_senders", b.getInt(188), "max_prepared_transactions", b.getInt(192), "max_locks_per_transaction", b.getInt(196)),
-                b.getInt(228), b.getLong(152) != 0));
+                b.getInt(228), b.getLong(152) != 0, new Lsn(b.getLong(40))));
     }
 
     private static boolean isWhole(ByteBuffer file, int end) {

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells listeners that the postmaster died: a child at once, an adopted one within a tenth of a second. */
+/** Tells listeners that the postmaster died: a child at once, an adopted one within a tenth of a second. Also reports the crash of a backend. */
 final class ExitWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ExitWatch.class);
@@ -23,6 +23,7 @@ final class ExitWatch implements AutoCloseable {
     });
     private ProcessTable.Identity adopted;
     private ScheduledFuture<?> watching;
+    private ScheduledFuture<?> checkpointerWatch;
 
     void add(Runnable listener) {
         listeners.add(listener);
@@ -37,6 +38,28 @@ final class ExitWatch implements AutoCloseable {
         adopted = postmaster;
         if (watching == null) {
             watching = thread.scheduleWithFixedDelay(this::look, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Tells the listeners if a checkpointer exits before its postmaster. Replaces any earlier watch. */
+    synchronized void watchCheckpointer(ProcessTable.Identity postmaster, ProcessTable.Identity checkpointer) {
+        if (checkpointerWatch != null) {
+            checkpointerWatch.cancel(false);
+        }
+        if (!thread.isShutdown()) {
+            checkpointerWatch = thread.schedule(() -> checkCheckpointer(postmaster, checkpointer), INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void checkCheckpointer(ProcessTable.Identity postmaster, ProcessTable.Identity checkpointer) {
+        synchronized (this) {
+            if (checkpointer.isAlive()) {
+                watchCheckpointer(postmaster, checkpointer);
+                return;
+            }
+        }
+        if (postmaster.isAlive()) {
+            tell();
         }
     }
 
@@ -71,7 +94,7 @@ final class ExitWatch implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         thread.shutdownNow();
     }
 }

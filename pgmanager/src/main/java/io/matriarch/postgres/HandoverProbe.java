@@ -1,10 +1,13 @@
 package io.matriarch.postgres;
 
+import io.matriarch.ha.CrashedWal;
 import io.matriarch.ha.HandoverFacts;
 import io.matriarch.ha.PostgresStatus;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -20,13 +23,20 @@ final class HandoverProbe {
             + " WHERE synced AND NOT temporary AND invalidation_reason IS NULL";
 
     private final Heartbeat heartbeat;
+    private final Path dataDir;
+    private final CrashProbe crashes;
 
-    HandoverProbe(Heartbeat heartbeat) {
+    HandoverProbe(Heartbeat heartbeat, Path dataDir, CrashProbe crashes) {
         this.heartbeat = heartbeat;
+        this.dataDir = dataDir;
+        this.crashes = crashes;
     }
 
-    HandoverFacts of(PostgresStatus status, Duration timeout) {
-        return status.isRunningReplica() ? new HandoverFacts(slotCopies(status, timeout)) : HandoverFacts.NONE;
+    /** @param end of the WAL of a primary of which no process is left */
+    HandoverFacts of(PostgresStatus status, Optional<WalOnDisk.End> end, Duration timeout) {
+        Optional<CrashedWal> crash = crashes.of(status, end);
+        return status.isRunningReplica() ? new HandoverFacts(slotCopies(status, timeout), WalTailFile.isComplete(dataDir), Optional.empty())
+                : HandoverFacts.ofPrimary(crash);
     }
 
     private Map<String, Boolean> slotCopies(PostgresStatus status, Duration timeout) {

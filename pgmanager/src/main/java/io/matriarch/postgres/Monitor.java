@@ -6,6 +6,7 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.Closed;
 import io.matriarch.ha.ControlData;
+import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.StandbyNames;
 import io.matriarch.ha.Vitals;
@@ -32,9 +33,11 @@ final class Monitor {
     private ProcessTable.Identity current;
     private Heartbeat.Facts known;
     private String refusal = "";
+    /** The end of the WAL, if the current poll has read it. */
+    private Optional<WalOnDisk.End> walEnd = Optional.empty();
 
     Monitor(DataDirectory dataDirectory, ControlFile control, ServerProcess server, Heartbeat heartbeat,
-            PendingRestart pendingRestart, SlotProofs slotProofs) {
+            PendingRestart pendingRestart, SlotProofs slotProofs, HandoverProbe handover) {
         this.dataDirectory = dataDirectory;
         this.control = control;
         this.server = server;
@@ -42,7 +45,7 @@ final class Monitor {
         this.heartbeat = heartbeat;
         this.pendingRestart = pendingRestart;
         this.slotProofs = slotProofs;
-        this.handover = new HandoverProbe(heartbeat);
+        this.handover = handover;
     }
 
     /** @param shown the state that a running operation shows */
@@ -50,8 +53,9 @@ final class Monitor {
         Optional<ProcessTable.Identity> running = server.postmaster().filter(postmaster -> postmaster.equals(current));
         VolumeProbe volume = server.volume();
         volume.poll(running, known != null && !known.inRecovery());
+        walEnd = Optional.empty();
         PostgresStatus seen = status(timeout, work);
-        PostgresStatus status = seen.with(facts -> facts.handover = handover.of(seen, timeout));
+        PostgresStatus status = seen.with(facts -> facts.handover = handover.of(seen, walEnd, timeout));
         Duration frozen = heartbeat.postmaster().frozenFor(running.filter(postmaster -> status.mayWrite()));
         return status.with(facts -> facts.vitals = Vitals.measured(volume.result(), volume.pending(), frozen));
     }
@@ -189,13 +193,13 @@ final class Monitor {
         boolean replica = marked || dataDirectory.isHalfRewound() || data.filter(Rewind::wasReplica).isPresent();
         PostgresStatus.DataDirectory seen = kind;
         Lsn end = data.map(d -> d.minRecoveryEnd().max(d.checkpoint())).orElse(Lsn.ZERO);
-        Lsn walEnd = data.filter(d -> !replica && !leftovers && work.isEmpty()).flatMap(d -> control.read()).flatMap(new WalOnDisk(dataDirectory.path())::find)
-                .map(WalOnDisk.End::written).orElse(Lsn.ZERO);
+        boolean settled = !leftovers && work.filter(running -> !(running.operation() instanceof Operation.SendWalTail)).isEmpty();
+        walEnd = data.filter(d -> !replica && settled).flatMap(d -> control.read()).flatMap(new WalOnDisk(dataDirectory.path())::find);
         return PostgresStatus.of(facts -> {
             facts.dataDirectory = seen;
             facts.systemIdentifier = data.map(ControlData::systemIdentifier);
             facts.control = data;
-            facts.walEnd = walEnd;
+            facts.walEnd = walEnd.map(WalOnDisk.End::written).orElse(Lsn.ZERO);
             facts.state = work.flatMap(Work::shown).orElse(crashed ? PostgresState.CRASHED : PostgresState.STOPPED);
             facts.role = seen == PostgresStatus.DataDirectory.EMPTY ? PostgresRole.UNINITIALIZED
                     : replica ? PostgresRole.REPLICA : PostgresRole.PRIMARY;

@@ -75,6 +75,10 @@ final class Operations {
             return reinitialize(work, o);
         } else if (operation instanceof Operation.CopyLogicalSlots o) {
             return copyLogicalSlots(work, o);
+        } else if (operation instanceof Operation.SendWalTail o) {
+            return new WalTailSender(parts, settings.get()).send(work, o);
+        } else if (operation instanceof Operation.AppendWalTail o) {
+            return new WalTailAppender(parts).append(work, o.epoch());
         }
         throw new OperationFailedException("unknown operation " + operation);
     }

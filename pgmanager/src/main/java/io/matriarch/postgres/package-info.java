@@ -19,6 +19,7 @@
  * <li>Following (and being cut off from a former leader): {@link FollowedSource}, {@link UpstreamServer}, {@link ReceiverEnd},
  * {@link Cut}, {@link CutFile}
  * <li>The log of the server (in {@code pg_wal}): {@link WalOnDisk}, {@link WalScan}, {@link WalSegments}, {@link NextLog}
+ * <li>The hand-over after a crash: {@link CrashProbe}, {@link WalTailSender}, {@link WalTailFile}, {@link WalTailAppender}
  * <li>WAL that PostgreSQL will not archive (after a change of primary): {@link ArchiveBacklog}, {@link BacklogArchiver},
  * {@link ArchiveCommands}, {@link PredecessorWal}
  * <li>Replication slots: {@link Slots}, {@link SlotProofs}, {@link SlotWal}, {@link LogicalSlotCopies}

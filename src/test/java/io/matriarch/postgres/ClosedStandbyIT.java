@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Revision;
 import io.matriarch.ha.Closed;
+import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
 import java.nio.ByteBuffer;
@@ -72,6 +73,12 @@ class ClosedStandbyIT extends TwoMembers {
         startClosed(b);
         assertEquals(Closed.INCONSISTENT, b.look().closed());
         assertEquals(Lsn.ZERO, b.look().position());
+        long before = b.postmasterPid();
+        assertTrue(b.postgres.begin(new Operation.Restart(Duration.ofMinutes(10), Optional.empty()), TestMember.now(), () -> true));
+        b.awaitStatus("closed after a restart", status -> status.closed() != Closed.NO && ProcessTable.look(before).isEmpty());
+        b.postgres.cancel(START);
+        assertEquals(Optional.of(new LongTaskStatus.Outcome(true, Operation.Restart.STILL_STARTING)), b.postgres.task().orElseThrow().outcome());
+        b.postgres.acknowledge();
         assertEquals(kept, b.postgres.cut(new Revision(7), START).orElseThrow().position());
 
         b.mustRun(new Operation.Follow(Optional.of(a.asUpstream())));

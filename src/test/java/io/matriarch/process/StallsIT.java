@@ -36,7 +36,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Failures in which no process dies. Each node has its data, its Raft log and its logs on one small file system, and a log queue. */
+/** Failures in which no process dies. Each node has its data, its Raft log and its logs on one small file system. */
 @Needs(Program.POSTGRES)
 @Tag(Part.CLUSTERS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -52,7 +52,7 @@ class StallsIT {
         Path dir = temp.toRealPath();
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
         running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }),
-                LocalNetwork.loopback(), Replication.ASYNC, "log:\n  max_queue_size: 1000\n"), this::mount);
+                LocalNetwork.loopback(), Replication.ASYNC, ""), this::mount);
         running.writeSlowly();
         running.changeConfig(Map.of("primary_stall_timeout", 15));
     }
@@ -125,6 +125,27 @@ class StallsIT {
         awaitOtherPrimary(old);
         assertEvent(old, "FROZEN_PRIMARY", "the postmaster has neither run nor answered");
         running.awaitWhole();
+    }
+
+    @Test
+    @Order(4)
+    void aPrimaryWithAFullVolumeStaysAndHandsOverWithoutALoss() throws Exception {
+        LocalAgent old = running.primary();
+        LocalAgent candidate = running.replica();
+        running.awaitRows(100); // several rounds, in which the new primary builds up its reserve
+        volumes.get(old).fillUpTo(1 << 20);
+        running.await("the volume is full, also after the Raft peer has freed its own reserve", () -> {
+            volumes.get(old).fillCompletely();
+            return hasVolume(old, "full");
+        });
+        assertTrue(old.rest().get("/metrics").orElseThrow().text().contains("id=\"disk-data\""));
+        assertEquals(old, running.primary());
+        Optional<RestDoor.Reply> reply = candidate.rest().post("/switchover", Map.of("leader", old.name(), "candidate", candidate.name()));
+        assertEquals(Optional.of(200), reply.map(RestDoor.Reply::status), () -> running.cluster().failure("the switchover: " + reply).getMessage());
+        assertEquals(candidate, awaitOtherPrimary(old));
+        assertEvent(old, "HAND_OVER", "switchover: leader key handed over to " + candidate.name());
+        running.awaitWrites();
+        running.assertNothingLost();
     }
 
     private LocalAgent awaitOtherPrimary(LocalAgent old) {

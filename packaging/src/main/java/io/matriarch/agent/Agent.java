@@ -220,6 +220,7 @@ final class Agent {
         AgentPriority.raise();
         agent.admit(config);
         agent.firstRenewal.handOver(agent.dcs);
+        DetachedOutput.ofStandardError();
         agent.driver.start();
         agent.firstRenewal.close();
         agent.routing.start(config.router());

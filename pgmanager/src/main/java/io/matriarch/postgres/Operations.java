@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.config.DynamicNumber;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.Operation.StopMode;
 import io.matriarch.ha.PostgresStatus;
@@ -129,7 +130,9 @@ final class Operations {
                     meanwhile = LateWalSenders.list(parts.server, parts.control, parts.sql, successors)::terminate;
                 }
             }
-            parts.server.stop(mode, timeout, meanwhile);
+            // primary_stop_timeout limits the outage, so progress does not extend it
+            boolean fixed = !parts.dataDirectory.isMarkedStandby() && timeout.equals(DynamicNumber.PRIMARY_STOP_TIMEOUT.secondsIn(settings.get().dynamic()));
+            parts.server.stop(mode, fixed ? ServerProcess.after(timeout) : new CheckpointProgress(parts.server.all(), timeout)::isStalled, meanwhile);
         }
     }
 
@@ -282,16 +285,39 @@ final class Operations {
 
     private String restart(Work work, Duration timeout, Optional<Duration> drain) throws OperationFailedException {
         work.show(PostgresState.RESTARTING);
-        boolean primary = parts.server.postmaster().isPresent() ? !parts.starter.isInRecovery() : !parts.dataDirectory.isMarkedStandby();
+        boolean primary = isPrimary();
         Optional<ConfigurationFiles.Source> source = sourceOnDisk();
         if (canCheckpoint()) {
             new CheckpointProgress(parts.server.all(), patience()).checkpoint(parts.sql);
         }
         halt(work, StopMode.FAST, patience(), drain, UnaryOperator.identity()); // one standby gets all WAL, in case the start fails
         work.show(PostgresState.RESTARTING);
-        boolean ready = primary ? parts.starter.startPrimary(work, timeout)
-                : parts.starter.startReplica(work, source.orElse(ConfigurationFiles.Source.NOBODY), timeout);
+        boolean ready = primary ? parts.starter.startPrimary(work, timeout) : restartReplica(work, source.orElse(ConfigurationFiles.Source.NOBODY), timeout);
         return ready ? "restarted" : Operation.Restart.STILL_STARTING;
+    }
+
+    private boolean isPrimary() throws OperationFailedException {
+        boolean standby = parts.dataDirectory.isMarkedStandby();
+        try {
+            return parts.server.postmaster().isPresent() ? !parts.starter.isInRecovery() : !standby;
+        } catch (OperationFailedException e) {
+            if (standby && e.getCause() instanceof SQLException cause && ClosedStandby.isCauseOf(cause)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** The rules cancel the wait for a standby that cannot open. It has been restarted all the same. */
+    private boolean restartReplica(Work work, ConfigurationFiles.Source source, Duration timeout) throws OperationFailedException {
+        try {
+            return parts.starter.startReplica(work, source, timeout);
+        } catch (OperationFailedException e) {
+            if (work.mayStartAnything() || parts.server.postmaster().isEmpty()) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     private Optional<ConfigurationFiles.Source> sourceOnDisk() throws OperationFailedException {

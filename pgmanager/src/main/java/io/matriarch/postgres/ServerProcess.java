@@ -276,10 +276,11 @@ final class ServerProcess implements AutoCloseable {
      * Stops. Returns when no process of the data directory is left; what does not stop in time is stopped immediately,
      * then killed.
      *
+     * @param overdue   whether the time for an orderly stop is over
      * @param meanwhile is run repeatedly while the server shuts down
      * @throws OperationFailedException when something could not even be killed
      */
-    void stop(StopMode mode, Duration timeout, Runnable meanwhile) throws OperationFailedException {
+    void stop(StopMode mode, BooleanSupplier overdue, Runnable meanwhile) throws OperationFailedException {
         meantToRun = false;
         Optional<ProcessTable.Identity> postmaster = postmaster();
         if (postmaster.isPresent()) {
@@ -292,12 +293,12 @@ final class ServerProcess implements AutoCloseable {
             SlowArchive archive = new SlowArchive(this, control);
             BooleanSupplier enough = () -> {
                 meanwhile.run();
-                return archive.isAllThatIsLeft();
+                return overdue.getAsBoolean() || archive.isAllThatIsLeft();
             };
-            if (!awaitEnd(postmaster.get(), timeout, enough)) {
+            if (!awaitEnd(postmaster.get(), enough)) {
                 LOG.warn("PostgreSQL did not stop in time, stopping it immediately");
                 signal(postmaster.get(), "QUIT");
-                awaitEnd(postmaster.get(), Duration.ofSeconds(1), () -> false);
+                awaitEnd(postmaster.get(), after(Duration.ofSeconds(1)));
             }
         }
         if (!killAll(Duration.ofSeconds(10))) {
@@ -305,11 +306,16 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
+    /** Returns a condition that becomes true when the time has passed. */
+    static BooleanSupplier after(Duration time) {
+        long deadline = System.nanoTime() + time.toNanos();
+        return () -> System.nanoTime() - deadline > 0;
+    }
+
     /** Waits without regard to cancellation: a stop under way is better finished. */
-    private static boolean awaitEnd(ProcessTable.Identity postmaster, Duration timeout, BooleanSupplier enough) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+    private static boolean awaitEnd(ProcessTable.Identity postmaster, BooleanSupplier enough) {
         while (postmaster.isAlive()) {
-            if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted() || enough.getAsBoolean()) {
+            if (Thread.currentThread().isInterrupted() || enough.getAsBoolean()) {
                 return false;
             }
             java.util.concurrent.locks.LockSupport.parkNanos(POLL.toNanos());

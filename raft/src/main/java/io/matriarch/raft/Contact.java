@@ -16,6 +16,9 @@ final class Contact {
     }
 
     static OptionalLong millis(RaftServer.Division division) {
+        if (!division.getInfo().isAlive()) { // Ratis reports 0 ms for a follower that was closed
+            return OptionalLong.empty();
+        }
         RoleInfoProto role = division.getInfo().getRoleInfoProto();
         if (role.hasFollowerInfo()) {
             return division.getInfo().getLeaderId() == null ? OptionalLong.empty()

@@ -19,11 +19,11 @@ public enum DynamicNumber {
     PRIMARY_RACE_BACKOFF(0, 0, Integer.MAX_VALUE, "primary_race_backoff"),
     /** Matriarch's own: -1 stands for {@code ttl}, and 0 turns the failover of a stalled primary off. */
     PRIMARY_STALL_TIMEOUT(-1, -1, Integer.MAX_VALUE, "primary_stall_timeout"),
+    /** Matriarch's own: the bytes of WAL to recover from which a crashed primary hands over; 0 for never. */
+    CRASH_HANDOVER_THRESHOLD(64L << 20, 0, Long.MAX_VALUE, "crash_handover_threshold"),
     SYNCHRONOUS_NODE_COUNT(1, 1, Integer.MAX_VALUE, "synchronous_node_count"),
     /** The only one that may have a unit. */
-    MEMBER_SLOTS_TTL(1_800, 0, Integer.MAX_VALUE, "member_slots_ttl"),
-    /** Matriarch's own: the bytes of WAL to recover from which a crashed primary hands over; 0 for never. */
-    CRASH_HANDOVER_THRESHOLD(64L << 20, 0, Long.MAX_VALUE, "crash_handover_threshold");
+    MEMBER_SLOTS_TTL(1_800, 0, Integer.MAX_VALUE, "member_slots_ttl");
 
     private final long usual;
     private final long least;

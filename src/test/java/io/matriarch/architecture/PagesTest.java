@@ -30,6 +30,11 @@ class PagesTest {
         }
     }
 
+    @Test
+    void theManualAvoidsMisleadingWords() throws IOException {
+        assertEquals(List.of(), Wording.inDocuments(README.toString(), PAGES.toString()));
+    }
+
     /** A class is named as {@code ha/Decider}, by its package and its name. */
     @Test
     void theClassesThatDevelopersAreSentToExist() throws IOException {

@@ -340,15 +340,15 @@ class ExplanationTest {
         failover();
         assertEquals("""
                 Failover of 2026-12-22 03:04: node1 -> node2, no write acknowledged for about 2.6 s
-                  03:04:08.102  node1  last sign of it as the leader
+                  03:04:08.102  node1  last seen as the leader
                   03:04:10.602  node2  RACE_ASKS  asking the other members how far they are
                   03:04:10.611  node2  ACQUIRE    acquired session lock as a leader
                   03:04:10.731  node2  LEADING    is the primary: writes are accepted
                 Why not node3: it was at 0/2FAF000, and node2 took the lock first.
-                Why node1 went: node1 stopped renewing the leader lock for an unknown reason.
+                Why node1 was replaced: node1 stopped renewing the leader lock for an unknown reason.
                 At least 128 bytes of WAL are lost, with any commits in them: replication is asynchronous.
                 """, String.join("\n", ExplanationOfPast.failover(seen(), 1)) + "\n");
-        assertEquals(List.of("The journals of the members have no older change of the leader. See all timelines: matriarch history main"),
+        assertEquals(List.of("The members' event journals record no earlier leader change. To list all timelines: matriarch history main"),
                 ExplanationOfPast.failover(seen(), 2));
     }
 

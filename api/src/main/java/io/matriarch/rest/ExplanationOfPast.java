@@ -33,8 +33,8 @@ public final class ExplanationOfPast {
     public static List<String> failover(Evidence seen, int number) {
         List<LeaderChange> changes = LeaderChanges.in(seen.events()).stream().filter(LeaderChange::isFailover).toList();
         if (number > changes.size()) {
-            return List.of("The journals of the members have " + (changes.isEmpty() ? "no change of the leader" : "no older change of the leader")
-                    + ". See all timelines: matriarch history " + seen.cluster());
+            return List.of("The members' event journals record " + (changes.isEmpty() ? "no leader change" : "no earlier leader change")
+                    + ". To list all timelines: matriarch history " + seen.cluster());
         }
         LeaderChange change = changes.get(changes.size() - number);
         String from = change.from().map(MemberName::value).orElse("nobody");
@@ -42,12 +42,12 @@ public final class ExplanationOfPast {
         lines.add((change.isPlanned() ? "Switchover" : "Failover") + " of " + DAY.format(change.ended().atZone(seen.zone())) + ": " + from + " -> " + change.to()
                 + ", no write acknowledged for " + Messages.length(change));
         if (!change.isPlanned()) {
-            lines.add("  " + MOMENT.format(change.began().atZone(seen.zone())) + "  " + from + "  last sign of it as the leader");
+            lines.add("  " + MOMENT.format(change.began().atZone(seen.zone())) + "  " + from + "  last seen as the leader");
         }
         lines.addAll(told(seen, change.events()));
         seen.view().members().keySet().stream().filter(name -> !name.equals(change.to()) && !change.from().equals(Optional.of(name)))
                 .forEach(name -> lines.add("Why not " + name + ": " + whyNot(change, name) + "."));
-        lines.add("Why " + from + " went: " + Messages.cause(change) + ".");
+        lines.add("Why " + from + " was replaced: " + Messages.cause(change) + ".");
         lines.add(Messages.loss(change.loss()));
         return lines;
     }
@@ -70,8 +70,8 @@ public final class ExplanationOfPast {
         Optional<String> seen = events.stream().filter(event -> event.member().equals(change.to())).map(event -> event.facts().get("others"))
                 .filter(Map.class::isInstance).map(others -> ((Map<?, ?>) others).get(other.value())).filter(String.class::isInstance).map(String.class::cast)
                 .reduce((first, second) -> second);
-        return seen.map(position -> position.equals("silent") ? "it did not answer" : position.equals("stopped") ? "its PostgreSQL did not run"
-                : "it was at " + position + ", and " + change.to() + " took the lock first").orElse("not known");
+        return seen.map(position -> position.equals("silent") ? "it did not respond" : position.equals("stopped") ? "its PostgreSQL was not running"
+                : "it was at " + position + ", and " + change.to() + " took the lock first").orElse("unknown");
     }
 
     /** What a member does and why, and what keeps it from leading. */

@@ -82,7 +82,7 @@ final class Recovery {
     private static Decision awaitWrites(Facts f) {
         boolean starting = f.postgres().state() == PostgresState.STARTING;
         if (f.postgres().refusesAgent() && f.postgres().role() == PostgresRole.PRIMARY) {
-            return f.decide(Rule.PRIMARY_SILENT, "PostgreSQL runs and does not let the agent in", Facts.CALM);
+            return f.decide(Rule.PRIMARY_SILENT, "PostgreSQL is running, but rejects the agent's connection", Facts.CALM);
         }
         Duration limit = starting ? f.settings().primaryStartTimeout() : f.settings().retryTimeout();
         Duration trouble = trouble(f);

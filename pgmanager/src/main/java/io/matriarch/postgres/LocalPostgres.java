@@ -368,7 +368,7 @@ public final class LocalPostgres implements Postgres {
     @Override
     public Optional<CutVote> cut(Revision epoch, Duration timeout) {
         if (runner.running().isPresent()) {
-            LOG.info("not cut for epoch {}: an operation is under way", epoch);
+            LOG.info("not cut for epoch {}: an operation is in progress", epoch);
             return Optional.empty();
         }
         return cut.perform(epoch, timeline, timeout);

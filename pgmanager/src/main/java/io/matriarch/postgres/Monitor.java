@@ -150,7 +150,7 @@ final class Monitor {
     private PostgresStatus silent(Heartbeat.Answer answer, Optional<Work> work) {
         if (answer.refused() && !answer.problem().equals(refusal)) {
             refusal = answer.problem();
-            LOG.warn("PostgreSQL runs and does not let the agent in: {}", refusal);
+            LOG.warn("PostgreSQL is running, but rejects the agent's connection: {}", refusal);
         }
         boolean marked = dataDirectory.isMarkedStandby();
         // The signal file is made only when no server runs, and goes away before the first write after a promotion.

@@ -196,7 +196,7 @@ final class Operations {
         }
         if (source.isEmpty()) {
             reconfigure(ConfigurationFiles.Source.NOBODY);
-            return "follows nobody";
+            return "follows no member";
         }
         UpstreamServer upstream = upstream(source.get());
         ConfigurationFiles.Source following = upstream.source();
@@ -229,7 +229,7 @@ final class Operations {
                 streams = parts.sql.ask("SELECT concat(sender_host, ':', sender_port) FROM pg_stat_wal_receiver"
                         + " WHERE status = 'streaming'", QUESTION).equals(Optional.of(wanted));
             } catch (SQLException e) {
-                LOG.info("the local server does not tell whether it streams: {}", e.getMessage());
+                LOG.info("the local server does not report whether it streams: {}", e.getMessage());
                 return false;
             }
             if (streams && before) {
@@ -264,7 +264,7 @@ final class Operations {
                 java.util.concurrent.locks.LockSupport.parkNanos(5_000_000);
             }
         } catch (SQLException e) {
-            LOG.info("the server does not accept connections yet; it has been told its new source: {}", e.getMessage());
+            LOG.info("the server does not accept connections yet; its new source is configured: {}", e.getMessage());
         }
     }
 

@@ -335,6 +335,19 @@ class ExplanationTest {
         assertTrue(ExplanationOfPast.failover(seen(), 1).stream().noneMatch(line -> line.contains("switchover")));
     }
 
+    /** The successor's journal is missing if it failed at once, or if its Raft data was discarded after a quorum loss. */
+    @Test
+    void aHandOverToAMemberThatThenLostTheLockIsNotBlamedOnTheFormerLeader() {
+        event("03:04:00", "node1", "LEADING", "is the primary: writes are accepted", Map.of());
+        event("03:04:05", "node1", "SWITCHOVER_STOPS", "switchover: demoting myself", Map.of());
+        event("03:04:06", "node1", "HAND_OVER", "switchover: leader key handed over to node3", Map.of());
+        event("03:04:30", "node2", "ACQUIRE", "trying to acquire the leader lock", Map.of());
+        event("03:04:31", "node2", "LEADING", "is the primary: writes are accepted", Map.of());
+        List<String> lines = ExplanationOfPast.failover(seen(), 1);
+        assertEquals(List.of("Why not node3: unknown.",
+                "Why node1 was replaced: node1 handed the leader lock to another member, which then lost it."), lines.subList(lines.size() - 3, lines.size() - 1));
+    }
+
     @Test
     void theLastFailover() {
         failover();

@@ -55,8 +55,7 @@ public final class ExplanationOfPast {
     /** Returns why another member did not take over. */
     private static String whyNot(LeaderChange change, MemberName other) {
         List<JournalEvent> events = change.events();
-        if (events.stream().anyMatch(event -> LeaderChanges.is(event, Rule.HAND_OVER, Rule.HAND_OVER_TO_ELECT, Rule.HAND_OVER_TO_VOTER, Rule.HAND_OVER_STANDBY,
-                Rule.CRASH_HANDS_OVER))) {
+        if (change.isHandedOver()) {
             return "the lock was handed to " + change.to() + ", without a race";
         }
         Optional<JournalEvent> own = events.stream().filter(event -> event.member().equals(other)

@@ -102,14 +102,14 @@ final class PostgresqlReader {
         return fallback;
     }
 
-    /**
-     * The logins. Besides their usual place, the superuser may stand directly under {@code authentication}, and each
-     * login directly under {@code postgresql}, as old files have it.
-     */
     private static Optional<Credentials> role(Section role) {
         return LoginReader.withAlternate(LoginReader.database(role), role);
     }
 
+    /**
+     * The logins. Besides their usual place, the superuser may stand directly under {@code authentication}, and each
+     * login directly under {@code postgresql}, as old files have it.
+     */
     private Authentication authentication() {
         Section usual = section.child("authentication");
         Optional<Credentials> rewind = role(usual.child("rewind", "REWIND_"))

@@ -47,6 +47,8 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         POSTGRES_EXITED,
         /** The agent of the former leader found PostgreSQL stopped after it had lost the lock or was itself restarted. */
         AGENT_INTERRUPTED,
+        /** The former leader handed the lock over, and the journals show no time in which its successor accepted writes. */
+        SUCCESSOR_LOST,
         /** The lock expired, and the journals do not show why. */
         LOCK_EXPIRED
     }
@@ -71,6 +73,11 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         return during(Rule.SWITCHOVER_STOPS).findAny().isPresent() && during(Rule.ACQUIRE).findAny().isEmpty();
     }
 
+    /** Returns whether the new leader received the lock from another member, without a race. */
+    public boolean isHandedOver() {
+        return events.stream().anyMatch(LeaderChanges::handsOver) && during(Rule.ACQUIRE).noneMatch(event -> event.member().equals(to));
+    }
+
     public Duration length() {
         return began.isBefore(ended) ? Duration.between(began, ended) : Duration.ZERO;
     }
@@ -88,6 +95,9 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         }
         if (decision().isPresent()) {
             return Cause.DECISION;
+        }
+        if (!isHandedOver() && events.stream().anyMatch(event -> isOfFormerLeader(event) && !event.at().isAfter(ended) && LeaderChanges.handsOver(event))) {
+            return Cause.SUCCESSOR_LOST;
         }
         if (later.stream().filter(event -> event.at().isAfter(began) || !isFailover()).anyMatch(event -> event.name().equals(Reboot.EVENT))) {
             return Cause.REBOOT;

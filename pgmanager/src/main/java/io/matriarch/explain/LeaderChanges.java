@@ -138,6 +138,11 @@ public final class LeaderChanges {
                 || is(event, Rule.CRASH_FENCES, Rule.START_PRIMARY, Rule.LOCK_LOST, Rule.FROZEN_PRIMARY, Rule.STALLED_PRIMARY);
     }
 
+    /** Returns whether an event is a hand-over of the lock that the store has confirmed. */
+    static boolean handsOver(JournalEvent event) {
+        return is(event, HANDS_OVER) && !event.facts().containsKey("failed");
+    }
+
     static boolean isFence(JournalEvent event) {
         return is(event, FENCES) || event.name().equals(GuardKill.EVENT);
     }

@@ -199,6 +199,7 @@ public final class Messages {
             case REBOOT -> "the host of " + former + " was rebooted or lost power";
             case POSTGRES_EXITED -> "PostgreSQL on " + former + " exited while its agent held the leader lock";
             case AGENT_INTERRUPTED -> "the agent of " + former + " was interrupted, and then found PostgreSQL stopped";
+            case SUCCESSOR_LOST -> former + " handed the leader lock to another member, which then lost it";
             case LOCK_EXPIRED -> former + " stopped renewing the leader lock for an unknown reason";
         };
     }

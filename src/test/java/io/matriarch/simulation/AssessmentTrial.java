@@ -191,19 +191,23 @@ final class AssessmentTrial {
                 .filter(said -> said.state().situation().hasPrimary() && said.state().leader().equals(Optional.of(primary.name()))
                         && said.state().outlook().majority() == Truth.YES && !said.state().outlook().successors().isEmpty()).toList();
         world.crash(primary);
-        awaitSuccessor(predictions, world.now() + (long) ((30 + world.options().settings().longestLease()) * SECOND));
+        awaitSuccessor(primary, predictions, world.now() + (long) ((30 + world.options().settings().longestLease()) * SECOND));
     }
 
     /** Ends the simulation as soon as a member accepts writes. */
-    private void awaitSuccessor(List<Statements> predictions, long deadline) {
+    private void awaitSuccessor(Host lostNode, List<Statements> predictions, long deadline) {
         if (world.now() < deadline && world.databases().stream().noneMatch(host -> host.server().orElseThrow().acceptsWrites())) {
-            world.loop().after(STEP, () -> awaitSuccessor(predictions, deadline));
+            world.loop().after(STEP, () -> awaitSuccessor(lostNode, predictions, deadline));
             return;
         }
         world.loop().after(2 * SECOND, () -> {
             world.databases().forEach(this::assess);
             world.loop().stop();
         });
+        if (lostNode.server().orElseThrow().acceptsWrites()) {
+            tally.count("lost primaries that returned", 1); // the end of an earlier fault has started the node again, so it was not lost
+            return;
+        }
         predictions.forEach(said -> {
             tally.count("predictions", said.variant().equals(variants.get(0)) ? 1 : 0);
             if (said.state().outlook().successors().stream().noneMatch(name -> world.byName().get(name.value()).server().orElseThrow().acceptsWrites())) {

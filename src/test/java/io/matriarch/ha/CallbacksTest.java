@@ -112,7 +112,7 @@ class CallbacksTest {
     void aFailedPrePromoteScriptGivesTheLockUpForAWhile() {
         Situation s = Situation.leading().postgres(Situation.replica());
         s.task = Optional.of(new LongTaskStatus(new Operation.Promote(), Situation.NOW, Optional.of(
-                new LongTaskStatus.Outcome(false, Operation.Promote.PRE_PROMOTE_FAILED))));
+                new LongTaskStatus.Outcome(false, "any text", LongTaskStatus.Outcome.Kind.PRE_PROMOTE_FAILED))));
         Decision decision = s.decision();
         assertEquals(Rule.PRE_PROMOTE_FAILED, decision.rule());
         assertEquals("Promotion cancelled because the pre-promote script failed", decision.reason());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.Lsn;
+import io.matriarch.ha.LongTaskStatus.Outcome.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,7 @@ class LeftBehindTest {
     private Decision after(int seconds, String outcome) {
         s.now = NOW.plus(Duration.ofSeconds(seconds));
         s.task = Optional.of(new LongTaskStatus(new Operation.Follow(Upstreams.of(s.members.get(B))), s.now,
-                Optional.of(new LongTaskStatus.Outcome(true, outcome))));
+                Optional.of(new LongTaskStatus.Outcome(true, outcome, outcome.equals(REMOVED) ? Kind.WAL_REMOVED : Kind.ORDINARY))));
         Decision decision = s.decision();
         s.memory = decision.memory();
         s.task = Optional.empty();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.ha.Decision;
 import io.matriarch.ha.Effect;
+import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Observation;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.OperatorIntent;
@@ -68,6 +69,19 @@ class OperatorDeskTest {
             round(Situation.following(), desk.intent(), new Effect.Begin(REINITIALIZE));
         };
         assertEquals(new Reply(true, "reinitialize started"), desk.reinitialize(true, false, PATIENCE));
+    }
+
+    @Test
+    void aRestartThatIsNotReadyInTimeIsNoSuccess() {
+        LongTaskStatus starting = new LongTaskStatus(RESTART, Situation.NOW, Optional.of(
+                new LongTaskStatus.Outcome(true, "not yet", LongTaskStatus.Outcome.Kind.STILL_STARTING)));
+        rounds = () -> {
+            round(Situation.following(), desk.intent(), new Effect.Begin(RESTART));
+            Observation s = Situation.following().seen();
+            desk.afterRound(new Observation(s.now(), s.wall(), s.cluster(), s.lock(), s.postgres(), s.peers(), Optional.of(starting), desk.intent(),
+                    s.settings(), s.memory()), new Decision(Rule.FOLLOWING, "", List.of(), s.memory(), PATIENCE), 0, Map.of());
+        };
+        assertEquals(new Reply(false, "not yet"), desk.restart(PATIENCE, PATIENCE));
     }
 
     private void restartSucceeds() {

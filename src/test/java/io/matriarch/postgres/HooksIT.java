@@ -72,7 +72,7 @@ class HooksIT {
             log.await("pre_promote script", "exited with 3: no quorum of witnesses");
         }
         assertFalse(refused.success());
-        assertEquals(Operation.Promote.PRE_PROMOTE_FAILED, refused.message());
+        assertEquals(new LongTaskStatus.Outcome(false, Operation.Promote.PRE_PROMOTE_FAILED, LongTaskStatus.Outcome.Kind.PRE_PROMOTE_FAILED), refused);
         assertTrue(b.look().isRunningReplica(), "nothing was promoted");
         Files.writeString(b.home.resolve("pre_promote.sh"), "exit 0");
         b.mustRun(new Operation.Promote());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.ha.LongTaskStatus.Outcome;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.SlotName;
 import io.matriarch.ha.SlotStep;
@@ -45,7 +46,8 @@ class NextLogIT extends TwoMembers {
         TestMember.await("no slot", () -> a.look().slotStates().isEmpty());
         removeOldWal();
         assertTrue(isRemoved(stands));
-        assertEquals(Operation.Follow.LOG_REMOVED + "a", b.run(new Operation.Follow(Optional.of(a.asUpstream())), () -> true).message());
+        assertEquals(new Outcome(true, Operation.Follow.LOG_REMOVED + "a", Outcome.Kind.WAL_REMOVED),
+                b.run(new Operation.Follow(Optional.of(a.asUpstream())), () -> true));
 
         Lsn before = a.look().position();
         a.mustRun(new Operation.Restart(START));

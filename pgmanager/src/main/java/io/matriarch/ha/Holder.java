@@ -45,8 +45,7 @@ final class Holder {
 
     static Decision promote(Facts f) {
         boolean refused = f.failed(Operation.Promote.class)
-                && f.ended().flatMap(LongTaskStatus::outcome).filter(o -> o.message().equals(Operation.Promote.PRE_PROMOTE_FAILED))
-                        .isPresent();
+                && f.ended().flatMap(LongTaskStatus::outcome).filter(o -> o.kind() == LongTaskStatus.Outcome.Kind.PRE_PROMOTE_FAILED).isPresent();
         if (refused) {
             HaMemory memory = f.memory().with(m -> {
                 m.backoff = HaMemory.Backoff.NONE;

@@ -34,15 +34,16 @@ final class LeftBehind {
     /** What the look says that has just ended, when it found that the source cannot send what is needed next. */
     private static Optional<String> missing(Facts f) {
         return f.ended().filter(task -> task.operation() instanceof Operation.Follow && task.succeeded())
-                .flatMap(LongTaskStatus::outcome).map(LongTaskStatus.Outcome::message)
-                .filter(message -> message.startsWith(Operation.Follow.LOG_REMOVED));
+                .flatMap(LongTaskStatus::outcome).filter(outcome -> outcome.kind() == LongTaskStatus.Outcome.Kind.WAL_REMOVED)
+                .map(LongTaskStatus.Outcome::message);
     }
 
     /** Makes it anew; empty while there is hope, and in a pause. */
     static Optional<Decision> decide(Facts f, MemberName leader) {
         boolean isDue = f.memory().upkeep().leftBehind().filter(gap -> f.now().since(gap.since()).compareTo(patience(f)) >= 0).isPresent();
         Optional<String> sure = missing(f).filter(found -> isDue && !f.paused()).filter(found -> Following.wanted(f, leader)
-                .filter(source -> found.equals(Operation.Follow.LOG_REMOVED + source.name())).isPresent());
+                .filter(source -> f.ended().orElseThrow().operation() instanceof Operation.Follow follow
+                        && follow.upstream().map(Upstream::name).equals(Optional.of(source.name()))).isPresent());
         Optional<Member> source = sure.flatMap(found -> Upstreams.cloneSource(f, leader, false));
         return source.flatMap(Upstreams::of).map(upstream -> f.decide(Rule.REPLACE_LEFT_BEHIND, "reinitializing: " + sure.orElseThrow(),
                 Facts.CALM, new Effect.Begin(new Operation.Reinitialize(upstream, upstream.name().equals(leader)))));

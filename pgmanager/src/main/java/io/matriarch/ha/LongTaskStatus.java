@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.config.Internal;
 import java.util.Optional;
 
 /**
@@ -17,7 +18,23 @@ public record LongTaskStatus(Operation operation, Tick begun, Optional<Outcome> 
         return outcome.isPresent() && outcome.get().success();
     }
 
-    /** @param message why it failed, or what it did */
-    public record Outcome(boolean success, String message) {
+    /** @param message why it failed, or what it did; for people only */
+    public record Outcome(boolean success, String message, Kind kind) {
+
+        /** The results that the rules distinguish beyond success and failure. */
+        @Internal
+        public enum Kind {
+            ORDINARY,
+            /** The upstream of a {@link Operation.Follow} has removed the WAL that the replica needs next. */
+            WAL_REMOVED,
+            /** The {@code pre_promote} script refused a {@link Operation.Promote}. */
+            PRE_PROMOTE_FAILED,
+            /** The server runs after a {@link Operation.Restart}, but was not ready in time. */
+            STILL_STARTING
+        }
+
+        public Outcome(boolean success, String message) {
+            this(success, message, Kind.ORDINARY);
+        }
     }
 }

@@ -253,7 +253,7 @@ final class OperatorDesk implements AgentControl {
     }
 
     private static Reply reply(LongTaskStatus.Outcome restart) {
-        boolean starting = restart.message().equals(Operation.Restart.STILL_STARTING);
+        boolean starting = restart.kind() == LongTaskStatus.Outcome.Kind.STILL_STARTING;
         return new Reply(restart.success() && !starting, !restart.success() ? "restart failed"
                 : starting ? restart.message() : "restarted successfully");
     }

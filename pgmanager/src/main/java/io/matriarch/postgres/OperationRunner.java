@@ -54,10 +54,10 @@ final class OperationRunner {
     private void run(Work work, CountDownLatch over) {
         LongTaskStatus.Outcome outcome;
         try {
-            outcome = new LongTaskStatus.Outcome(true, steps.run(work));
+            outcome = new LongTaskStatus.Outcome(true, steps.run(work), work.result());
             LOG.info("{}: {}", work.operation().label(), outcome.message());
         } catch (OperationFailedException e) {
-            outcome = new LongTaskStatus.Outcome(false, e.getMessage());
+            outcome = new LongTaskStatus.Outcome(false, e.getMessage(), work.result());
             LOG.error("{} failed: {}", work.operation().label(), e.getMessage());
         } catch (RuntimeException e) {
             outcome = new LongTaskStatus.Outcome(false, "unexpected: " + e);

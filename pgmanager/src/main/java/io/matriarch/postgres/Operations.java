@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.config.DynamicNumber;
+import io.matriarch.ha.LongTaskStatus.Outcome;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.Operation.StopMode;
 import io.matriarch.ha.PostgresStatus;
@@ -106,6 +107,7 @@ final class Operations {
             allowed = false;
         }
         if (!allowed) {
+            work.conclude(Outcome.Kind.PRE_PROMOTE_FAILED);
             throw new OperationFailedException(Operation.Promote.PRE_PROMOTE_FAILED);
         }
         parts.starter.promote(work, patience());
@@ -212,6 +214,7 @@ final class Operations {
             return "brought back and following " + upstream.name();
         }
         if (NextLog.isRemovedFrom(upstream, parts.sql, parts.dataDirectory.path())) {
+            work.conclude(Outcome.Kind.WAL_REMOVED);
             return Operation.Follow.LOG_REMOVED + upstream.name();
         }
         return "following " + upstream.name();
@@ -293,6 +296,7 @@ final class Operations {
         halt(work, StopMode.FAST, patience(), drain, UnaryOperator.identity()); // one standby gets all WAL, in case the start fails
         work.show(PostgresState.RESTARTING);
         boolean ready = primary ? parts.starter.startPrimary(work, timeout) : restartReplica(work, source.orElse(ConfigurationFiles.Source.NOBODY), timeout);
+        work.conclude(ready ? Outcome.Kind.ORDINARY : Outcome.Kind.STILL_STARTING);
         return ready ? "restarted" : Operation.Restart.STILL_STARTING;
     }
 

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.ha.LongTaskStatus.Outcome;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.TaskProgress;
 import io.matriarch.ha.Tick;
@@ -21,6 +22,7 @@ final class Work {
     private volatile boolean wantsHold;
     private volatile boolean holdAnnounced;
     private volatile Optional<TaskProgress> progress = Optional.empty();
+    private volatile Outcome.Kind result = Outcome.Kind.ORDINARY;
 
     Work(Operation operation, Tick begun, BooleanSupplier permit) {
         this.operation = operation;
@@ -71,6 +73,15 @@ final class Work {
 
     boolean isPreparing() {
         return preparing;
+    }
+
+    /** Sets the kind of the outcome, just before the operation returns or fails. */
+    void conclude(Outcome.Kind kind) {
+        result = kind;
+    }
+
+    Outcome.Kind result() {
+        return result;
     }
 
     void askForHold() {

@@ -142,6 +142,27 @@ class ExplainFaultsTest {
         assertExplains(0, List.of("no write was acknowledged for at least 8.0 s"));
     }
 
+    /** An external etcd shows no renewals, and neither does a member that was restarted. */
+    @Test
+    void aLowerBoundDoesNotBeginAtARoutineEvent() {
+        event(900, "b", "LEADING", Map.of());
+        event(899, "c", "FOLLOW", Map.of());
+        event(70, "b", "STARTED_AFTER_REBOOT", Map.of());
+        event(60, "a", "ACQUIRE", Map.of());
+        event(59, "a", "LEADING", Map.of());
+        assertExplains(0, List.of("for at least 11", "rebooted"));
+    }
+
+    @Test
+    void anEarlierOutageOfTheStoreIsNotTheStartOfThePresentOutage() {
+        world.leader = Optional.empty();
+        unreachable("a");
+        event(900, "a", "LEADING", GUARDED);
+        event(800, "b", "STORE_UNREACHABLE", Map.of());
+        event(20, "b", "RACE_ASKS", Map.of("last_position", "0/3000060"));
+        assertExplains(2, List.of("for at least 20"));
+    }
+
     @Test
     void aPrimaryThatDiesDuringASwitchoverCanLoseCommits() {
         event(900, "b", "LEADING", Map.of());

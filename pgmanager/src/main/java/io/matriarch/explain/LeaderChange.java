@@ -99,7 +99,7 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         if (!isHandedOver() && events.stream().anyMatch(event -> isOfFormerLeader(event) && !event.at().isAfter(ended) && LeaderChanges.handsOver(event))) {
             return Cause.SUCCESSOR_LOST;
         }
-        if (later.stream().filter(event -> event.at().isAfter(began) || !isFailover()).anyMatch(event -> event.name().equals(Reboot.EVENT))) {
+        if (later.stream().filter(event -> !event.at().isBefore(began) || !isFailover()).anyMatch(event -> event.name().equals(Reboot.EVENT))) {
             return Cause.REBOOT;
         }
         if (during(Rule.START_PRIMARY).noneMatch(this::isOfFormerLeader)) {

@@ -61,7 +61,7 @@ public final class LeaderChanges {
         if (from.isEmpty() || (from.get().equals(leads.member()) && (began.isEmpty() || keptRunning(between, from.get())))) {
             return Optional.empty(); // the first leader, or an agent that was restarted while PostgreSQL kept running
         }
-        Instant start = began.orElse(between.isEmpty() ? leads.at() : between.get(0).at());
+        Instant start = began.or(() -> firstSign(between, from)).orElse(leads.at());
         List<JournalEvent> window = events.stream().filter(event -> event.at().isAfter(after) && !event.at().isAfter(leads.at().plus(AFTERWARDS))
                 && !event.at().isBefore(isRequest(event) ? start.minus(BEFORE) : start)).toList();
         List<JournalEvent> recent = between.stream().filter(event -> event.at().isAfter(start.minus(STARTUP))).toList();
@@ -110,6 +110,13 @@ public final class LeaderChanges {
         return Stream.concat(stopped.stream(), renewed.stream()).min(Instant::compareTo);
     }
 
+    /** Returns the first event that shows a leader gone. Routine events, such as a replica that begins to follow, say nothing about the primary. */
+    private static Optional<Instant> firstSign(List<JournalEvent> between, Optional<MemberName> from) {
+        return between.stream().filter(event -> event.facts().containsKey("last_position") || is(event, Rule.ACQUIRE, Rule.PROMOTE, Rule.FORCED_PROMOTION)
+                || (from.equals(Optional.of(event.member())) && (is(event, STARTS) || is(event, HANDS_OVER) || event.name().equals(Reboot.EVENT))))
+                .map(JournalEvent::at).findFirst();
+    }
+
     /** Returns whether another member recorded an event about the lock of a leader, and not about that of a candidate that came after it. */
     private static boolean isWitnessOf(Optional<MemberName> leader, JournalEvent event) {
         return leader.map(name -> !event.member().equals(name) && fact(event, "former_leader").orElse(name.value()).equals(name.value())).orElse(true);
@@ -129,8 +136,9 @@ public final class LeaderChanges {
             last = is(events.get(i), LEADS) ? i : last;
         }
         List<JournalEvent> since = events.subList(last + 1, events.size());
-        return began(since, last < 0 ? Optional.empty() : Optional.of(events.get(last).member()), last < 0 ? Instant.MIN : events.get(last).at())
-                .or(() -> since.stream().filter(event -> is(event, Rule.STORE_UNREACHABLE)).map(JournalEvent::at).findFirst());
+        Optional<MemberName> from = last < 0 ? Optional.empty() : Optional.of(events.get(last).member());
+        return began(since, from, last < 0 ? Instant.MIN : events.get(last).at()).or(() -> firstSign(since, from))
+                .or(() -> since.stream().filter(event -> is(event, Rule.STORE_UNREACHABLE)).map(JournalEvent::at).max(Instant::compareTo));
     }
 
     static boolean endsLeadership(JournalEvent event) {

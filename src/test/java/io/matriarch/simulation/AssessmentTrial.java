@@ -83,11 +83,7 @@ final class AssessmentTrial {
             world.loop().at(20 * SECOND, () -> holder().ifPresent(this::isolate));
             world.loop().at(35 * SECOND, nemesis::start);
             world.loop().at(STEP, this::watch);
-            world.loop().at(FAULTS_END, () -> {
-                // healAll() would reset the clock of a machine whose agent alone is dead, although its guard still has a deadline on that clock
-                world.hosts().stream().filter(host -> host.machine().isOn()).forEach(world::startAgent);
-                nemesis.healAll();
-            });
+            world.loop().at(FAULTS_END, nemesis::healAll);
             world.loop().at(HEALED, this::loseAnotherNode);
             world.start();
             world.runUntil(END);

@@ -256,7 +256,10 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
 
     void boot(Host host) {
         if (!host.machine().isAgentAlive()) {
-            host.machine().clock().reboot(bootTime());
+            long beginning = bootTime();
+            if (!host.machine().isOn()) { // otherwise only the agent was dead, and the guard has a deadline on this clock
+                host.machine().clock().reboot(beginning);
+            }
             startAgent(host);
         }
     }

@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,12 +16,20 @@ final class CallbackLane implements AutoCloseable {
 
     private final String name;
     private final Programs programs;
+    private final Precondition precondition;
     private List<String> pending = List.of();
+    private boolean running;
     private boolean starting;
     private boolean closed;
     private boolean begun;
 
-    CallbackLane(String name, Programs programs) {
+    /** What the thread of a lane waits for before it starts a command. */
+    interface Precondition {
+        void await() throws InterruptedException;
+    }
+
+    CallbackLane(String name, Programs programs, Precondition precondition) {
+        this.precondition = precondition;
         this.name = name;
         this.programs = programs;
     }
@@ -40,10 +49,19 @@ final class CallbackLane implements AutoCloseable {
         notifyAll();
     }
 
+    /** Waits until no command is pending or running, or until the limit has passed. */
+    synchronized void awaitIdle(Duration limit) throws InterruptedException {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while ((running || !pending.isEmpty()) && System.nanoTime() - deadline < 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        }
+    }
+
     private void work() {
         try {
             List<String> words = take();
             while (!words.isEmpty()) {
+                precondition.await();
                 run(words);
                 words = take();
             }
@@ -54,12 +72,15 @@ final class CallbackLane implements AutoCloseable {
 
     /** The next command; empty when there will be none. */
     private synchronized List<String> take() throws InterruptedException {
+        running = false;
+        notifyAll();
         while (pending.isEmpty() && !closed) {
             wait();
         }
         List<String> words = pending;
         pending = List.of();
         starting = !words.isEmpty();
+        running = starting;
         return words;
     }
 

@@ -17,6 +17,8 @@ final class Hooks implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
     private static final Duration LONGEST = Duration.ofHours(1);
+    /** A reload often follows a start or a change of role at once. Its callback waits this long for the earlier one, so that short scripts run in order. */
+    private static final Duration RELOAD_DELAY = Duration.ofMillis(500);
 
     private final Supplier<ServerSettings> settings;
     private final Programs programs;
@@ -27,8 +29,8 @@ final class Hooks implements AutoCloseable {
     Hooks(Supplier<ServerSettings> settings, Programs programs) {
         this.settings = settings;
         this.programs = programs;
-        this.changes = new CallbackLane("callback", programs);
-        this.reloads = new CallbackLane("callback-on-reload", programs);
+        this.changes = new CallbackLane("callback", programs, () -> { });
+        this.reloads = new CallbackLane("callback-on-reload", programs, () -> changes.awaitIdle(RELOAD_DELAY));
     }
 
     /** Any thread; never waits. */

@@ -23,6 +23,28 @@ class PromotionIT {
     @TempDir(factory = TestMember.InMemory.class)
     Path directory;
 
+    /** PostgreSQL can go back to sleep just after the postmaster's signal, which cannot be provoked. A frozen postmaster leaves it asleep too. */
+    @Test
+    void aPromotionWakesAStartupProcessThatWaitsForTheRetryInterval() throws Exception {
+        TestMember.giveToPostgres(directory);
+        try (TestMember a = TestMember.of("a", directory)) {
+            a.mustRun(new Operation.Bootstrap());
+            a.sql("ALTER SYSTEM SET wal_retrieve_retry_interval = '1h'");
+            a.mustRun(new Operation.Stop(Operation.StopMode.FAST, true, Duration.ofSeconds(30)));
+            a.mustRun(new Operation.StartReplica(Optional.empty(), Duration.ofSeconds(30)));
+            a.awaitStatus("replica", PostgresStatus::isRunningReplica);
+            long startup = Long.parseLong(a.ask("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'"));
+            long postmaster = ProcessHandle.of(startup).flatMap(ProcessHandle::parent).orElseThrow().pid();
+            TestMember.signal("STOP", postmaster);
+            try {
+                a.mustRun(new Operation.Promote());
+            } finally {
+                TestMember.signal("CONT", postmaster);
+            }
+            a.awaitStatus("promoted", PostgresStatus::isRunningPrimary);
+        }
+    }
+
     @Test
     void theFirstCheckpointIsWaitedFor() throws Exception {
         TestMember.giveToPostgres(directory);

@@ -196,6 +196,7 @@ final class Starter {
                 } else if (System.nanoTime() - moved > timeout.toNanos()) {
                     throw new OperationFailedException("the promotion has made no progress for " + HumanUnits.duration(timeout));
                 } else if (System.nanoTime() - resolved > CONFLICT_POLL.toNanos()) {
+                    wakeStartupProcess();
                     RecoveryConflicts.resolve(sql, server);
                     resolved = System.nanoTime();
                 }
@@ -253,6 +254,21 @@ final class Starter {
         work.askPermit();
         Files.write(dataDirectory.path().resolve("promote"), new byte[0]);
         server.signal(postmaster, "USR1");
+    }
+
+    /**
+     * Repeats the postmaster's signal for a promotion. A startup process that has recently lost its WAL receiver sleeps for the rest of
+     * {@code wal_retrieve_retry_interval} after it has seen the request.
+     */
+    private void wakeStartupProcess() {
+        try {
+            Optional<ProcessTable.Identity> startup = server.startupProcess();
+            if (startup.isPresent()) {
+                server.signal(startup.get(), "USR2");
+            }
+        } catch (OperationFailedException e) {
+            LOG.warn("cannot wake the startup process, so the promotion may be delayed: {}", e.getMessage());
+        }
     }
 
     /** A server can be rewound from only after its first checkpoint on the new timeline. */

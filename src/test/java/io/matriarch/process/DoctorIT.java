@@ -1,0 +1,95 @@
+package io.matriarch.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.doctor.Check;
+import io.matriarch.harness.Part;
+import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.LocalCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The doctor finds nothing in a healthy cluster, also after procedures of the manual. */
+@Tag(Part.CLUSTERS)
+class DoctorIT {
+
+    /** These describe the machine that runs the test, and what it lacks: a load balancer and tuned keepalives. */
+    private static final EnumSet<Check> OF_THE_MACHINE = EnumSet.of(Check.RAFT_FSYNC, Check.RAFT_SHARED_DISK, Check.RAFT_SPACE, Check.DISK_DATA,
+            Check.CLOCK_OFFSET, Check.STALL_LEASE, Check.MEMORY, Check.HUGE_PAGES, Check.REMOVE_IPC, Check.AUTO_RESTART, Check.KEEPALIVE,
+            Check.LB_ABSENT, Check.LB_SLOW);
+    private static final int UNKNOWN = 3;
+
+    private record Output(int exitCode, String text) {
+    }
+
+    @Test
+    void aHealthyClusterHasNoFindingAfterANodeLostItsDiskAndAfterASwitchover(@TempDir Path dir) throws Exception {
+        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
+        try (RunningCluster running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(),
+                AgentLaunch.find(usual.account(), dir, text -> { }), usual.network(), usual.replication(), ""), agent -> { })) {
+            running.writeSlowly();
+            LocalAgent node = running.replica();
+            awaitNoFinding(running, node);
+            assertQueriesNeedNoEnvironment(node, running.primary());
+
+            node.killNode();
+            running.await("PostgreSQL is gone", () -> node.postmaster().isEmpty());
+            Files.move(node.site().dir().resolve("raft"), dir.resolve("lost-raft"));
+            Files.move(node.site().dataDir(), dir.resolve("lost-data"));
+            node.start();
+            awaitNoFinding(running, node);
+
+            LocalAgent before = running.primary();
+            running.await("a switchover", () -> !running.primary().equals(before) || matriarch(node, "switchover", "--force").text().contains("Successfully"));
+            awaitNoFinding(running, node);
+        }
+    }
+
+    private static void assertQueriesNeedNoEnvironment(LocalAgent from, LocalAgent member) {
+        assertEquals(new Output(0, "user\npostgres\n"), matriarch(from, "query", "--member", member.name(), "--superuser", "--strict", "--command", "SELECT user"));
+        Output failed = matriarch(from, "query", "--member", member.name(), "--superuser", "--strict", "--command", "SELECT 1 / 0");
+        assertEquals(1, failed.exitCode(), failed::text);
+        assertTrue(failed.text().contains("22012"), failed::text);
+    }
+
+    /** Repeats the examination, because a member that has just started is still catching up. */
+    private static void awaitNoFinding(RunningCluster running, LocalAgent node) {
+        running.awaitWhole();
+        List<Output> outputs = new ArrayList<>();
+        try {
+            running.await("the doctor finds nothing", () -> {
+                Output output = matriarch(node, "doctor", "--format", "json");
+                outputs.add(0, output);
+                return output.exitCode() != UNKNOWN && output.text().contains("\"findings\"") && EnumSet.complementOf(OF_THE_MACHINE).stream()
+                        .noneMatch(check -> output.text().contains('"' + check.id() + '"'));
+            });
+        } catch (AssertionError e) {
+            throw new AssertionError("the last result was " + outputs.get(0), e);
+        }
+    }
+
+    private static Output matriarch(LocalAgent node, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("matriarch.home"), "bin", "matriarch").toString(), "-c",
+                node.site().configFile().toString()));
+        command.addAll(List.of(arguments));
+        try {
+            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            process.getOutputStream().close();
+            String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return new Output(process.onExit().join().exitValue(), text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

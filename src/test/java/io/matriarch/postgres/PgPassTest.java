@@ -1,6 +1,8 @@
 package io.matriarch.postgres;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.Credentials;
 import io.matriarch.config.Secret;
@@ -32,6 +34,14 @@ class PgPassTest {
         Path file = directory.resolve("below/main.pgpass");
         new PgPass(file).write("h", 1, List.of(new Credentials("u", Optional.of(new Secret("p")), Map.of())));
         assertEquals("h:1:*:u:p\n", Files.readString(file));
+    }
+
+    @Test
+    void anUnwritableFileIsReportedWithTheKeyThatMovesIt() throws IOException {
+        Path file = Files.createFile(directory.resolve("no-directory")).resolve("main.pgpass");
+        String message = assertThrows(IOException.class, () -> new PgPass(file).write("h", 1, List.of())).getMessage();
+        assertTrue(message.startsWith("cannot write the password file " + file), message);
+        assertTrue(message.endsWith("set postgresql.pgpass and restart the agent"), message);
     }
 
     @Test

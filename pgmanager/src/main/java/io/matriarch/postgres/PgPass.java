@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.config.Credentials;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,7 +52,6 @@ final class PgPass {
 
     /** Makes every password given valid for that host and port. Beside a data directory to come there may be no directory yet. */
     synchronized void write(String host, int port, List<Credentials> logins) throws IOException {
-        Files.createDirectories(file.toAbsolutePath().getParent());
         String server = host + ":" + port;
         lines.remove(server);
         lines.put(server, content(host, port, logins.stream().map(this::chosen).toList()));
@@ -60,7 +60,13 @@ final class PgPass {
         }
         List<String> latestFirst = new ArrayList<>(lines.values()); // libpq takes the first line that fits
         Collections.reverse(latestFirst);
-        DurableFiles.write(file, String.join("", latestFirst), false);
+        try {
+            Files.createDirectories(file.toAbsolutePath().getParent());
+            DurableFiles.write(file, String.join("", latestFirst), false);
+        } catch (IOException e) {
+            throw new IOException("cannot write the password file " + file + ": " + (e instanceof AccessDeniedException ? "permission denied" : e)
+                    + ". Make its directory writable, or set postgresql.pgpass and restart the agent", e);
+        }
         written = Optional.of(String.join("", latestFirst));
     }
 

@@ -207,6 +207,10 @@ final class UpstreamServer {
         try {
             pgpass.write(upstream.host(), upstream.port(), List.of(authentication().replication(), rewindLogin(),
                     authentication().superuser()));
+        } catch (IOException e) {
+            throw new OperationFailedException(e.getMessage(), e);
+        }
+        try {
             Map<String, String> environment = new HashMap<>(Map.of("PGPASSFILE", pgpass.file().toString()));
             Map<String, Credentials> services = new TreeMap<>(Map.of(REPLICATION, authentication().replication(), REWIND, rewindLogin()));
             if (services.values().stream().anyMatch(ServiceFile::isNeeded)) {
@@ -215,7 +219,7 @@ final class UpstreamServer {
             }
             return environment;
         } catch (IOException e) {
-            throw new OperationFailedException("cannot write " + pgpass.file() + ": " + e, e);
+            throw new OperationFailedException("cannot write " + ServiceFile.beside(pgpass.file()) + ": " + e, e);
         }
     }
 

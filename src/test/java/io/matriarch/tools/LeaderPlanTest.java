@@ -142,6 +142,7 @@ class LeaderPlanTest {
         world.journals.put("b", events("b", "06:00:00.600", "SYNC_STEP", "06:00:00.900", "LEADING", "07:00:04.000", "ACQUIRE", "07:00:04.500", "LEADING"));
         String plan = plan("switchover", "--plan");
         assertTrue(plan.contains("No writes for about 0.6 s."), plan);
+        assertTrue(plan.contains("\nThe estimate comes from the only earlier switchover in the members' event journals.\n"), plan);
     }
 
     private static MemberApi.Reply events(String member, String... timesAndNames) {

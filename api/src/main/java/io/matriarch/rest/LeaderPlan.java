@@ -91,8 +91,11 @@ public final class LeaderPlan {
                 to + " is promoted, and accepts writes; " + from + " starts again as its replica");
         List<String> remarks = new ArrayList<>();
         remarks.add("If " + to + " cannot receive all WAL within 3 s, another replica that has it is promoted, or " + from + " remains the primary.");
-        remarks.add(past.median().isPresent() ? "The estimate is the median of " + past.times().size()
-                + " earlier switchovers in the members' event journals." : "The estimate comes from benchmarks: this cluster has no recorded switchover.");
+        remarks.add(switch (past.times().size()) {
+            case 0 -> "The estimate comes from benchmarks: this cluster has no recorded switchover.";
+            case 1 -> "The estimate comes from the only earlier switchover in the members' event journals.";
+            default -> "The estimate is the median of " + past.times().size() + " earlier switchovers in the members' event journals.";
+        });
         boolean replaysFirst = ground.forecast().awaitsReplayOf(to);
         if (replaysFirst) {
             remarks.add(to + " first replays " + Words.bytes(unreplayed(ground, to)) + " of WAL, while " + from + " keeps taking writes."

@@ -23,7 +23,7 @@ class OutageTest {
     @Test
     void theTimeOfADrainIsNoTimeWithoutWrites() {
         List<JournalEvent> events = List.of(event(0, "a", "LEADING"), event(10_000, "a", "SWITCHOVER_STOPS"), event(12_000, "a", "DRAINED"),
-                event(12_100, "a", "HAND_OVER"), event(12_400, "b", "LEADING"));
+                event(12_100, "a", "HAND_OVER"), event(12_200, "b", "PROMOTE"), event(12_400, "b", "LEADING"));
         assertEquals(Duration.ofMillis(400), Outage.in(events).get(0).length());
         assertTrue(Outage.in(events).get(0).isPlanned());
         assertEquals(List.of(Duration.ofMillis(400)), PastSwitchovers.among(events).times());
@@ -32,8 +32,15 @@ class OutageTest {
     @Test
     void aLaterDrainOfTheFormerPrimaryIsOfAnotherStop() {
         List<JournalEvent> events = List.of(event(0, "a", "LEADING"), event(10_000, "a", "SWITCHOVER_STOPS"), event(10_200, "a", "HAND_OVER"),
-                event(10_500, "b", "LEADING"), event(20_000, "a", "DRAINED"));
+                event(10_300, "b", "PROMOTE"), event(10_500, "b", "LEADING"), event(20_000, "a", "DRAINED"));
         assertEquals(List.of(Duration.ofMillis(400)), PastSwitchovers.among(events).times());
+    }
+
+    @Test
+    void aSwitchoverIsNotTimedIfTheJournalOfTheSuccessorBeginsAfterIt() {
+        List<JournalEvent> events = List.of(event(10_000, "a", "SWITCHOVER_STOPS"), event(10_200, "a", "HAND_OVER"),
+                event(61_000, "b", "LEAVE_RUNNING"), event(66_000, "b", "LEADING"));
+        assertEquals(List.of(), PastSwitchovers.among(events).times());
     }
 
     @Test

@@ -128,9 +128,10 @@ class LeaderPlanTest {
 
     @Test
     void howLongItTookBefore() {
-        world.journals.put("a", events("a", "06:00:00.100", "SWITCHOVER_STOPS", "07:00:00.000", "LEADING", "08:00:00.000", "SWITCHOVER_STOPS",
-                "08:00:02.000", "LEADING", "09:00:00.000", "SWITCHOVER_STOPS"));
-        world.journals.put("b", events("b", "06:00:01.000", "LEADING", "06:59:59.200", "SWITCHOVER_STOPS", "09:00:01.100", "LEADING"));
+        world.journals.put("a", events("a", "06:00:00.100", "SWITCHOVER_STOPS", "06:59:59.900", "PROMOTE", "07:00:00.000", "LEADING",
+                "08:00:00.000", "SWITCHOVER_STOPS", "08:00:02.000", "LEADING", "09:00:00.000", "SWITCHOVER_STOPS"));
+        world.journals.put("b", events("b", "06:00:00.900", "PROMOTE", "06:00:01.000", "LEADING", "06:59:59.200", "SWITCHOVER_STOPS",
+                "09:00:01.000", "PROMOTE", "09:00:01.100", "LEADING"));
         String plan = plan("switchover", "--plan"); // 0.9, 0.8 and 1.1 s; the one at eight was abandoned
         assertTrue(plan.contains("b leads afterwards. No writes for about 0.9 s. No commit is lost.\n"), plan);
         assertTrue(plan.contains("\nThe estimate is the median of 3 earlier switchovers in the members' event journals.\n"), plan);
@@ -139,7 +140,8 @@ class LeaderPlanTest {
     @Test
     void aFailoverRightAfterASwitchoverIsNotTakenForIt() {
         world.journals.put("a", events("a", "06:00:00.000", "SWITCHOVER_STOPS", "07:00:00.000", "SWITCHOVER_STOPS"));
-        world.journals.put("b", events("b", "06:00:00.600", "SYNC_STEP", "06:00:00.900", "LEADING", "07:00:04.000", "ACQUIRE", "07:00:04.500", "LEADING"));
+        world.journals.put("b", events("b", "06:00:00.500", "PROMOTE", "06:00:00.600", "SYNC_STEP", "06:00:00.900", "LEADING",
+                "07:00:04.000", "ACQUIRE", "07:00:04.500", "LEADING"));
         String plan = plan("switchover", "--plan");
         assertTrue(plan.contains("No writes for about 0.6 s."), plan);
         assertTrue(plan.contains("\nThe estimate comes from the only earlier switchover in the members' event journals.\n"), plan);

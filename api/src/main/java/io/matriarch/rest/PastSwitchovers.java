@@ -30,7 +30,8 @@ record PastSwitchovers(List<Duration> times) {
             JournalEvent stop = sorted.get(i);
             if (stop.name().equals(Rule.SWITCHOVER_STOPS.name())) {
                 sorted.subList(i, sorted.size()).stream().filter(event -> ends(stop, event)).findFirst()
-                        .filter(next -> !next.member().equals(stop.member()) && !next.name().equals(Rule.ACQUIRE.name())).map(next -> gap(sorted, stop, next))
+                        .filter(next -> !next.member().equals(stop.member()) && !next.name().equals(Rule.ACQUIRE.name()))
+                        .filter(next -> hasPromotion(sorted, stop, next)).map(next -> gap(sorted, stop, next))
                         .filter(time -> time.compareTo(LONGEST) < 0).ifPresent(times::add);
             }
         }
@@ -44,6 +45,12 @@ record PastSwitchovers(List<Duration> times) {
     private static boolean ends(JournalEvent stop, JournalEvent event) {
         return event.name().equals(Rule.LEADING.name()) || event.name().equals(Rule.ACQUIRE.name())
                 || (event.name().equals(Rule.SYNC_STEP.name()) && !event.member().equals(stop.member()));
+    }
+
+    /** Returns whether the successor's journal reaches back to its promotion. Otherwise {@code next} belongs to a later event, such as a restart. */
+    private static boolean hasPromotion(List<JournalEvent> events, JournalEvent stop, JournalEvent next) {
+        return events.stream().anyMatch(event -> event.member().equals(next.member()) && event.name().equals(Rule.PROMOTE.name())
+                && !event.at().isBefore(stop.at()) && !event.at().isAfter(next.at()));
     }
 
     private static Duration gap(List<JournalEvent> events, JournalEvent stop, JournalEvent next) {

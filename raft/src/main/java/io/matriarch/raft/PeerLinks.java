@@ -48,7 +48,7 @@ final class PeerLinks implements AutoCloseable {
         }
     }
 
-    private PeerLinks(Function<HostPort, PeerLink> maker, Runnable end) {
+    PeerLinks(Function<HostPort, PeerLink> maker, Runnable end) {
         this.maker = maker;
         this.end = end;
     }

@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** Reads through the peers of other processes, one after the other until one answers or the time is over. */
 final class RemoteReads {
 
     private static final Duration ATTEMPT = Duration.ofMillis(700);
+    private static final Duration LONGEST_CALL = Duration.ofSeconds(3);
     private static final Duration PAUSE = Duration.ofMillis(30);
 
     private final PeerLinks links;
@@ -64,40 +66,65 @@ final class RemoteReads {
     }
 
     CompletableFuture<Outcome> range(RangeRequest request, Consistency consistency, Duration timeout) {
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        attempt(request, consistency, System.nanoTime() + timeout.toNanos(), outcome, "no peer answered");
-        return outcome;
+        Read read = new Read(request, consistency, System.nanoTime() + timeout.toNanos());
+        read.attempt(preferred);
+        return read.outcome;
     }
 
-    private void attempt(RangeRequest request, Consistency consistency, long deadline,
-                         CompletableFuture<Outcome> outcome, String last) {
-        List<HostPort> all = peers.get();
-        long left = deadline - System.nanoTime();
-        if (left <= 0 || all.isEmpty()) {
-            outcome.complete(new Outcome.Unknown(last));
-            return;
+    /** One read. A slow peer is still heard after the next one has been asked: on a busy machine every answer is late. */
+    private final class Read {
+
+        private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        private final RangeRequest request;
+        private final Consistency consistency;
+        private final long deadline;
+        private volatile String lastFailure = "no peer answered";
+
+        Read(RangeRequest request, Consistency consistency, long deadline) {
+            this.request = request;
+            this.consistency = consistency;
+            this.deadline = deadline;
         }
-        int choice = Math.floorMod(preferred, all.size());
-        Duration patience = Duration.ofNanos(Math.min(left, ATTEMPT.toNanos()));
-        byte[] message = PeerEndpoint.frame(group, encode(request, consistency, Math.max(1, patience.toMillis() - 20)));
-        HostPort peer = all.get(choice);
-        links.to(peer).call(Rpc.RANGE, message, patience).thenApply(this::decode)
-                .exceptionally(e -> new Outcome.Unknown(peer + ": " + RemoteTarget.why(e)))
-                .thenAccept(answer -> {
-                    if (answer instanceof Outcome.Unknown unknown) {
-                        preferred = choice + 1;
-                        again(() -> attempt(request, consistency, deadline, outcome, unknown.why()), outcome);
-                    } else {
-                        outcome.complete(answer);
-                    }
-                });
-    }
 
-    private void again(Runnable attempt, CompletableFuture<Outcome> outcome) {
-        try {
-            timer.schedule(attempt, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (java.util.concurrent.RejectedExecutionException e) {
-            outcome.complete(new Outcome.Unknown("closed"));
+        void attempt(int turn) {
+            List<HostPort> all = peers.get();
+            long left = deadline - System.nanoTime();
+            if (left <= 0 || all.isEmpty() || outcome.isDone()) {
+                outcome.complete(new Outcome.Unknown(lastFailure));
+                return;
+            }
+            int choice = Math.floorMod(turn, all.size());
+            AtomicBoolean passed = new AtomicBoolean();
+            Runnable next = () -> {
+                if (!outcome.isDone() && passed.compareAndSet(false, true)) {
+                    preferred = choice + 1;
+                    attempt(choice + 1);
+                }
+            };
+            Duration timeout = Duration.ofNanos(Math.min(left, LONGEST_CALL.toNanos()));
+            byte[] message = PeerEndpoint.frame(group, encode(request, consistency, Math.max(1, timeout.toMillis() - 20)));
+            HostPort peer = all.get(choice);
+            links.to(peer).call(Rpc.RANGE, message, timeout).thenApply(RemoteReads.this::decode)
+                    .exceptionally(e -> new Outcome.Unknown(peer + ": " + RemoteTarget.why(e)))
+                    .thenAccept(answer -> {
+                        if (answer instanceof Outcome.Unknown unknown) {
+                            lastFailure = unknown.why();
+                            later(next, PAUSE);
+                        } else if (outcome.complete(answer)) {
+                            preferred = choice;
+                        }
+                    });
+            if (left > ATTEMPT.toNanos()) {
+                later(next, ATTEMPT);
+            }
+        }
+
+        private void later(Runnable task, Duration delay) {
+            try {
+                timer.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (java.util.concurrent.RejectedExecutionException e) {
+                outcome.complete(new Outcome.Unknown("closed"));
+            }
         }
     }
 

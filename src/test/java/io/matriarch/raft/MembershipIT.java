@@ -193,6 +193,25 @@ class MembershipIT {
     }
 
     @Test
+    void aListenerThatIsPromotedWithoutARestartVotes() throws Exception {
+        HostPort address = FreeAddresses.address();
+        try (TestPeers peers = new TestPeers(root, 3).startAll()) {
+            put(peers.get(0), "k", "1");
+            RaftConfig config = TestPeers.config(address, peers.addresses(), root.resolve("l")).with(new PeerPart(true, false));
+            try (RatisPeer listener = RatisPeer.start(config, PeerOptions.standard())) {
+                TestPeers.await("it is there", () -> listener.status().formation() == GroupStatus.Formation.FORMED);
+                TestPeers.await("it is promoted", () -> voters(listener) == 4 || !change(peers.get(0), new GroupChange.Promote(address)).isRefused());
+                TestPeers.await("it runs as a voter", () -> listener.status().voters().stream()
+                        .anyMatch(p -> p.self() && p.role() != GroupStatus.Role.STARTING && p.role() != GroupStatus.Role.STOPPED));
+                int stopped = listener.server().leading() ? 0 : peers.leader();
+                peers.stop(stopped);
+                TestPeers.await("the other three have a quorum", () ->
+                        TestPeers.get(peers.get((stopped + 1) % 3).store(), "k", Consistency.LINEARIZABLE).equals(Optional.of("1")));
+            }
+        }
+    }
+
+    @Test
     void twoOfThreeStopAndTheThirdGoesOn() throws Exception {
         try (TestPeers peers = new TestPeers(root, 3).with(new PeerPart(false, true)).startAll()) {
             put(peers.get(0), "k", "1");

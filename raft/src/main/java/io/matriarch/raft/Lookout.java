@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +24,7 @@ final class Lookout implements AutoCloseable {
     private static final long LOOK_MILLIS = 1_000;
     private static final long REPEAT_NANOS = Duration.ofSeconds(3).toNanos();
     private static final long TRANSFER_MILLIS = 1_000;
+    private static final int STARTING_CHECKS = 2;
 
     private final EmbeddedServer server;
     private final Formation formation;
@@ -36,6 +38,7 @@ final class Lookout implements AutoCloseable {
     private volatile String trouble = "";
     private DiskSpace.Level level = DiskSpace.Level.ENOUGH;
     private boolean haltedForSpace;
+    private int startingChecks;
     private long triedAt = System.nanoTime() - REPEAT_NANOS;
     private Executor executor = Runnable::run;
 
@@ -57,6 +60,7 @@ final class Lookout implements AutoCloseable {
         }
         threads.repeat("supervise the Raft peer", LOOK_MILLIS, () -> {
             endStalledLead();
+            checkPromotion();
             if (!closed && !ended.isDone() && (space.isDue() || haltedForSpace || isOpenable() && standing.isDoubtful())) {
                 lookNow();
             }
@@ -74,6 +78,27 @@ final class Lookout implements AutoCloseable {
     private synchronized void leaveLead(boolean steppedDown) {
         if (!steppedDown && !closed && server.lead().isPresent()) {
             reopen("Ratis does not give up the leadership");
+        }
+    }
+
+    /** A peer that joins as a voter may briefly be in the same state as a promoted listener, so the state must be seen in consecutive checks. */
+    private void checkPromotion() {
+        startingChecks = isVoterThatCannotVote() ? startingChecks + 1 : 0;
+        if (startingChecks == STARTING_CHECKS) {
+            startingChecks = 0;
+            Background.run(LOG, "reopen the promoted listener", CompletableFuture.runAsync(this::reopenAsVoter, executor));
+        }
+    }
+
+    /** Ratis leaves a peer that joined as a listener in its starting state, in which it refuses to vote, even after a promotion. */
+    private boolean isVoterThatCannotVote() {
+        return server.division().filter(division -> division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+                && division.getRaftConf().getAllPeers().stream().anyMatch(voter -> voter.getId().equals(division.getId()))).isPresent();
+    }
+
+    private synchronized void reopenAsVoter() {
+        if (!closed && !ended.isDone() && isVoterThatCannotVote()) {
+            reopen("This listener has been made a voter");
         }
     }
 

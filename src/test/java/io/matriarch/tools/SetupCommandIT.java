@@ -160,6 +160,19 @@ class SetupCommandIT {
         assertEquals(List.of("data/mine", "m.yml"), List.copyOf(modes(directory).keySet()));
     }
 
+    /** The command needs --force only if the kill comes late, after the second CA. */
+    @Test
+    void continuesAfterBeingKilledBetweenTheTwoCas() throws Exception {
+        Path made = directory.resolve("killed");
+        TestCertificates.run("bash", "-c", "set -m; \"$0\" setup --dir \"$1\" --node a=10.0.0.1 &"
+                + " until test -e \"$1/raft-ca.key\" || ! kill -0 $!; do sleep 0.01; done; kill -KILL -- -$!; wait",
+                System.getProperty("matriarch.home") + "/bin/matriarch", made.toString());
+        assertTrue(Files.exists(made.resolve("raft-ca.key")));
+        assertEquals(0, world.run("", "setup", "--force", "--dir", made.toString(), "--node", "a=10.0.0.1"), world::err);
+        ClusterDirectory.certificate(made.resolve("a/raft.crt")).verify(ClusterDirectory.certificate(made.resolve("raft-ca.crt")).getPublicKey());
+        assertEquals(List.of("a"), new ClusterDirectory(made).nodes().stream().map(ClusterNode::name).toList());
+    }
+
     @Test
     void leavesOtherFilesAloneEvenByForce() throws Exception {
         Files.writeString(directory.resolve("mine"), "x");

@@ -78,7 +78,9 @@ final class Adoption {
         procedure.followUp("Change settings and pg_hba lines with matriarch edit-config; the former configuration files are no longer read. PostgreSQL's"
                 + " standard error now goes to " + server.dataDirectory() + "-postgres.log.");
         procedure.followUp("Do not use the former service, pg_ctlcluster or pg_dropcluster: they act on the same data directory.");
-        procedure.followUp(new SetupSteps(files.directory(), plan).console());
+        SetupSteps steps = new SetupSteps(files.directory(), plan);
+        procedure.followUp(steps.backup());
+        procedure.followUp(steps.console());
         return procedure;
     }
 

@@ -23,6 +23,8 @@ final class ClusterCertificates {
     private static final String PEERS = "raft-ca";
     private static final String CLIENTS = "ca";
     private static final String USERS = "users";
+    /** Exists while the CAs are being created. They have not signed anything yet, so another attempt may replace them. */
+    private static final String UNFINISHED = ".unfinished";
 
     private final Path directory;
     private final CertificateAuthority peers;
@@ -37,17 +39,28 @@ final class ClusterCertificates {
     /** @throws TlsException when the directory holds something already */
     static ClusterCertificates create(Path directory) throws TlsException, IOException {
         closed(directory);
-        try (Stream<Path> files = Files.list(directory)) {
-            if (files.findAny().isPresent()) {
-                throw new CtlError(directory + " is not empty, and nothing is overwritten. Choose another directory, or reissue individual certificates with:"
-                        + " matriarch tls issue");
-            }
+        if (!isUnused(directory)) {
+            throw new CtlError(directory + " is not empty, and nothing is overwritten. Choose another directory, or reissue individual certificates with:"
+                    + " matriarch tls issue");
         }
-        return new ClusterCertificates(directory,
+        Path marker = Files.writeString(directory.resolve(UNFINISHED), "");
+        ClusterCertificates created = new ClusterCertificates(directory,
                 CertificateAuthority.create(directory.resolve(PEERS + ".crt"), directory.resolve(PEERS + ".key"),
                         "Matriarch authority of peers", AUTHORITY_DAYS),
                 CertificateAuthority.create(directory.resolve(CLIENTS + ".crt"), directory.resolve(CLIENTS + ".key"),
                         "Matriarch authority of members and clients", AUTHORITY_DAYS));
+        Files.delete(marker);
+        return created;
+    }
+
+    /** Returns whether a directory is absent, empty, or left by an interrupted {@link #create}. */
+    static boolean isUnused(Path directory) throws IOException {
+        if (!Files.exists(directory) || Files.exists(directory.resolve(UNFINISHED))) {
+            return true;
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.findAny().isEmpty();
+        }
     }
 
     static ClusterCertificates open(Path directory) throws TlsException {
@@ -58,7 +71,8 @@ final class ClusterCertificates {
 
     /** Whether a directory has been made by this. */
     static boolean areIn(Path directory) {
-        return Files.exists(directory.resolve(PEERS + ".key")) && Files.exists(directory.resolve(CLIENTS + ".key"));
+        return Files.exists(directory.resolve(PEERS + ".key")) && Files.exists(directory.resolve(CLIENTS + ".key"))
+                && !Files.exists(directory.resolve(UNFINISHED));
     }
 
     /** What a witness needs, in a directory of its own. */

@@ -34,7 +34,8 @@ final class ClusterDirectory {
     ClusterDirectory(Path path) {
         if (!ClusterCertificates.areIn(path)) {
             throw new CtlError(path + " does not contain the CA keys that matriarch setup wrote, or this user cannot read them. Run the command on the"
-                    + " node that has that directory, and name it with --dir");
+                    + " node that has that directory, and name it with --dir. If that node is lost, restore your backup of the directory on another"
+                    + " database node; the CA keys cannot be recreated");
         }
         this.path = path;
     }

@@ -104,13 +104,8 @@ final class SetupFiles {
     }
 
     private boolean isMadeBefore(boolean rewrite) throws IOException {
-        if (!Files.exists(directory)) {
+        if (ClusterCertificates.isUnused(directory)) {
             return false;
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            if (files.findAny().isEmpty()) {
-                return false;
-            }
         }
         if (!ClusterCertificates.areIn(directory)) {
             throw new CtlError(directory + " contains other files, so nothing was written. Name a new directory with --dir");

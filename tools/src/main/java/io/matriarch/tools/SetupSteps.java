@@ -28,7 +28,7 @@ final class SetupSteps {
     /** @param kept whether the passwords are those of before */
     String written(boolean kept) {
         StringBuilder out = new StringBuilder("Written to ").append(directory).append(kept ? ", with the existing passwords and CAs" : "")
-                .append(". Read access to this directory gives full control of the cluster.\n");
+                .append(". Read access to this directory gives full control of the cluster.\n").append(backup()).append('\n');
         out.append(plan.postgres().map(found -> "PostgreSQL: " + found.version() + " in " + found.directory() + ", on every node")
                 .orElse("PostgreSQL: not installed on this machine; each agent uses the installation on its node")).append('\n');
         if (plan.clients().isEmpty()) {
@@ -56,6 +56,10 @@ final class SetupSteps {
         return "\nThen on each node, as root:\n\n  matriarch setup --check\n  systemctl enable --now matriarch\n"
                 + (plan.witnesses().isEmpty() ? "" : "\nand on a witness:\n\n  systemctl enable --now matriarch-witness\n")
                 + "\nhaproxy.cfg is for the machine with HAProxy. Certificates are valid for a year; renew them with matriarch rotate certificates.\n";
+    }
+
+    String backup() {
+        return "Keep a current backup of " + directory + " on another machine. matriarch node and matriarch rotate need it, and it cannot be recreated.";
     }
 
     String console() {

@@ -172,7 +172,9 @@ final class FakeDeployment implements Hosts, ClusterControl {
 
     @Override
     public GroupStatus group() {
-        return new GroupStatus("/service", GroupStatus.Formation.FORMED, List.of(), "", peers.entrySet().stream().map(peer ->
+        Map<String, Part> listed = new TreeMap<>(peers);
+        loaded.keySet().stream().filter(name -> !dead.contains(name)).forEach(name -> listed.putIfAbsent(name, Part.OUTSIDE));
+        return new GroupStatus("/service", GroupStatus.Formation.FORMED, List.of(), "", listed.entrySet().stream().map(peer ->
                 new GroupStatus.PeerStatus("", raft(peer.getKey()), isRunning(peer.getKey()) ? GroupStatus.Role.FOLLOWER : GroupStatus.Role.UNREACHABLE,
                         false, false, 1, 1, 1, OptionalLong.empty(), peer.getValue())).toList());
     }

@@ -130,7 +130,7 @@ final class NodeChanges {
             GroupStatus now = cluster.group();
             // An additional voter raises the quorum, so a failed voter is removed first, as in raft replace.
             replaced.filter(old -> !NodeRules.isRunning(now, old)).ifPresent(this::removePeer);
-            if (now.peers().stream().noneMatch(peer -> peer.address().equals(added.raft()))) {
+            if (!NodeRules.isKnown(now, added)) {
                 accepted(cluster.change(new GroupChange.Expect(added.raft(), added.kind() == Kind.LISTENER), false));
             }
             deployment.hosts().run(added, "systemctl enable --now " + added.unit());
@@ -173,7 +173,7 @@ final class NodeChanges {
 
     private void removePeer(ClusterNode node) {
         NodeRules.requireRemovable(node, cluster.view(), here);
-        if (cluster.group().peers().stream().anyMatch(peer -> peer.address().equals(node.raft()))) {
+        if (NodeRules.isKnown(cluster.group(), node)) {
             accepted(cluster.change(new GroupChange.Remove(node.raft()), false));
         }
     }

@@ -26,6 +26,11 @@ final class NodeRules {
         return peer.part() == Part.VOTER || peer.part() == Part.LISTENER;
     }
 
+    /** Returns whether the group contains or expects the node. The status also lists a running peer that is outside the group. */
+    static boolean isKnown(GroupStatus group, ClusterNode node) {
+        return group.peers().stream().anyMatch(peer -> peer.part() != Part.OUTSIDE && peer.address().equals(node.raft()));
+    }
+
     static boolean isRunning(GroupStatus group, ClusterNode node) {
         return peer(group, node).filter(peer -> !List.of(Role.UNREACHABLE, Role.STOPPED, Role.UNKNOWN).contains(peer.role())).isPresent();
     }

@@ -66,6 +66,10 @@ class AdoptedServerIT {
             checkBaseConfiguration(server, data);
             checkNodeFile(server, data);
 
+            assertTrue(server.dynamicConfiguration(3, List.of(), List.of()).toString().contains("tcp_keepalives_idle=60"));
+            sql("postgres", "ALTER SYSTEM SET tcp_keepalives_count = 7");
+            assertFalse(read().dynamicConfiguration(3, List.of(), List.of()).toString().contains("tcp_keepalives"));
+
             ServerNeeds needs = ServerNeeds.ask(this::sql);
             assertEquals(List.of(space.toString()), List.copyOf(needs.directories()));
             assertTrue(needs.files().stream().anyMatch(file -> file.endsWith("/pgoutput.so")), needs::toString);

@@ -55,6 +55,8 @@ record AdoptedServer(Map<?, ?> facts) {
     /** Limits that only the dynamic configuration can set, with the lowest values that the agent accepts. */
     private static final Map<String, Integer> LIMITS = Map.of("max_connections", 25, "max_prepared_transactions", 0, "max_locks_per_transaction", 32,
             "max_worker_processes", 2);
+    /** With the kernel's defaults, the session of a client whose host has failed keeps its locks for two hours. */
+    private static final Map<String, Integer> KEEPALIVES = Map.of("tcp_keepalives_idle", 60, "tcp_keepalives_interval", 10, "tcp_keepalives_count", 3);
     private static final int DEFAULT_SENDERS = 10;
     /** For a base backup, the drain flag and further nodes. */
     private static final int SPARE_SENDERS = 5;
@@ -106,9 +108,17 @@ record AdoptedServer(Map<?, ?> facts) {
         if (!list("standbys").isEmpty()) {
             notes.add("These replication clients do not follow a failover unless they connect through HAProxy or a router: " + String.join(", ", list("standbys")));
         }
+        if (lacksKeepalives()) {
+            notes.add("The tcp_keepalives settings, which the server does not set, are set so that a failed client host is detected within 90 s.");
+        }
         notes.add(hasOwnCertificate() ? "PostgreSQL keeps its certificate, which must be valid for clients on every node."
                 : "PostgreSQL gets a certificate from the cluster's CA.");
         return notes;
+    }
+
+    private boolean lacksKeepalives() {
+        return KEEPALIVES.keySet().stream()
+                .noneMatch(name -> map("configured").containsKey(name) || map("arguments").containsKey(name) || list("altered").contains(name));
     }
 
     private boolean hasOwnCertificate() {
@@ -140,6 +150,9 @@ record AdoptedServer(Map<?, ?> facts) {
         parameters.put("wal_level", setting("wal_level").equals("logical") ? "logical" : "replica");
         parameters.put("track_commit_timestamp", setting("track_commit_timestamp"));
         parameters.put("wal_keep_size", Math.max(128, number("wal_keep_size")) + "MB");
+        if (lacksKeepalives()) {
+            parameters.putAll(KEEPALIVES);
+        }
         Stream<String> loopback = Stream.of("127.0.0.1/32", "::1/128").map(address -> "host all " + SUPERUSER + " " + address + " scram-sha-256");
         Map<String, Object> postgresql = new TreeMap<>(Map.of("use_pg_rewind", true, "parameters", parameters,
                 "pg_hba", Stream.of(loopback, memberLines.stream(), lines("pg_hba").stream(), clientLines.stream()).flatMap(lines -> lines).toList()));

@@ -24,10 +24,11 @@ leading() { on node1 'matriarch list -f tsv' | awk -F '\t' '$4 == "Leader" && $5
 update_haproxy() { on node1 "scp -q $cluster_files/haproxy.cfg 10.0.0.10:/etc/haproxy/" && on proxy 'systemctl reload-or-restart haproxy'; }
 
 # Kills a command, with its children, when it has begun a step.
-interrupt() { # step, command
-    on node1 "setsid $2 >interrupted 2>&1 & until grep -qs '^\[$1/' interrupted || ! kill -0 \$!; do sleep 0.1; done; sleep ${3:-0.3}; kill -KILL -- -\$!; cat interrupted" \
+interrupt() { # the beginning of the step's text, command
+    on node1 "setsid $2 >interrupted 2>&1 & until grep -qs '^\[.*] $1' interrupted || ! kill -0 \$!; do sleep 0.1; done; sleep 0.2; kill -KILL -- -\$!; cat interrupted" \
         >"$work/said" 2>&1 || true
-    check "killed in step $1: $2" says "[$1/" cat "$work/said"
+    was_killed() { says "] $1" cat "$work/said" && ! grep -E '^(Done|Error)' "$work/said"; }
+    check "killed in step $(sed -n 's/^\[\([0-9/]*\)\].*/\1/p' "$work/said" | tail -n 1): $2" was_killed "$1"
 }
 
 await_writes() { soon sh -c "[ \$(wc -l <'$written') -gt $(($(wc -l <"$written") + 5)) ]"; }
@@ -41,6 +42,21 @@ task() { # what, seconds allowed, command
     await_writes
     gap=$(tail -n "+$line" "$written" | awk -F '|' 'last && $2 - last > gap { gap = $2 - last } { last = $2 } END { printf "%d", gap * 1000 }')
     check "$what: no write for $gap ms" [ "$gap" -lt $((allowed * 1000)) ]
+}
+
+lose_primary() { # when
+    local old
+    old=$(leading)
+    cut_power() { power_off "$old"; await_writes; }
+    task "power cut of the primary, $old, $1" 15 cut_power
+    power_on "$old"
+    check 'all members run again' soon says 'node1 node2 node4 node5' members
+}
+
+examine() {
+    has_no_finding() { on node1 'matriarch doctor' >"$work/diagnosis" && ! grep -q '^HINT' "$work/diagnosis"; }
+    check 'the doctor finds nothing' soon has_no_finding
+    cat "$work/diagnosis"
 }
 
 debian() {
@@ -70,9 +86,9 @@ adopt() {
     local started
     started=$(as_postgres node1 'select pg_postmaster_start_time()')
     check 'the plan changes nothing' on node1 "$adoption --plan >plan && ! test -e $cluster_files"
-    interrupt 3 "$adoption --force"
+    interrupt 'Create the roles' "$adoption --force"
     check 'the server was not touched' says "$started" as_postgres node1 'select pg_postmaster_start_time()'
-    adopt_server() { interrupt 6 "$adoption --force"; types node1 "$adoption"; }
+    adopt_server() { interrupt 'Restart PostgreSQL' "$adoption --force"; types node1 "$adoption"; }
     task 'adoption' 10 adopt_server
     check 'three members run' says 'node1 node2 node3' members
     check 'settings are kept on a replica' says '7MB|EUR|on' as_postgres node2 "select current_setting('work_mem'), current_setting('shop.currency'), current_setting('archive_mode')"
@@ -83,7 +99,8 @@ adopt() {
 
 add() {
     provision node4
-    add_node() { interrupt 4 'matriarch node add node4=10.0.0.14'; types node1 'matriarch node add node4=10.0.0.14'; }
+    local command='matriarch node add node4=10.0.0.14 --listener' # the doctor warns of a fourth voter
+    add_node() { interrupt 'Wait until node4' "$command"; types node1 "$command"; }
     task 'node add' 3 add_node
     check 'four members run' says 'node1 node2 node3 node4' members
     update_haproxy
@@ -92,7 +109,11 @@ add() {
 replace() {
     provision node5
     power_off node3
-    replace_node() { interrupt 5 'matriarch node replace node3 node5=10.0.0.15 --force'; types node1 'matriarch node replace node3 node5=10.0.0.15'; }
+    replace_node() {
+        interrupt 'Copy the files' 'matriarch node replace node3 node5=10.0.0.15 --force'
+        interrupt 'Remove node3' 'matriarch node replace node3 node5=10.0.0.15 --force'
+        types node1 'matriarch node replace node3 node5=10.0.0.15'
+    }
     task 'node replace, with the loss of a possibly synchronous standby' 30 replace_node
     check 'the new member runs' says 'node1 node2 node4 node5' members
     update_haproxy
@@ -101,28 +122,26 @@ replace() {
 passwords() {
     local before
     before=$(on node2 'grep " password:" /etc/matriarch/matriarch.yml')
-    interrupt 2 'matriarch rotate passwords --force' 1
+    interrupt 'Change the roles' 'matriarch rotate passwords --force'
     switch() { on node1 'matriarch switchover --force' >"$work/said"; soon says 'node1 node2 node4 node5' members; }
     task 'a switchover during the rotation' 10 switch
-    interrupt 4 'matriarch rotate passwords --force'
+    interrupt 'Make the agents use' 'matriarch rotate passwords --force'
+    check 'the agents hold two passwords' on node2 'grep -E "(next|previous)_password" /etc/matriarch/matriarch.yml'
+    lose_primary 'during the rotation'
     task 'rotate passwords' 3 types node1 'matriarch rotate passwords'
     check 'no node has an old password' on node1 "! for n in 1 2 4 5; do ssh 10.0.0.1\$n cat /etc/matriarch/matriarch.yml; done | grep -F -e '$before' -e _password"
 }
 
 certificates() {
-    rotate() { interrupt 2 'matriarch rotate certificates'; types node1 'matriarch rotate certificates --days 400'; }
+    rotate() { interrupt 'Install new certificates on node2' 'matriarch rotate certificates'; types node1 'matriarch rotate certificates --days 400'; }
     task 'rotate certificates' 3 rotate
     on node1 "scp -q $cluster_files/ca.crt 10.0.0.10:"
     check 'verify-full works through HAProxy' on proxy "psql 'host=10.0.0.10 port=5000 user=app password=secret dbname=shop sslmode=verify-full sslrootcert=ca.crt' -c ''"
 }
 
 failover() {
-    local old new
-    old=$(leading)
-    lose_primary() { power_off "$old"; await_writes; }
-    task "power cut of the primary, $old" 15 lose_primary
-    power_on "$old"
-    check 'all members run again' soon says 'node1 node2 node4 node5' members
+    local new
+    lose_primary 'after the rotations'
     new=$(leading)
     cut -d '|' -f 1 "$written" | sort >"$work/acknowledged"
     check "none of $(wc -l <"$work/acknowledged") acknowledged rows is lost" \
@@ -130,22 +149,24 @@ failover() {
     check 'the logical slot has the first row' says 'number[bigint]:1' as_postgres "$new" "select data from pg_logical_slot_peek_changes('changes', null, 5)"
     as_postgres "$new" 'select pg_switch_wal()' >/dev/null
     check 'the new primary archives' soon says t as_postgres "$new" 'select archived_count > 0 from pg_stat_archiver'
+    examine
 }
 
 shrink() {
+    on node1 'matriarch raft promote 10.0.0.14:2380' >"$work/said"
+    check 'the listener becomes a voter' soon on node1 'matriarch raft status | grep -F "4, of which 4 answer"'
     if [ "$(leading)" != node1 ]; then on node1 'matriarch failover --candidate node1 --force' >"$work/said"; fi
-    remove_node() { interrupt 2 'matriarch node remove node4 --force'; types node1 'matriarch node remove node4'; }
+    remove_node() { interrupt 'Stop and disable' 'matriarch node remove node4 --force'; types node1 'matriarch node remove node4'; }
     task 'node remove' 10 remove_node
     update_haproxy
     check 'one of the last three is not removed' refuses 'loses its majority' on node1 'matriarch node remove node5 --force'
-    check 'the doctor has no warning' soon on node1 'matriarch doctor'
-    on node1 'matriarch doctor' || true
+    examine
 }
 
 virtual() { # with the recipe of the manual
     local node
     for node in node1 node2 node5; do
-        sed -n '/^ *vrrp_script/,/^ *```/{/```/d;p}' "$here/docs/clients.md" | sed "s/eth0/host0/; s/10\.0\.0\.11/${address[$node]}/" \
+        sed -n '/^ *vrrp_script/,/^ *```/{/```/d;p}' "$here/docs/virtual-ip.md" | sed "s/eth0/host0/; s/10\.0\.0\.11/${address[$node]}/" \
             | on $node '{ command -v keepalived || apt-get -qq -y install keepalived; } >/dev/null 2>&1 </dev/null; cat >/etc/keepalived/keepalived.conf; systemctl restart keepalived'
     done
     at_address() { on proxy "psql -qAtX 'host=10.0.0.99 user=app password=secret dbname=shop sslmode=verify-full sslrootcert=ca.crt connect_timeout=2

@@ -11,7 +11,7 @@ bare_system() { # made by mmdebstrap; it has the packages that apt will want, an
         --include=systemd-sysv,dbus,procps,iproute2,openssh-client,openssh-server,curl \
         --customize-hook="copy-in $package /root" \
         --customize-hook='env -u APT_CONFIG DEBIAN_FRONTEND=noninteractive chroot "$1" \
-            sh -c "apt-get -qq -y -o APT::Install-Recommends=true --download-only install /root/*.deb haproxy postgresql-client sudo >/dev/null"' \
+            sh -c "apt-get -qq -y -o APT::Install-Recommends=true --download-only install /root/*.deb haproxy postgresql-client sudo keepalived >/dev/null"' \
         --customize-hook='rm "$1"/root/*.deb; ssh-keygen -q -t ed25519 -N "" -f "$1/root/.ssh/id_ed25519"' \
         --customize-hook='cp "$1/root/.ssh/id_ed25519.pub" "$1/root/.ssh/authorized_keys"' \
         --customize-hook='echo "StrictHostKeyChecking accept-new" >"$1/root/.ssh/config"; chroot "$1" systemctl --quiet enable systemd-networkd' \

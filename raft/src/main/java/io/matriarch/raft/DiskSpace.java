@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 /**
  * The space left for the log, and a reserve file that keeps some of it.
  *
- * <p>Ratis replaces its term and vote by an empty file when it writes them on a full disk. So the peer stops before that,
+ * <p>A peer cannot store its log, term or vote on a full disk. So it stops before the disk is full,
  * and the reserve gives it room to stop in: it is released when less than {@link #LEAST} is left, and taken again when
  * there is room for both. Threads: any.
  */

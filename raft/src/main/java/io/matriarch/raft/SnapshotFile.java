@@ -6,13 +6,14 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.util.MD5FileUtil;
 
 /** A snapshot on disk: a header, what was applied last, the store. It appears under its name only when it is complete. */
 record SnapshotFile(RecentCalls calls, LastBatches batches, Store store) {
@@ -23,8 +24,7 @@ record SnapshotFile(RecentCalls calls, LastBatches batches, Store store) {
     private static final int FORMER_VERSION = 1;
 
     void write(Path target) throws IOException {
-        Path unfinished = target.resolveSibling(target.getFileName() + ".tmp");
-        try (FileOutputStream file = new FileOutputStream(unfinished.toFile())) {
+        DurableFile.replace(target, file -> {
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(file, 1 << 16));
             out.writeInt(MAGIC);
             out.writeInt(VERSION);
@@ -32,10 +32,15 @@ record SnapshotFile(RecentCalls calls, LastBatches batches, Store store) {
             batches.write(out);
             SnapshotCodec.write(store, out);
             out.flush();
-            file.getFD().sync();
-        }
-        Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        syncDirectory(target.getParent());
+        });
+    }
+
+    /** Stores the checksum in Ratis's format. Ratis's own writer can leave an empty file, after which Ratis finds no snapshot at all. */
+    static MD5Hash writeChecksum(Path snapshot) throws IOException {
+        MD5Hash digest = MD5FileUtil.computeMd5ForFile(snapshot.toFile());
+        byte[] line = (digest + " *" + snapshot.getFileName() + "\n").getBytes(StandardCharsets.UTF_8);
+        DurableFile.replace(MD5FileUtil.getDigestFileForFile(snapshot.toFile()).toPath(), out -> out.write(line));
+        return digest;
     }
 
     static SnapshotFile read(Path source) throws IOException {

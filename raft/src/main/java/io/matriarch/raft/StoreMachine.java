@@ -57,6 +57,9 @@ final class StoreMachine extends BaseStateMachine {
     private final Signals signals;
     private RecentCalls calls = new RecentCalls();
     private LastBatches batches = new LastBatches();
+    private volatile Path logDirectory;
+    /** The last configuration entry applied since the group was opened, or null. */
+    private volatile LogEntryProto configuration;
 
     /** What the machine tells the peer it belongs to; called by threads of Ratis, must return at once. */
     interface Signals {
@@ -87,6 +90,8 @@ final class StoreMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
+        VoteFile.install(storage, server.getDivision(group));
+        logDirectory = storage.getStorageDir().getCurrentDir().toPath();
         files.init(storage);
         getLifeCycle().startAndTransition(() -> load(leases::restart), IOException.class);
     }
@@ -140,11 +145,15 @@ final class StoreMachine extends BaseStateMachine {
         if (last.getIndex() < 0) {
             return RaftLog.INVALID_LOG_INDEX;
         }
+        if (configuration != null) {
+            // The snapshot lets Ratis discard the log entry, which may be the only copy.
+            StoredLog.ensureConfiguration(logDirectory, configuration);
+        }
         Path path = files.getSnapshotFile(last.getTerm(), last.getIndex()).toPath();
         // only the thread that runs this applies entries, so the store stands still without a lock
         Store store = state.read(s -> s);
         new SnapshotFile(calls, batches, store).write(path);
-        MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(path.toFile());
+        MD5Hash digest = SnapshotFile.writeChecksum(path);
         files.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(path, digest), last));
         signals.snapshotTaken();
         return last.getIndex();
@@ -242,6 +251,7 @@ final class StoreMachine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto entry) {
+        configuration = LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(entry).build();
         signals.membersChanged(entry);
     }
 

@@ -1,11 +1,10 @@
 package io.matriarch.raft;
 
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +20,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
@@ -82,14 +82,24 @@ record StoredLog(Path directory, long last, Roster roster) {
     void giveTo(RaftPeer only) throws IOException {
         LogEntryProto word = LogEntryProto.newBuilder().setIndex(last + 1).setConfigurationEntry(
                 RaftConfigurationProto.newBuilder().addPeers(only.getRaftPeerProto())).build();
-        Path target = directory.resolve("current").resolve(CONFIGURATION);
-        Path unfinished = target.resolveSibling(CONFIGURATION + ".unfinished");
-        try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
-            word.writeTo(out);
-            out.getFD().sync();
+        DurableFile.replace(directory.resolve("current").resolve(CONFIGURATION), word::writeTo);
+    }
+
+    /** Stores a configuration entry unless the file has it or a later one. If Ratis fails to write the file, it leaves it empty and continues. */
+    static void ensureConfiguration(Path current, LogEntryProto entry) throws IOException {
+        Path file = current.resolve(CONFIGURATION);
+        if (!hasConfiguration(file, entry.getIndex())) {
+            DurableFile.replace(file, entry::writeTo);
         }
-        Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        SnapshotFile.syncDirectory(target.getParent());
+    }
+
+    private static boolean hasConfiguration(Path file, long index) throws IOException {
+        try {
+            LogEntryProto stored = LogEntryProto.parseFrom(Files.readAllBytes(file));
+            return stored.hasConfigurationEntry() && stored.getIndex() >= index;
+        } catch (NoSuchFileException | InvalidProtocolBufferException e) {
+            return false;
+        }
     }
 
     private static final class Reader {

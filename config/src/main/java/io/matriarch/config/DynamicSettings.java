@@ -56,6 +56,7 @@ final class DynamicSettings {
         slots.ignored();
         slots.standbyCluster();
         postgresql(section.child("postgresql"));
+        BackupSettings.read(section);
         return Duration.ofSeconds(ttl);
     }
 

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param configBaseName  what the server's main configuration file is called before {@code .conf}; empty for the usual name
  * @param access          how servers are reached
  * @param variants        settings that count in one role alone
+ * @param backup          the section {@code backup}, which stands next to this one
  */
 public record PostgresqlConfig(String listenAddresses, int listenPort, HostPort connectAddress,
                                Optional<HostPort> proxyAddress, Path dataDir, Path configDir, Optional<Path> pgpass,
@@ -30,13 +31,24 @@ public record PostgresqlConfig(String listenAddresses, int listenPort, HostPort 
                                boolean removeDataDirectoryOnRewindFailure,
                                boolean removeDataDirectoryOnDivergedTimelines, ServerHooks hooks,
                                ReplicaMethods replicaMethods, Optional<Path> customConf,
-                               Optional<String> configBaseName, ServerAccess access, RoleVariants variants) {
+                               Optional<String> configBaseName, ServerAccess access, RoleVariants variants, BackupAccess backup) {
 
     public PostgresqlConfig {
         parameters = Map.copyOf(parameters);
         pgHba = List.copyOf(pgHba);
         pgIdent = List.copyOf(pgIdent);
         recoveryConf = Map.copyOf(recoveryConf);
+    }
+
+    /** Without a section {@code backup}. */
+    public PostgresqlConfig(String listenAddresses, int listenPort, HostPort connectAddress, Optional<HostPort> proxyAddress, Path dataDir, Path configDir,
+                            Optional<Path> pgpass, Authentication authentication, Map<String, String> parameters, List<String> pgHba, List<String> pgIdent,
+                            Map<String, String> recoveryConf, ToolSettings tools, boolean removeDataDirectoryOnRewindFailure,
+                            boolean removeDataDirectoryOnDivergedTimelines, ServerHooks hooks, ReplicaMethods replicaMethods, Optional<Path> customConf,
+                            Optional<String> configBaseName, ServerAccess access, RoleVariants variants) {
+        this(listenAddresses, listenPort, connectAddress, proxyAddress, dataDir, configDir, pgpass, authentication, parameters, pgHba, pgIdent,
+            recoveryConf, tools, removeDataDirectoryOnRewindFailure, removeDataDirectoryOnDivergedTimelines, hooks, replicaMethods, customConf,
+            configBaseName, access, variants, BackupAccess.NONE);
     }
 
     /** With the usual configuration directory and none of the rarer settings. */
@@ -50,7 +62,7 @@ public record PostgresqlConfig(String listenAddresses, int listenPort, HostPort 
     public PostgresqlConfig with(ServerHooks otherHooks, ReplicaMethods otherMethods) {
         return new PostgresqlConfig(listenAddresses, listenPort, connectAddress, proxyAddress, dataDir, configDir, pgpass,
             authentication, parameters, pgHba, pgIdent, recoveryConf, tools, removeDataDirectoryOnRewindFailure,
-            removeDataDirectoryOnDivergedTimelines, otherHooks, otherMethods, customConf, configBaseName, access, variants);
+            removeDataDirectoryOnDivergedTimelines, otherHooks, otherMethods, customConf, configBaseName, access, variants, backup);
     }
 
     /** Short, because settings of the server may hold passwords. */

@@ -11,7 +11,7 @@ final class Redaction {
 
     static final String MASK = "***";
 
-    private static final List<String> SECRET_WORDS = List.of("password", "passwd", "secret", "token", "passphrase");
+    private static final List<String> SECRET_WORDS = List.of("password", "passwd", "secret", "token", "passphrase", "cipher-pass", "s3-key", "azure-key");
     /** {@code password=x} in a connection string, also quoted, and {@code --password x} in a command. */
     private static final Pattern IN_TEXT = Pattern.compile("(?i)((?:password|passwd|secret|token|passphrase)\\s*[=:]\\s*"
         + "|--[a-z-]*(?:password|passwd|secret|token|passphrase)\\s+)('(?:[^'\\\\]++|\\\\.)*+'|\"[^\"]*\"|[^\\s'\"&]+)");

@@ -23,7 +23,8 @@ public final class Decider {
 
     private static Decision judge(Observation seen) {
         Facts facts = Recollection.of(seen);
-        Decision decision = Callbacks.attend(facts, GuardDuty.attend(facts, CutRules.forget(facts, CandidateReplay.attend(facts, decide(facts)))));
+        Decision decision = Callbacks.attend(facts, GuardDuty.attend(facts, CutRules.forget(facts, CandidateReplay.attend(facts,
+                RestoreDuties.attend(facts, decide(facts))))));
         HaMemory left = SyncRelease.after(facts, decision);
         // the answers to a question are for the next decision alone: later they may be too old, unless some are still awaited
         decision = new Decision(decision.rule(), decision.reason(), decision.effects(), left,
@@ -47,6 +48,7 @@ public final class Decider {
                 .or(() -> CutRules.decide(f))
                 .or(() -> Shutdown.decide(f))
                 .or(() -> Founding.afterBootstrap(f))
+                .or(() -> RestoreRules.decide(f))
                 .or(() -> RunningTask.decide(f))
                 .or(() -> WrongCluster.decide(f))
                 .or(() -> Founding.withoutData(f))

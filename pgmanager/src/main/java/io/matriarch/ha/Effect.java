@@ -5,6 +5,7 @@ import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineHistory;
@@ -26,7 +27,8 @@ public sealed interface Effect {
                 || this instanceof ApplySettings || this instanceof Nudge || this instanceof ResumeReplay || this instanceof Begin
                 || this instanceof AdoptLeaderLock || this instanceof SetStandbyNames || this instanceof UnblockReplay
                 || this instanceof ReleaseStandbyNames || this instanceof ArmGuard || this instanceof DisarmGuard
-                || this instanceof DropScheduledRestart || this instanceof RunCallback || this instanceof Exit);
+                || this instanceof DropScheduledRestart || this instanceof RunCallback || this instanceof Exit
+                || this instanceof PrepareCopy || this instanceof DiscardCopy || this instanceof DiscardKept);
     }
 
     /** Whether something rests on it that comes after it. A lasting trouble with one of the others must not keep the rest from being done. */
@@ -152,6 +154,31 @@ public sealed interface Effect {
     }
 
     record ClearFailover(Revision expected) implements Effect {
+    }
+
+    /** Writes the operation key if it still has the revision {@code expected}, and the lock, if this member has one, is held. */
+    @Internal
+    record WriteOperation(RestoreOperation operation, Revision expected) implements Effect {
+    }
+
+    /** Makes the promoted copy the cluster's data in the store, takes the leader lock and starts renewing it. */
+    @Internal
+    record CommitRestore(RestoreOperation operation, Revision expected, RestoreFiles.Promoted data, Optional<SyncState> sync) implements Effect {
+    }
+
+    /** Has the copy of a restore made in the background. */
+    @Internal
+    record PrepareCopy(String id, RestoreOperation.Order order) implements Effect {
+    }
+
+    /** Has the copy of a restore removed in the background. */
+    @Internal
+    record DiscardCopy() implements Effect {
+    }
+
+    /** Has the data from before all restores removed in the background. */
+    @Internal
+    record DiscardKept() implements Effect {
     }
 
     /** Kills every process of the data directory that may write, now: stop, kill, scan until none is left. */

@@ -57,6 +57,9 @@ final class LeaderRace {
         if (restart.isPresent()) {
             return restart.get();
         }
+        if (RestoreRules.isBelowFloor(f, f.postgres().timeline())) {
+            return f.decide(Rule.RESTORE_SUPERSEDED, "waiting for a leader: the local data is from before the last restore", Facts.CALM);
+        }
         if (f.settings().nofailover()) {
             return f.decide(Rule.RACE_NOT_ALLOWED,
                     "following a different leader because I am not allowed to promote", Facts.SOON);
@@ -220,6 +223,7 @@ final class LeaderRace {
                 return true;
             }
             Optional<String> limit = Candidates.limitation(f.member(candidate).isPresent() ? answers.get(candidate) : null)
+                    .or(() -> Optional.of("from before the last restore").filter(why -> RestoreRules.isBelowFloor(f, answers.get(candidate).timeline())))
                     .or(() -> Election.canWin(f, candidate, answers) ? Optional.empty() : Optional.of("not synchronous"));
             if (limit.isEmpty()) {
                 notes.add(Note.info(action + ": to " + candidate + ", i am " + f.me()));

@@ -17,11 +17,17 @@ import java.util.Optional;
  */
 public record Observation(Tick now, Instant wall, Optional<ClusterView> cluster, LockHold lock,
                           PostgresStatus postgres, Map<MemberName, PeerReport> peers, Optional<LongTaskStatus> task,
-                          OperatorIntent intent, HaSettings settings, HaMemory memory, Map<MemberName, CutVote> cuts) {
+                          OperatorIntent intent, HaSettings settings, HaMemory memory, Map<MemberName, CutVote> cuts, RestoreFiles restore) {
 
     public Observation {
         peers = Map.copyOf(peers);
         cuts = Map.copyOf(cuts);
+    }
+
+    /** An observation of a member on which no restore has left anything. */
+    public Observation(Tick now, Instant wall, Optional<ClusterView> cluster, LockHold lock, PostgresStatus postgres, Map<MemberName, PeerReport> peers,
+                       Optional<LongTaskStatus> task, OperatorIntent intent, HaSettings settings, HaMemory memory, Map<MemberName, CutVote> cuts) {
+        this(now, wall, cluster, lock, postgres, peers, task, intent, settings, memory, cuts, RestoreFiles.NONE);
     }
 
     /** An observation while no cut was performed or collected. */

@@ -228,6 +228,34 @@ public sealed interface Operation {
         }
     }
 
+    /**
+     * A step of the restore with this id. Each can be repeated after a crash, and leaves no server running in the data directory.
+     *
+     * @param highest for a promotion, the timeline above which the new one has to lie
+     */
+    @Internal
+    record RestoreStep(Kind kind, String id, Timeline highest) implements Operation {
+
+        /** The steps. */
+        public enum Kind {
+            /** Makes the data directory the copy, which is then to be prepared. */
+            GIVE_UP,
+            /** Promotes the ready copy in private, and shuts it down. */
+            PROMOTE,
+            /** Keeps the data directory, if there is one, and moves the promoted copy into its place. */
+            INSTALL,
+            /** Moves the data directory aside, as kept data. */
+            KEEP,
+            /** Moves kept data back into the empty data directory. */
+            RETURN
+        }
+
+        @Override
+        public String label() {
+            return "restore";
+        }
+    }
+
     /** PostgreSQL's own ways to stop. */
     enum StopMode { SMART, FAST, IMMEDIATE }
 }

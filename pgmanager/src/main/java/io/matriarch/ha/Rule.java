@@ -189,6 +189,21 @@ public enum Rule {
     /** The time of a scheduled restart has come, and its conditions are met. */
     SCHEDULED_RESTART,
 
+    // Restore
+    /** The member stops its replica, whose data becomes the copy. */
+    RESTORE_OVER_OWN_DATA,
+    /** The restore is confirmed: the primary stops, and then releases the lock. */
+    RESTORE_STOPS, RESTORE_RELEASES,
+    /** The copy is promoted in private, committed in the store, and moved into the data directory. */
+    RESTORE_PROMOTES, RESTORE_COMMITS, RESTORE_INSTALLS,
+    /** The copy could not be promoted: the cluster continues with its data. */
+    RESTORE_ABORTS,
+    /** The former primary sets its data aside for an undo, and takes it back at the finish if it had no space for a clone. */
+    RESTORE_KEEPS, RESTORE_RETURNS,
+    /** The local data is from before the last restore, and may not lead. */
+    RESTORE_SUPERSEDED,
+    RESTORE_WAITS,
+
     // Pause
     PAUSED_PRIMARY, PAUSED_RELEASES, PAUSED_STOPPED, PAUSED_WAITS, PAUSED_EMPTY,
 

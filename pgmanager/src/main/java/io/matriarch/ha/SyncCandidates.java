@@ -33,7 +33,7 @@ final class SyncCandidates {
     private static List<MemberName> inState(Facts f, PostgresState state) {
         Map<MemberName, Replica> connected = connected(f);
         Map<MemberName, Member> fit = new LinkedHashMap<>();
-        connected.keySet().forEach(name -> f.member(name).filter(member -> isFit(member, state))
+        connected.keySet().forEach(name -> f.member(name).filter(member -> isFit(member, state) && !RestoreRules.withdraws(f, name))
                 .ifPresent(member -> fit.put(name, member)));
         fit.values().removeIf(member -> Optional.ofNullable(member.record().tags().get("replicatefrom"))
                 .map(String::valueOf).filter(from -> fit.keySet().stream().anyMatch(n -> n.value().equals(from))).isPresent());

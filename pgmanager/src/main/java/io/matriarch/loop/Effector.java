@@ -1,5 +1,6 @@
 package io.matriarch.loop;
 
+import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
@@ -15,11 +16,13 @@ import io.matriarch.ha.Operation;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.postgres.Postgres;
+import io.matriarch.postgres.RestoreSite;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -92,13 +95,15 @@ final class Effector {
             return Optional.empty();
         }
         return onLock(effect, seen).or(() -> onPostgres(effect, seen)).or(() -> onSync(effect, seen))
-                .or(() -> onKeys(effect, seen))
+                .or(() -> onKeys(effect, seen)).or(() -> onRestore(effect, seen))
                 .orElseThrow(() -> new IllegalStateException("no component performs " + effect)).failure();
     }
 
     private Optional<Outcome> onLock(Effect effect, Observation seen) {
         if (effect instanceof Effect.AcquireLeaderLock e) {
-            return Optional.of(acquire(e, seen));
+            return Optional.of(acquire(seen, (lease, duration) -> e.sync().isPresent()
+                    ? ports.dcs().acquireLock(seen.settings().me(), lease, duration, e.sync().get(), WRITE)
+                    : ports.dcs().acquireLock(seen.settings().me(), lease, duration, WRITE)));
         }
         if (effect instanceof Effect.AdoptLeaderLock e) {
             keeper.adopt(e.lock(), ports.ticker().now(), seen.settings().leaderLease()); // LockLease makes it longer
@@ -124,7 +129,7 @@ final class Effector {
         return Optional.empty();
     }
 
-    private Outcome acquire(Effect.AcquireLeaderLock e, Observation seen) {
+    private Outcome acquire(Observation seen, BiFunction<LeaseId, Duration, WriteResult> write) {
         LeaseId lease = ports.leases().get();
         Duration duration = keeper.fit().fitted(seen.settings()).lease();
         if (!keeper.promise().mayTry(duration)) {
@@ -132,9 +137,7 @@ final class Effector {
         }
         LeaderLockKeeper.Moment sent = keeper.moment();
         MemberName me = seen.settings().me();
-        WriteResult result = e.sync().isPresent()
-                ? ports.dcs().acquireLock(me, lease, duration, e.sync().get(), WRITE)
-                : ports.dcs().acquireLock(me, lease, duration, WRITE);
+        WriteResult result = write.apply(lease, duration);
         if (result instanceof WriteResult.Applied applied) {
             keeper.acquired(new LeaderLock(me, lease, applied.revision()), sent, duration);
         }
@@ -340,6 +343,33 @@ final class Effector {
             return Optional.of(history(e, seen, timeout));
         }
         return Optional.empty();
+    }
+
+    private Optional<Outcome> onRestore(Effect effect, Observation seen) {
+        if (effect instanceof Effect.WriteOperation e) {
+            return Optional.of(changed(ports.dcs().writeOperation(e.operation(), e.expected(), seen.lock().lock(), deadline.of(WRITE, seen.mayWrite()))));
+        }
+        if (effect instanceof Effect.CommitRestore e) {
+            TimelineHistory history = Histories.merge(e.data().history(), TimelineHistory.ABSENT, seen.settings().me(), seen.wall(),
+                    seen.settings().options().limits().timelines());
+            Dcs.RestoreCommit commit = new Dcs.RestoreCommit(e.operation(), e.expected(), new ClusterStatus(e.data().checkpoint(), Map.of(), List.of()),
+                    history, e.sync());
+            return Optional.of(acquire(seen, (lease, duration) -> ports.dcs().commitRestore(commit, lease, duration, WRITE)));
+        }
+        Optional<RestoreSite> site = ports.postgres().restoreSite();
+        if (effect instanceof Effect.PrepareCopy e) {
+            if (!config(seen).isEmpty()) {
+                ports.postgres().applySettings(config(seen)); // a member without a server has not been given the repository yet
+            }
+            site.ifPresent(found -> found.prepare(e.id(), e.order()));
+        } else if (effect instanceof Effect.DiscardCopy) {
+            site.ifPresent(RestoreSite::discardCopy);
+        } else if (effect instanceof Effect.DiscardKept) {
+            site.ifPresent(RestoreSite::discardKept);
+        } else {
+            return Optional.empty();
+        }
+        return Optional.of(Outcome.of(site.isPresent(), "PostgreSQL cannot be used on this node"));
     }
 
     /** A claim that may or may not have landed is left to die with its session, so that it cannot block everyone. */

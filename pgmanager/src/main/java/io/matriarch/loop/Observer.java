@@ -2,7 +2,9 @@ package io.matriarch.loop;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
+import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.cluster.Revision;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.HaMemory;
 import io.matriarch.ha.HaSettings;
@@ -11,10 +13,10 @@ import io.matriarch.ha.Observation;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.RestoreFiles;
 import io.matriarch.ha.StallClock;
 import io.matriarch.ha.Tick;
-import io.matriarch.cluster.MemberName;
-import io.matriarch.cluster.Revision;
+import io.matriarch.postgres.RestoreSite;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +64,7 @@ final class Observer {
         HaSettings settings = ports.settings().settings(config);
         OperatorIntent wanted = settings.failsafe() ? intent.withPromise(keeper.promise().given(settings.ttl())) : intent;
         return new Observation(now, ports.wall().instant(), view, hold, stalls.complete(postgres, now, config, settings), peers, ports.postgres().task(),
-                wanted, settings, memory, cuts);
+                wanted, settings, memory, cuts, ports.postgres().restoreSite().map(RestoreSite::files).orElse(RestoreFiles.NONE));
     }
 
     /** In a pause whoever ends the server means it: nobody waits for its return. */

@@ -35,6 +35,7 @@
  * <li>Configuration files: {@link ConfigurationFiles}, {@link SettingsFile}, {@link Parameters}, {@link KnownParameters},
  * {@link ServerSettings}, {@link ValueText}, {@link ConfigCache}
  * <li>Files: {@link DataDirectory}, {@link DurableFiles}
+ * <li>Managed backups and restore: {@link RestoreSite}
  * </ul>
  */
 package io.matriarch.postgres;

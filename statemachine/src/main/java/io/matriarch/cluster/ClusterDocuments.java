@@ -122,7 +122,8 @@ public final class ClusterDocuments {
                 status.map(kv -> readStatus(kv.value()).orElse(known)).orElse(ClusterStatus.EMPTY),
                 find(byKey, keys.sync()).map(ClusterDocuments::readSync),
                 find(byKey, keys.failsafe()).map(kv -> readFailsafe(kv.value())).orElse(Map.of()),
-                find(byKey, keys.hold()).flatMap(ClusterDocuments::readHold));
+                find(byKey, keys.hold()).flatMap(ClusterDocuments::readHold),
+                Versioned.read(find(byKey, keys.backup()), BackupState.class), Versioned.read(find(byKey, keys.operation()), RestoreOperation.class));
     }
 
     private static Optional<StoredKey> find(Map<String, StoredKey> byKey, String key) {

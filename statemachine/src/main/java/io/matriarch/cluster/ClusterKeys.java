@@ -65,6 +65,16 @@ public record ClusterKeys(String base) {
         return prefix() + "hold";
     }
 
+    /** The state of the managed backups. Patroni has no such key, and ignores it. */
+    public String backup() {
+        return prefix() + "backup";
+    }
+
+    /** The restore that is under way, or the last one. Patroni has no such key, and ignores it. */
+    public String operation() {
+        return prefix() + "operation";
+    }
+
     /** What the journals of all members start with. Patroni has no such keys, and ignores them. */
     public String events() {
         return prefix() + EVENTS;

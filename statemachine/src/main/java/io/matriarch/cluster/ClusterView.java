@@ -15,7 +15,15 @@ import java.util.SortedMap;
 public record ClusterView(Revision revision, Optional<String> initialize, Optional<LeaderLock> leader,
                           SortedMap<MemberName, Member> members, DynamicConfig config,
                           Optional<FailoverRequest> failover, TimelineHistory history, ClusterStatus status,
-                          Optional<SyncState> sync, Map<String, String> failsafe, Optional<Hold> hold) {
+                          Optional<SyncState> sync, Map<String, String> failsafe, Optional<Hold> hold,
+                          Versioned<BackupState> backup, Versioned<RestoreOperation> operation) {
+
+    /** A view without backups. */
+    public ClusterView(Revision revision, Optional<String> initialize, Optional<LeaderLock> leader, SortedMap<MemberName, Member> members,
+                       DynamicConfig config, Optional<FailoverRequest> failover, TimelineHistory history, ClusterStatus status,
+                       Optional<SyncState> sync, Map<String, String> failsafe, Optional<Hold> hold) {
+        this(revision, initialize, leader, members, config, failover, history, status, sync, failsafe, hold, Versioned.absent(), Versioned.absent());
+    }
 
     /** A view without a hold. */
     public ClusterView(Revision revision, Optional<String> initialize, Optional<LeaderLock> leader, SortedMap<MemberName, Member> members,

@@ -8,7 +8,9 @@ import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.Versioned;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command.DeleteRange;
 import io.matriarch.store.Command.LeaseGrant;
@@ -134,6 +136,21 @@ final class ClusterWrites {
                 .orElse(List.of()), List.of(put(key, value)), List.of());
     }
 
+    Txn record(String key, Record value, Revision expected, Optional<LeaderLock> mine) {
+        String text = Versioned.text(value);
+        return mine.map(lock -> asHolder(lock, key, text, expected)).orElseGet(() -> replace(key, text, Optional.of(expected)));
+    }
+
+    Txn commitRestore(Dcs.RestoreCommit commit, LeaseId lease, Duration duration) {
+        RestoreOperation operation = commit.operation();
+        return new Txn(List.of(Compare.absent(leader()), Compare.modified(Bytes.of(keys.operation()), commit.expected().value())),
+                List.of(grant(lease, duration), put(leader(), operation.order().member().value(), lease), put(keys.operation(), Versioned.text(operation)),
+                        put(keys.initialize(), operation.floor().orElseThrow().systemIdentifier()), put(keys.status(), ClusterDocuments.status(commit.status())),
+                        put(keys.history(), ClusterDocuments.history(commit.history())), clearFailoverIfAsked(),
+                        commit.sync().map(sync -> put(keys.sync(), ClusterDocuments.sync(sync))).orElseGet(() -> delete(Bytes.of(keys.sync())))),
+                List.of(read(leader())));
+    }
+
     /** Everything below the prefix of the cluster goes. */
     Txn removeAll() {
         Bytes prefix = Bytes.of(keys.prefix());
@@ -144,7 +161,8 @@ final class ClusterWrites {
     Txn forget(String former, Optional<String> present) {
         Compare same = new Compare(Bytes.of(keys.initialize()), Bytes.EMPTY, Compare.Target.VALUE, Compare.Result.EQUAL, 0, Bytes.of(former));
         List<Op> ops = new ArrayList<>();
-        for (String key : List.of(keys.config(), keys.failover(), keys.history(), keys.status(), keys.optimeLeader(), keys.sync(), keys.failsafe())) {
+        for (String key : List.of(keys.config(), keys.failover(), keys.history(), keys.status(), keys.optimeLeader(), keys.sync(), keys.failsafe(),
+                keys.backup(), keys.operation())) {
             ops.add(delete(Bytes.of(key)));
         }
         ops.add(present.map(identifier -> put(keys.initialize(), identifier)).orElseGet(() -> delete(Bytes.of(keys.initialize()))));

@@ -1,14 +1,17 @@
 package io.matriarch.dcs;
 
+import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -151,6 +154,35 @@ public interface Dcs extends LeaseRenewals, AutoCloseable {
     /** Ends a hold before its lease does. */
     default WriteResult deleteHold(LeaderLock mine, Duration timeout) {
         return new WriteResult.Rejected("this store keeps no hold");
+    }
+
+    /** Replaces the backup key if it still has the revision {@code expected}, and the lock, if one is given, is still held. */
+    default WriteResult writeBackup(BackupState state, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
+        return new WriteResult.Rejected("this store keeps no backups");
+    }
+
+    /** Replaces the operation key on the same conditions as {@link #writeBackup}. */
+    default WriteResult writeOperation(RestoreOperation operation, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
+        return new WriteResult.Rejected("this store keeps no operations");
+    }
+
+    /**
+     * Commits a restore in one transaction, if nobody holds the lock and the operation key is unchanged. The restoring member gets the lock.
+     *
+     * @return Applied with the epoch
+     */
+    default WriteResult commitRestore(RestoreCommit commit, LeaseId lease, Duration duration, Duration timeout) {
+        return new WriteResult.Rejected("this store keeps no operations");
+    }
+
+    /**
+     * The keys that describe the restored data.
+     *
+     * @param operation with its floor
+     * @param sync      empty removes the key
+     */
+    @Internal
+    record RestoreCommit(RestoreOperation operation, Revision expected, ClusterStatus status, TimelineHistory history, Optional<SyncState> sync) {
     }
 
     /** Empties the failover key when its revision is still {@code expected}. */

@@ -1,5 +1,6 @@
 package io.matriarch.dcs;
 
+import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.ClusterDocuments;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ClusterStatus;
@@ -9,6 +10,7 @@ import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.StoredKey;
 import io.matriarch.cluster.SyncState;
@@ -292,6 +294,21 @@ public final class StoreDcs implements Dcs {
     @Override
     public WriteResult deleteHold(LeaderLock mine, Duration timeout) {
         return writeAsHolder(writes.deleteHold(mine), timeout);
+    }
+
+    @Override
+    public WriteResult writeBackup(BackupState state, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
+        return write(writes.record(keys.backup(), state, expected, mine), timeout);
+    }
+
+    @Override
+    public WriteResult writeOperation(RestoreOperation operation, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
+        return write(writes.record(keys.operation(), operation, expected, mine), timeout);
+    }
+
+    @Override
+    public WriteResult commitRestore(RestoreCommit commit, LeaseId lease, Duration duration, Duration timeout) {
+        return acquire(writes.commitRestore(commit, lease, duration), commit.operation().order().member(), lease, timeout);
     }
 
     @Override

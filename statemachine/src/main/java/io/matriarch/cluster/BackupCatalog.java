@@ -1,0 +1,132 @@
+package io.matriarch.cluster;
+
+import io.matriarch.config.Internal;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The content of a backup repository.
+ *
+ * @param systemIdentifier of the cluster that the repository belongs to
+ * @param backups          completed backups, oldest first
+ * @param branches         the timelines that have a history file in the archive, in ascending order
+ * @param wal              the runs of consecutive segments in the archive
+ */
+@Internal
+public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Backup> backups, List<Branch> branches, List<WalRun> wal) {
+
+    public BackupCatalog {
+        backups = List.copyOf(backups);
+        branches = List.copyOf(branches);
+        wal = List.copyOf(wal);
+    }
+
+    /**
+     * A completed backup.
+     *
+     * @param bytes       the size of the restored data directory
+     * @param storedBytes what this backup added to the repository
+     * @param tablespaces the OIDs of its tablespaces
+     */
+    public record Backup(String label, boolean full, Instant started, Instant finished, Timeline timeline, Lsn startLsn, Lsn stopLsn, long bytes,
+                         long storedBytes, List<Long> tablespaces) {
+    }
+
+    /**
+     * A timeline after the first.
+     *
+     * @param began    when its history file was archived
+     * @param restored whether it began at a recovery target, so that later commits of its parent were given up
+     * @param forks    where each ancestor was left, oldest first
+     */
+    public record Branch(Timeline timeline, Instant began, boolean restored, List<Fork> forks) {
+    }
+
+    /** The position at which a timeline was left. */
+    public record Fork(Timeline timeline, Lsn position) {
+    }
+
+    /**
+     * Consecutive segments of one timeline.
+     *
+     * @param to       the end of the last segment
+     * @param archived when the last segment was archived
+     */
+    public record WalRun(Timeline timeline, Lsn from, Lsn to, Instant archived) {
+    }
+
+    /**
+     * The period to which a timeline can be restored.
+     *
+     * @param from the end of the oldest backup that has all WAL up to {@code to}
+     * @param to   when the last reachable segment was archived
+     * @param end  the end of that segment
+     * @param gap  whether the archive has later WAL that no backup reaches, because a segment is missing at {@code end}
+     */
+    public record Window(Instant from, Instant to, Lsn end, boolean gap) {
+    }
+
+    public Timeline newestTimeline() {
+        return branches.isEmpty() ? backups.stream().map(Backup::timeline).max(Comparator.naturalOrder()).orElse(new Timeline(1))
+                : branches.get(branches.size() - 1).timeline();
+    }
+
+    /** Returns the backups from which the timeline can be reached, oldest first. */
+    public List<Backup> backupsOn(Timeline timeline) {
+        return backups.stream().filter(backup -> backup.timeline().equals(timeline) || forks(timeline).stream()
+                .anyMatch(fork -> fork.timeline().equals(backup.timeline()) && backup.stopLsn().compareTo(fork.position()) <= 0)).toList();
+    }
+
+    /** Returns the period that the newest backup on the timeline belongs to; empty if there is no backup with its WAL. */
+    public Optional<Window> window(Timeline timeline) {
+        List<Backup> usable = backupsOn(timeline).stream().filter(backup -> reach(backup, timeline).isPresent()).toList();
+        if (usable.isEmpty()) {
+            return Optional.empty();
+        }
+        Backup newest = usable.get(usable.size() - 1);
+        WalRun reach = reach(newest, timeline).orElseThrow();
+        Backup oldest = usable.stream().filter(backup -> reach(backup, timeline).orElseThrow().to().equals(reach.to())).findFirst().orElseThrow();
+        Instant to = reach.archived().isAfter(newest.finished()) ? reach.archived() : newest.finished();
+        return Optional.of(new Window(oldest.finished(), to, reach.to(), reach.to().compareTo(archivedEnd(timeline)) < 0));
+    }
+
+    /** Returns the WAL that follows the backup without a gap along the timeline; empty if it does not make the backup consistent. */
+    public Optional<WalRun> reach(Backup backup, Timeline timeline) {
+        Lsn start = segmentStart(backup.startLsn());
+        WalRun reached = new WalRun(backup.timeline(), start, start, backup.finished());
+        for (Optional<WalRun> next = runAt(start, timeline); next.isPresent(); next = runAt(reached.to(), timeline)) {
+            reached = new WalRun(next.get().timeline(), start, next.get().to(), next.get().archived());
+        }
+        return Optional.of(reached).filter(run -> run.to().compareTo(backup.stopLsn()) >= 0);
+    }
+
+    /** Returns the end of the last archived segment in the history of the timeline, whatever is missing before it. */
+    public Lsn archivedEnd(Timeline timeline) {
+        return wal.stream().flatMap(run -> within(run, timeline).stream()).map(WalRun::to).reduce(Lsn.ZERO, Lsn::max);
+    }
+
+    private Optional<WalRun> runAt(Lsn position, Timeline timeline) {
+        return wal.stream().flatMap(run -> within(run, timeline).stream())
+                .filter(run -> run.from().compareTo(position) <= 0 && position.compareTo(run.to()) < 0).findFirst();
+    }
+
+    /** Returns the part of a run that recovery to the timeline reads. The segment of a fork is read from the later timeline. */
+    private Optional<WalRun> within(WalRun run, Timeline timeline) {
+        if (run.timeline().equals(timeline)) {
+            return Optional.of(run);
+        }
+        return forks(timeline).stream().filter(fork -> fork.timeline().equals(run.timeline())).map(fork -> segmentStart(fork.position()))
+                .filter(limit -> run.from().compareTo(limit) < 0).findFirst()
+                .map(limit -> run.to().compareTo(limit) <= 0 ? run : new WalRun(run.timeline(), run.from(), limit, run.archived()));
+    }
+
+    public List<Fork> forks(Timeline timeline) {
+        return branches.stream().filter(branch -> branch.timeline().equals(timeline)).findFirst().map(Branch::forks).orElse(List.of());
+    }
+
+    private Lsn segmentStart(Lsn position) {
+        return new Lsn(position.value() / segmentBytes * segmentBytes);
+    }
+}

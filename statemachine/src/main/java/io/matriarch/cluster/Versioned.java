@@ -1,0 +1,40 @@
+package io.matriarch.cluster;
+
+import io.matriarch.config.Internal;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A key that holds one record and is changed only by comparing its revision.
+ *
+ * @param value    empty if the key is absent or cannot be read, as after a write by a later version
+ * @param modified {@link Revision#ABSENT} if the key is absent
+ */
+@Internal
+public record Versioned<T extends Record>(Optional<T> value, Revision modified) {
+
+    private static final String FORMAT = "format";
+    private static final long VERSION = 1;
+
+    public static <T extends Record> Versioned<T> absent() {
+        return new Versioned<>(Optional.empty(), Revision.ABSENT);
+    }
+
+    /** Checks whether the key exists and cannot be read. It must then not be replaced. */
+    public boolean isUnreadable() {
+        return value.isEmpty() && !modified.equals(Revision.ABSENT);
+    }
+
+    /** Returns the text of a key with this value. */
+    public static String text(Record value) {
+        Map<Object, Object> fields = new LinkedHashMap<>(Map.of(FORMAT, VERSION));
+        fields.putAll((Map<?, ?>) RecordJson.write(value));
+        return Json.write(fields);
+    }
+
+    static <T extends Record> Versioned<T> read(Optional<StoredKey> key, Class<T> type) {
+        return key.map(stored -> new Versioned<>(Json.object(stored.value()).filter(fields -> Json.number(fields.get(FORMAT)).equals(Optional.of(VERSION)))
+                .flatMap(fields -> RecordJson.read(fields, type)), stored.modified())).orElseGet(Versioned::absent);
+    }
+}

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestInfo;
  *
  * <p>Every test works in a scope of its own, so one running store can serve them all.
  */
-public interface DcsContract extends LeaderLockContract {
+public interface DcsContract extends RestoreKeysContract {
 
     @Test
     default void anEmptyClusterHasNoKeys(TestInfo test) {

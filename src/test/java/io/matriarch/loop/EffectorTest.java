@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.ha.CutVote;
@@ -18,6 +21,7 @@ import io.matriarch.ha.LockHold;
 import io.matriarch.ha.Observation;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.RestartConditions;
+import io.matriarch.ha.RestoreFiles;
 import io.matriarch.ha.ScheduledRestart;
 import io.matriarch.ha.Situation;
 import java.time.Duration;
@@ -34,6 +38,10 @@ class EffectorTest {
     private static final LeaderLock LOCK = new LeaderLock(Situation.A, Situation.LEASE, new Revision(5));
     private static final SyncState SYNC = new SyncState(Optional.of(Situation.A), 0, Set.of(Situation.B), Revision.ABSENT);
     private static final ClusterStatus STATUS = ClusterStatus.EMPTY;
+    private static final RestoreOperation RESTORE = RestoreOperation.begin("r1", "operator", Situation.WALL, new RestoreOperation.Order(
+            new RestoreOperation.Target(RestoreOperation.TargetKind.LATEST, ""), new Timeline(1), "label", Situation.A, false, false, true), Optional.empty());
+    private static final Effect COMMIT = new Effect.CommitRestore(RESTORE, new Revision(3),
+            new RestoreFiles.Promoted("7000", new Timeline(2), new Lsn(4096), TimelineHistory.ABSENT), Optional.empty());
 
     private final Observation seen = Situation.leading().seen();
     private final Loops loops = new Loops(seen);
@@ -59,7 +67,9 @@ class EffectorTest {
                 new Effect.DropScheduledRestart(new ScheduledRestart(Situation.WALL, "", RestartConditions.NONE, Optional.empty(),
                         Optional.empty(), Map.of())),
                 new Effect.RunCallback(io.matriarch.ha.CallbackAction.ON_START, io.matriarch.cluster.PostgresRole.REPLICA),
-                new Effect.ReleaseStandbyNames(), new Effect.ResumeReplay(), new Effect.UnblockReplay(), new Effect.Exit(1, "bye"));
+                new Effect.ReleaseStandbyNames(), new Effect.ResumeReplay(), new Effect.UnblockReplay(),
+                new Effect.WriteOperation(RESTORE, new Revision(3)), COMMIT, new Effect.PrepareCopy(RESTORE.id(), RESTORE.order()),
+                new Effect.DiscardCopy(), new Effect.DiscardKept(), new Effect.Exit(1, "bye"));
     }
 
     @Test
@@ -77,7 +87,8 @@ class EffectorTest {
             for (Effect effect : new Effect[] {new Effect.AcquireLeaderLock(),
                     new Effect.ReleaseLeaderLock(Optional.empty()), new Effect.HandOverLeaderLock(Situation.B, STATUS),
                     new Effect.ClaimInitialize(), new Effect.WriteInitialize("1", true), new Effect.WriteStatus(STATUS),
-                    new Effect.ClearFailover(new Revision(9)), new Effect.RestoreConfig(Map.of(), Revision.ABSENT)}) {
+                    new Effect.ClearFailover(new Revision(9)), new Effect.RestoreConfig(Map.of(), Revision.ABSENT),
+                    new Effect.WriteOperation(RESTORE, new Revision(3)), COMMIT}) {
                 assertTrue(effector.perform(effect, seen).isPresent(), effect + " " + result);
             }
         }
@@ -194,5 +205,16 @@ class EffectorTest {
         loops.dcs.afterWrite = () -> loops.dcs.result = FakeDcs.unknown();
         effector.perform(new Effect.ClaimInitialize(), seen);
         assertNotEquals(before, session.lease());
+    }
+
+    @Test
+    void onlyACommitOfARestoreThatIsAppliedGivesTheLock() {
+        loops.dcs.result = FakeDcs.unknown();
+        effector.perform(COMMIT, seen);
+        assertEquals(LockHold.NONE, loops.keeper.hold());
+        loops.dcs.result = FakeDcs.applied();
+        effector.perform(COMMIT, seen);
+        assertEquals(new Revision(20), loops.keeper.hold().lock().orElseThrow().epoch());
+        assertTrue(loops.dcs.calls.contains("commitRestore at " + new Lsn(4096)), loops.dcs.calls.toString());
     }
 }

@@ -7,6 +7,7 @@ import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineHistory;
@@ -188,5 +189,15 @@ final class FakeDcs implements Dcs {
     @Override
     public void close() {
         calls.add("close");
+    }
+
+    @Override
+    public WriteResult writeOperation(RestoreOperation operation, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
+        return write("writeOperation " + operation.step());
+    }
+
+    @Override
+    public WriteResult commitRestore(RestoreCommit commit, LeaseId lease, Duration duration, Duration timeout) {
+        return write("commitRestore at " + commit.status().optime());
     }
 }

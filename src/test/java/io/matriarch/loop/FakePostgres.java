@@ -1,14 +1,17 @@
 package io.matriarch.loop;
 
 import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.RestoreFiles;
 import io.matriarch.ha.Tick;
 import io.matriarch.postgres.Postgres;
+import io.matriarch.postgres.RestoreSite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,5 +144,30 @@ final class FakePostgres implements Postgres {
     @Override
     public void close() {
         calls.add("close");
+    }
+
+    @Override
+    public Optional<RestoreSite> restoreSite() {
+        return Optional.of(new RestoreSite() {
+            @Override
+            public RestoreFiles files() {
+                return RestoreFiles.NONE;
+            }
+
+            @Override
+            public void prepare(String id, RestoreOperation.Order order) {
+                calls.add("prepare " + id);
+            }
+
+            @Override
+            public void discardCopy() {
+                calls.add("discardCopy");
+            }
+
+            @Override
+            public void discardKept() {
+                calls.add("discardKept");
+            }
+        });
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.simulation;
 
+import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
@@ -7,6 +8,7 @@ import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineHistory;
@@ -164,5 +166,20 @@ class SimulatedDcs implements Dcs {
     @Override
     public WriteResult deleteHold(LeaderLock mine, Duration timeout) {
         return real.deleteHold(mine, timeout);
+    }
+
+    @Override
+    public WriteResult writeBackup(BackupState state, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
+        return real.writeBackup(state, expected, mine, timeout);
+    }
+
+    @Override
+    public WriteResult writeOperation(RestoreOperation operation, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
+        return real.writeOperation(operation, expected, mine, timeout);
+    }
+
+    @Override
+    public WriteResult commitRestore(RestoreCommit commit, LeaseId lease, Duration duration, Duration timeout) {
+        return real.commitRestore(commit, lease, duration, timeout);
     }
 }

@@ -226,6 +226,8 @@ public final class MatriarchCommand implements Runnable {
         all.put("failover", FailoverCommand::new);
         all.put("restart", RestartCommand::new);
         all.put("roll", RollCommand::new);
+        all.put("backup", BackupCommand::new);
+        all.put("restore", RestoreCommand::new);
         all.put("reload", ReloadCommand::new);
         all.put("reinit", ReinitCommand::new);
         all.put("flush", FlushCommand::new);

@@ -47,6 +47,7 @@ final class MemberListing {
                 clusters.forEach(c -> terminal.print(text(c, shown.compute(c, (name, last) -> open.get(c).readLast()), shape)));
                 if (shape.format() == OutputFormat.PRETTY) {
                     clusters.forEach(c -> FindingsLine.of(shown.get(c)).ifPresent(terminal::line));
+                    clusters.forEach(c -> BackupText.openRestore(shown.get(c)).ifPresent(terminal::line));
                 }
                 if (shape.format().isForPeople()) {
                     open.values().stream().flatMap(store -> store.remark().stream()).distinct().forEach(remark -> terminal.line(" " + remark));

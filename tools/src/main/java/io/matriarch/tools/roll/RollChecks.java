@@ -2,6 +2,7 @@ package io.matriarch.tools.roll;
 
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Tags;
 import io.matriarch.config.DynamicNumber;
@@ -33,6 +34,9 @@ final class RollChecks {
     Optional<String> unhealthy() {
         if (state.view().isPaused()) {
             return Optional.of(PAUSED);
+        }
+        if (state.view().operation().value().filter(RestoreOperation::isUnderWay).isPresent()) {
+            return Optional.of("a restore is under way. Complete or abort it first; see: matriarch restore show");
         }
         if (state.leader().isEmpty()) {
             return Optional.of("the cluster has no leader. See: matriarch explain");

@@ -73,6 +73,11 @@ public final class RollStore implements AutoCloseable {
         return progress().filter(found -> read(lockKey).isEmpty()).flatMap(found -> progress()); // read again: the roll may just have finished
     }
 
+    /** Checks whether a roll is running or unfinished. */
+    public boolean isOpen() {
+        return read(lockKey).isPresent() || read(progressKey).isPresent();
+    }
+
     private RollProgress parse(String text) {
         try {
             if (JsonText.read(text) instanceof Map<?, ?> document) {

@@ -16,6 +16,7 @@ import io.matriarch.ha.Decider;
 import io.matriarch.ha.Effect;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.Tick;
+import io.matriarch.loop.BackupKeeper;
 import io.matriarch.loop.EventJournal;
 import io.matriarch.loop.HaDriver;
 import io.matriarch.loop.HaLoop;
@@ -78,6 +79,7 @@ final class Agent {
     private final LiveConsole console;
     private final MemberCalls consoleCalls;
     private final Routing routing;
+    private final BackupKeeper backups;
     private final Optional<EventFile> eventFile;
     private final Path dataDirectory;
     private volatile boolean admitted;
@@ -136,8 +138,10 @@ final class Agent {
         doctor = new MemberDoctor(config, new MemberDoctor.Means(Version.PRODUCT, file, board, ticker, postgres::server, store::group,
                 new HttpPeerProbe(ticker, memberTls), now -> new ConfigurationRemarks(FileModes.readable(file, now.restapi()), AgentSettings.complaints(file, environment),
                 figures.ends(now.restapi())), postgres::problem));
+        backups = new BackupKeeper(board, dcs, dynamic -> postgres.server().flatMap(server -> server.backups().under(dynamic)), ticker, InstantSource.system());
         settings.remarkOn(() -> {
             Map<String, Object> remarks = new HashMap<>(doctor.remarks());
+            remarks.putAll(backups.attend());
             remarks.putAll(routing.published(config.postgresql().connectAddress().host()));
             return remarks;
         });
@@ -350,6 +354,7 @@ final class Agent {
     private void close() {
         firstRenewal.close();
         driver.close();
+        backups.close();
         routing.close();
         rest.close();
         eventFile.ifPresent(EventFile::append); // before the store, whose closing may outlast the process

@@ -341,7 +341,7 @@ final class ConfigurationFiles {
         all.putAll(controlled);
         all.put("hba_file", inConfigDir(all.getOrDefault("hba_file", HBA)));
         all.put("ident_file", inConfigDir(all.getOrDefault("ident_file", IDENT)));
-        StringBuilder text = new StringBuilder(HEADER).append("include ")
+        StringBuilder text = new StringBuilder(HEADER).append(archiving(settings)).append("include ")
                 .append(SettingsFile.quoted(settings.customConf().orElse(base().getFileName().toString()))).append("\n\n");
         all.forEach((name, value) -> SettingsFile.append(text, name, value));
         if (settings.standbyNames().isPresent()) {
@@ -349,6 +349,12 @@ final class ConfigurationFiles {
         }
         source.ifPresent(from -> recovery(text, from, recovery, settings.applyDelay(from.conninfo())));
         return text.toString();
+    }
+
+    /** The settings of managed backups come first, so that any value of the user takes precedence. */
+    private static String archiving(ServerSettings settings) {
+        return PgBackRestConfig.of(settings).map(backups -> "archive_mode = 'on'\narchive_timeout = '60'\narchive_command = "
+                + SettingsFile.quoted(backups.archiveCommand()) + "\n").orElse("");
     }
 
     private static void recovery(StringBuilder text, Source source, Map<String, String> users, Optional<String> delay) {

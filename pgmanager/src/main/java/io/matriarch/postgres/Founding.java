@@ -36,6 +36,8 @@ final class Founding {
     private static final Logger LOG = LoggerFactory.getLogger(Founding.class);
     private static final Duration TO_INITDB = Duration.ofMinutes(10);
     private static final Duration STATEMENT = Duration.ofSeconds(30);
+    private static final String UNLOGGED = "SET log_statement TO none; SET log_min_duration_statement TO -1; "
+            + "SET log_min_error_statement TO 'log'; SET pg_stat_statements.track_utility TO off";
     private static final Set<String> OURS = Set.of("pgdata", "nosync", "no-sync", "pwfile", "sync-only", "version", "username");
 
     private final DataDirectory dataDirectory;
@@ -230,8 +232,7 @@ final class Founding {
     /** Statements with password hashes do not belong in the server's log. */
     private void withStatement(RoleChange change) throws SQLException {
         try (Connection connection = tools.sql().open(STATEMENT); Statement statement = connection.createStatement()) {
-            statement.execute("SET log_statement TO none; SET log_min_duration_statement TO -1; "
-                    + "SET log_min_error_statement TO 'log'; SET pg_stat_statements.track_utility TO off");
+            statement.execute(UNLOGGED);
             change.make(statement);
         }
     }
@@ -242,7 +243,18 @@ final class Founding {
     }
 
     private void createRoles(Statement statement) throws SQLException {
-        PostgresqlConfig.Authentication logins = authentication();
+        createAgentRoles(statement, authentication());
+        createUsers(statement, authentication());
+    }
+
+    /** Gives the agents' roles their present passwords in restored data, and creates those that it lacks. */
+    static void renewAgentRoles(Statement statement, PostgresqlConfig.Authentication logins) throws SQLException {
+        statement.execute(UNLOGGED);
+        createRole(statement, logins.superuser(), "LOGIN SUPERUSER");
+        createAgentRoles(statement, logins);
+    }
+
+    private static void createAgentRoles(Statement statement, PostgresqlConfig.Authentication logins) throws SQLException {
         String superuser = logins.superuser().username();
         if (!logins.replication().username().equals(superuser)) {
             createRole(statement, logins.replication(), "LOGIN REPLICATION");
@@ -255,7 +267,6 @@ final class Founding {
                         + identifier(logins.rewind().get().username()));
             }
         }
-        createUsers(statement, logins);
     }
 
     /** The roles of {@code bootstrap.users}; all of them exist before one is made a member of another. */

@@ -63,6 +63,8 @@ public final class LocalPostgres implements Postgres {
     private final HbaReader hba;
     private final BacklogArchiver archiver;
     private final PostgresFactFinder facts;
+    private final LocalRestoreSite restores;
+    private final Backups.Source backups;
     private volatile Timeline timeline = Timeline.UNKNOWN;
     private boolean applied;
     private boolean reloadWanted;
@@ -101,14 +103,16 @@ public final class LocalPostgres implements Postgres {
                 new Founding.Tools(settings::get, address, sql, pgpass));
         hooks = new Hooks(settings::get, programs);
         drain = new Drain(new ClientSessions(sql, server), exits::tell);
-        Operations operations = new Operations(new Operations.Parts(dataDirectory, files, control, server, sql, starter,
-                new ReplicaCreation(dataDirectory, programs, new BaseBackup(dataDirectory, programs), ports), new Rewind(dataDirectory, control, files, programs), founding, hooks),
-                settings::get, pgpass, drain);
+        Operations.Parts parts = new Operations.Parts(dataDirectory, files, control, server, sql, starter,
+                new ReplicaCreation(dataDirectory, programs, new BaseBackup(dataDirectory, programs), ports), new Rewind(dataDirectory, control, files, programs), founding, hooks);
+        Operations operations = new Operations(parts, settings::get, pgpass, drain);
+        restores = new LocalRestoreSite(dataDirectory, programs, settings::get, exits::tell);
+        backups = dynamic -> LocalBackups.of(settings.get().withDynamic(dynamic), programs, address::ordinary, restores);
         runner = new OperationRunner(work -> {
             if (!isRunning()) {
                 ports.removeStaleLocks(settings.get());
             }
-            return operations.run(work);
+            return work.operation() instanceof Operation.RestoreStep step ? restores.run(work, step, parts) : operations.run(work);
         }, exits::tell);
         archiver = new BacklogArchiver(new BacklogArchiver.Parts(dataDirectory, control, server, sql, new ReadyWal(dataDirectory.path(), files, programs),
                 new PredecessorWal(dataDirectory, sql, upstream -> new UpstreamServer(upstream, settings.get(), pgpass)),
@@ -404,6 +408,16 @@ public final class LocalPostgres implements Postgres {
         return hba.read();
     }
 
+    @Override
+    public Optional<RestoreSite> restoreSite() {
+        return Optional.of(restores);
+    }
+
+    /** Returns the port for managed backups. */
+    public Backups.Source backups() {
+        return backups;
+    }
+
     /** Finds out for the doctor. */
     public PostgresFactFinder facts() {
         return facts;
@@ -445,6 +459,7 @@ public final class LocalPostgres implements Postgres {
     @Override
     public void close() {
         runner.cancel(Duration.ofSeconds(5));
+        restores.close();
         archiver.close();
         hooks.close();
         slots.close();

@@ -62,13 +62,27 @@ final class Orphans {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(PROC, "[0-9]*")) {
             for (Path process : all) {
                 long pid = Long.parseLong(process.getFileName().toString());
-                if (programs.contains(nameOf(pid)) && ProcessTable.look(pid).isPresent()
-                        && ProcessTable.arguments(pid).stream().anyMatch(argument -> isOurs(pid, argument))) {
+                String name = nameOf(pid);
+                boolean ours = name.equals("pgbackrest") ? isBackupOrRestore(pid)
+                        : programs.contains(name) && ProcessTable.arguments(pid).stream().anyMatch(argument -> isOurs(pid, argument));
+                if (ours && ProcessTable.look(pid).isPresent()) {
                     found.add(pid);
                 }
             }
         }
         return found;
+    }
+
+    /** Checks for a backup or restore with this member's managed configuration. The archiving of a running server is not one. */
+    private boolean isBackupOrRestore(long pid) {
+        List<String> arguments = ProcessTable.arguments(pid);
+        Path config = dataDirectory.sibling(PgBackRestConfig.DIRECTORY).resolve(PgBackRestConfig.FILE);
+        try {
+            return arguments.contains("--config=" + config) && (arguments.contains("backup") || arguments.contains("restore"))
+                    && Files.isSameFile(ProcessTable.seenBy(pid, config.toString()), config);
+        } catch (IOException e) {
+            return false; // it has exited, or belongs to another user
+        }
     }
 
     /** Whether an argument names the data directory, or where it is prepared, which need not exist yet. */

@@ -94,7 +94,8 @@ final class Programs {
     Result copy(Work work, TaskProgress.Kind kind, List<String> words, Map<String, String> environment, Duration timeout) throws OperationFailedException {
         work.report(Optional.of(new TaskProgress(kind, 0, 0)));
         try {
-            Result result = run(words, environment, timeout, more -> work.report(ProgressOutput.last(kind, more).or(work::progress)));
+            Result result = run(words, environment, timeout, more -> { },
+                    more -> work.report(ProgressOutput.last(kind, more).or(work::progress)));
             return new Result(result.exitCode(), result.output(), ProgressOutput.without(result.errors()));
         } finally {
             work.report(Optional.empty());
@@ -107,15 +108,21 @@ final class Programs {
      * @throws OperationFailedException when it cannot be started, takes too long, or the thread is interrupted
      */
     Result run(List<String> words, Map<String, String> environment, Duration timeout) throws OperationFailedException {
-        return run(words, environment, timeout, more -> { });
+        return watch(words, environment, timeout, more -> { });
     }
 
-    private Result run(List<String> words, Map<String, String> environment, Duration timeout, Consumer<String> errors) throws OperationFailedException {
+    /** As {@link #run(List, Map, Duration)}, and passes standard output to the listener as it arrives. */
+    Result watch(List<String> words, Map<String, String> environment, Duration timeout, Consumer<String> output) throws OperationFailedException {
+        return run(words, environment, timeout, output, more -> { });
+    }
+
+    private Result run(List<String> words, Map<String, String> environment, Duration timeout, Consumer<String> output, Consumer<String> errors)
+            throws OperationFailedException {
         String name = Path.of(words.get(prefix.words().size() < words.size() ? prefix.words().size() : 0))
                 .getFileName().toString();
         ProcessBuilder builder = builder(words).directory(Path.of("/").toFile());
         builder.environment().putAll(environment);
-        return run(builder, name, timeout, errors);
+        return run(builder, name, timeout, output, errors);
     }
 
     /**
@@ -128,7 +135,7 @@ final class Programs {
         words.addAll(arguments);
         ProcessBuilder builder = builder(words);
         builder.environment().putAll(environment);
-        return run(builder, words.get(0), timeout, more -> { });
+        return run(builder, words.get(0), timeout, more -> { }, more -> { });
     }
 
     /** For a program in the agent's own directory. Every command of the user runs there: relative paths in it count from there. */
@@ -138,14 +145,15 @@ final class Programs {
         return builder;
     }
 
-    private static Result run(ProcessBuilder builder, String name, Duration timeout, Consumer<String> errors) throws OperationFailedException {
+    private static Result run(ProcessBuilder builder, String name, Duration timeout, Consumer<String> output, Consumer<String> errors)
+            throws OperationFailedException {
         Process process;
         try {
             process = builder.start();
         } catch (IOException e) {
             throw new OperationFailedException("cannot start " + name + ": " + e.getMessage(), e);
         }
-        Drain out = Drain.of(process.getInputStream(), name, more -> { });
+        Drain out = Drain.of(process.getInputStream(), name, output);
         Drain err = Drain.of(process.getErrorStream(), name, errors);
         try {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {

@@ -41,6 +41,9 @@ final class ReplicaCreation {
         requirePort(settings);
         work.show(PostgresState.CREATING_REPLICA);
         ReplicaMethods methods = settings.replicaMethods(source.isEmpty() || source.get().isRemote());
+        if (methods.names().isEmpty() && source.isPresent() && new RepositoryClone(dataDirectory, programs).run(work, source.get(), settings)) {
+            return;
+        }
         OperationFailedException last = new OperationFailedException("no method of create_replica_methods can do without a source");
         for (String name : methods.order()) {
             CustomMethod custom = methods.custom().get(name);

@@ -185,6 +185,7 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
             }
         });
         standbyCluster().ifPresent(cluster -> result.putAll(cluster.recovery()));
+        PgBackRestConfig.of(this).ifPresent(backups -> result.putIfAbsent("restore_command", backups.restoreCommand(backups.dataDirectory().path())));
         return result;
     }
 

@@ -35,7 +35,9 @@
  * <li>Configuration files: {@link ConfigurationFiles}, {@link SettingsFile}, {@link Parameters}, {@link KnownParameters},
  * {@link ServerSettings}, {@link ValueText}, {@link ConfigCache}
  * <li>Files: {@link DataDirectory}, {@link DurableFiles}
- * <li>Managed backups and restore: {@link RestoreSite}
+ * <li>Managed backups and restore: {@link Backups}, {@link LocalBackups}, {@link Repository}, {@link PgBackRest}, {@link PgBackRestConfig},
+ * {@link PgBackRestListing}, {@link RepositoryClone}, {@link RestoreSite}, {@link LocalRestoreSite}, {@link RestoredCopy}, {@link CopyDirectory},
+ * {@link CopyRecovery}, {@link PrivateServer}
  * </ul>
  */
 package io.matriarch.postgres;

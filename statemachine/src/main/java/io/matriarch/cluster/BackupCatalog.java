@@ -107,6 +107,19 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
         return wal.stream().flatMap(run -> within(run, timeline).stream()).map(WalRun::to).reduce(Lsn.ZERO, Lsn::max);
     }
 
+    /**
+     * Checks whether recovery from the backup to the target may create a tablespace. It does not if the backup has it, or if a backup that
+     * began after the target still lacks it.
+     */
+    public boolean mayCreateTablespace(Backup backup, Timeline timeline, RestoreOperation.Target target, long oid) {
+        return !backup.tablespaces().contains(oid) && backupsOn(timeline).stream().filter(later -> !later.tablespaces().contains(oid))
+                .noneMatch(later -> switch (target.kind()) {
+                    case TIME -> later.started().isAfter(Instant.parse(target.value()));
+                    case LSN -> later.startLsn().compareTo(Lsn.parse(target.value())) >= 0;
+                    case NAME, LATEST, KEPT -> false;
+                });
+    }
+
     private Optional<WalRun> runAt(Lsn position, Timeline timeline) {
         return wal.stream().flatMap(run -> within(run, timeline).stream())
                 .filter(run -> run.from().compareTo(position) <= 0 && position.compareTo(run.to()) < 0).findFirst();

@@ -1,0 +1,182 @@
+package io.matriarch.ha;
+
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupCatalog.Backup;
+import io.matriarch.cluster.BackupReport;
+import io.matriarch.cluster.BackupReport.Fault;
+import io.matriarch.cluster.BackupReport.Problem;
+import io.matriarch.cluster.BackupState;
+import io.matriarch.cluster.BackupState.Kind;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.Member;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RestoreOperation;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.config.BackupSettings;
+import io.matriarch.config.Internal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides the next backup work of the primary. The repository is the only record of what has been done: a backup is due until one that
+ * began after the due time is complete, whichever member took it. So missed times become one backup, and a failover repeats none.
+ *
+ * @param catalog what this member has just listed; empty if it finds no stanza
+ * @param problem why this member cannot list the repository, or does not archive to it
+ * @param backlog whether WAL of an earlier primary was still to be archived before the listing
+ * @param busy    whether this member runs a backup or a test
+ */
+@Internal
+public record BackupPlanner(Instant now, ClusterView view, BackupSettings settings, Primary primary, Optional<BackupCatalog> catalog,
+                            Optional<Problem> problem, boolean backlog, boolean busy) {
+
+    private static final Duration BACKUP_RETRY = Duration.ofMinutes(1);
+    private static final Duration TEST_RETRY = Duration.ofHours(1);
+
+    /** The running primary. */
+    public record Primary(MemberName name, String systemIdentifier, Timeline timeline, List<Long> tablespaces) {
+    }
+
+    /** Work, with the ids of the requests that it answers. */
+    public sealed interface Task {
+    }
+
+    public record CreateStanza(List<String> requests) implements Task {
+    }
+
+    public record TakeBackup(boolean full, String reason, List<String> requests) implements Task {
+    }
+
+    public record OrderTest(MemberName member, String backup, List<String> requests) implements Task {
+    }
+
+    /** The member that was to test is gone. */
+    public record WithdrawTest() implements Task {
+    }
+
+    public record Refuse(String reason, List<String> requests) implements Task {
+    }
+
+    private BackupState state() {
+        return view.backup().value().orElse(BackupState.EMPTY);
+    }
+
+    /** Checks whether the cluster has created its stanza in this repository. */
+    public static boolean isCreated(ClusterView view, BackupSettings settings) {
+        return view.backup().value().flatMap(BackupState::stanza)
+                .filter(stanza -> stanza.location().equals(settings.location()) && view.initialize().equals(Optional.of(stanza.systemIdentifier()))).isPresent();
+    }
+
+    /**
+     * Returns a problem if a member does not see what the primary had published before the member looked.
+     *
+     * @param labels the backups that the member sees; empty if it finds no stanza
+     */
+    public static Optional<Problem> compare(ClusterView view, BackupSettings settings, Optional<List<String>> labels) {
+        Optional<String> newest = view.backup().value().flatMap(BackupState::catalog).stream().flatMap(known -> known.backups().stream())
+                .map(Backup::label).reduce((earlier, later) -> later);
+        boolean same = labels.filter(seen -> newest.isEmpty() || seen.contains(newest.get())).isPresent();
+        return !isCreated(view, settings) || same ? Optional.empty() : Optional.of(new Problem(Fault.OTHER_REPOSITORY, settings.location()
+                + (labels.isEmpty() ? " is empty on this node" : " lacks backup " + newest.orElseThrow() + " on this node")
+                + ": mount the same repository on every node. If it is lost, run 'matriarch backup now --create-stanza'"));
+    }
+
+    /** Returns why the primary takes no backups. */
+    public Optional<Problem> obstacle() {
+        return catalog.filter(found -> !found.systemIdentifier().equals(primary.systemIdentifier)).map(found -> new Problem(Fault.OTHER_CLUSTER,
+                        settings.location() + " holds the backups of another cluster, with system identifier " + found.systemIdentifier()
+                        + ": restore them with 'matriarch restore --to latest', or choose another repository"))
+                .or(() -> problem)
+                .or(() -> catalog.isEmpty() ? compare(view, settings, Optional.empty()) : Optional.empty())
+                .or(() -> catalog.map(BackupCatalog::newestTimeline).filter(newest -> newest.compareTo(primary.timeline) > 0).map(newest -> new Problem(
+                        Fault.OTHER_TIMELINE, "the archive has timeline " + newest + ", but the cluster is on " + primary.timeline
+                        + ": stop the server outside the cluster that archives there, and switch over to begin a later timeline")));
+    }
+
+    public Optional<Task> next() {
+        Optional<Problem> obstacle = obstacle().filter(found -> found.fault() != Fault.OTHER_TIMELINE);
+        boolean listed = problem.filter(found -> found.fault() != Fault.ARCHIVE_MODE && found.fault() != Fault.OWN_ARCHIVE_COMMAND).isEmpty();
+        boolean ours = obstacle.filter(found -> found.fault() == Fault.OTHER_CLUSTER).isEmpty();
+        if (!busy && listed && ours && (!state().open(Kind.CREATE).isEmpty() || (!isCreated(view, settings) && !hasJustFailed()))) {
+            return Optional.of(new CreateStanza(state().open(Kind.CREATE)));
+        }
+        if (obstacle.isPresent() || catalog.isEmpty()) {
+            List<String> requests = state().open(Kind.FULL, Kind.INCREMENTAL, Kind.TEST, Kind.CREATE);
+            return obstacle.map(Problem::detail).or(() -> state().lastBackup().flatMap(BackupState.Outcome::error)).filter(reason -> !requests.isEmpty() && !busy)
+                    .map(reason -> new Refuse(reason, requests));
+        }
+        if (state().test().filter(order -> view.member(order.member()).flatMap(BackupReport::of).isEmpty()).isPresent()) {
+            return Optional.of(new WithdrawTest());
+        }
+        return state().open(Kind.TEST).isEmpty() ? backup().or(this::test) : test().or(this::backup);
+    }
+
+    private boolean hasJustFailed() {
+        return state().lastBackup().filter(last -> last.error().isPresent() && now.isBefore(last.ended().plus(BACKUP_RETRY))).isPresent();
+    }
+
+    private List<Backup> usable() {
+        return catalog.orElseThrow().backupsOn(primary.timeline);
+    }
+
+    private Optional<Backup> newest() {
+        return usable().stream().reduce((earlier, later) -> later);
+    }
+
+    private Optional<Task> backup() {
+        List<Backup> all = catalog.orElseThrow().backups();
+        boolean fullIsDue = usable().stream().noneMatch(backup -> backup.full() && !backup.started().isBefore(settings.full().last(now)));
+        // pgBackRest bases an incremental backup on the newest one, which a restore may have given up
+        boolean full = fullIsDue || !state().open(Kind.FULL).isEmpty() || !newest().equals(Optional.of(all.get(all.size() - 1)));
+        List<String> requests = state().open(Kind.FULL, Kind.INCREMENTAL);
+        Optional<String> reason = !requests.isEmpty() ? Optional.of("requested") : hasJustFailed() ? Optional.empty()
+                : fullIsDue ? Optional.of("due") : reasonForIncremental(newest().orElseThrow());
+        return reason.filter(why -> !busy).map(why -> new TakeBackup(full, why, requests));
+    }
+
+    private Optional<String> reasonForIncremental(Backup newest) {
+        if (settings.incremental().filter(schedule -> newest.started().isBefore(schedule.last(now))).isPresent()) {
+            return Optional.of("due");
+        }
+        if (!backlog && catalog.orElseThrow().window(primary.timeline).filter(window -> !window.gap()).isEmpty()) {
+            return Optional.of("the archive has a gap");
+        }
+        if (!newest.tablespaces().containsAll(primary.tablespaces)) {
+            return Optional.of("a tablespace is new");
+        }
+        return view.operation().value().flatMap(RestoreOperation::floor).filter(floor -> newest.timeline().compareTo(floor.timeline()) < 0)
+                .map(floor -> "the cluster was restored");
+    }
+
+    private Optional<Task> test() {
+        List<String> requests = state().open(Kind.TEST);
+        boolean due = settings.test().filter(period -> state().lastTest()
+                .filter(last -> now.isBefore(last.ended().plus(last.error().isPresent() ? TEST_RETRY : period))).isEmpty()).isPresent();
+        if (state().test().isPresent() || (requests.isEmpty() && (!due || busy))) {
+            return Optional.empty();
+        }
+        Optional<Backup> backup = newest().filter(found -> found.tablespaces().containsAll(primary.tablespaces));
+        Optional<MemberName> member = tester();
+        boolean restoring = view.operation().value().filter(RestoreOperation::isUnderWay).isPresent();
+        if (backup.isPresent() && member.isPresent() && !restoring) {
+            return Optional.of(new OrderTest(member.get(), backup.get().label(), requests));
+        }
+        if (requests.isEmpty() || (backup.isEmpty() && !hasJustFailed())) {
+            return Optional.empty();
+        }
+        return Optional.of(new Refuse(restoring ? "a restore is under way; see 'matriarch restore show'" : backup.isEmpty()
+                ? "there is no backup to test, and the last attempt failed; see 'matriarch backup list'"
+                : "no running replica has free space for a second copy of the data", requests));
+    }
+
+    /** The primary tests only if it is the only member. A replica with a problem is the last choice, and its test shows the problem. */
+    private Optional<MemberName> tester() {
+        return view.members().values().stream().filter(member -> view.members().size() == 1 || !member.name().equals(primary.name))
+                .filter(member -> member.record().state().equals("running") && BackupReport.of(member).filter(BackupReport::space).isPresent())
+                .min(Comparator.comparing((Member member) -> BackupReport.of(member).flatMap(BackupReport::problem).isPresent())
+                        .thenComparing(member -> view.sync().filter(sync -> sync.standbys().contains(member.name())).isPresent())).map(Member::name);
+    }
+}

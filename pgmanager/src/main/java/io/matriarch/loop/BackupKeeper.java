@@ -1,0 +1,378 @@
+package io.matriarch.loop;
+
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupReport;
+import io.matriarch.cluster.BackupReport.Activity;
+import io.matriarch.cluster.BackupReport.Problem;
+import io.matriarch.cluster.BackupState;
+import io.matriarch.cluster.BackupState.Kind;
+import io.matriarch.cluster.BackupState.Outcome;
+import io.matriarch.cluster.BackupState.TestOrder;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.LeaderLock;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RestoreOperation;
+import io.matriarch.config.BackupSettings;
+import io.matriarch.config.HumanUnits;
+import io.matriarch.config.Internal;
+import io.matriarch.dcs.Dcs;
+import io.matriarch.ha.BackupPlanner;
+import io.matriarch.ha.Tick;
+import io.matriarch.postgres.Backups;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out what the {@link BackupPlanner} decides, and the restore tests of this member. It has its own threads, so a repository that
+ * hangs never delays the HA loop. They exist only once {@code backup} is configured.
+ */
+@Internal
+public final class BackupKeeper implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupKeeper.class);
+    private static final Duration ROUND = Duration.ofSeconds(2);
+    private static final Duration LISTING = Duration.ofMinutes(1);
+    private static final Duration LISTING_IN_TROUBLE = Duration.ofSeconds(10);
+    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(3);
+    private static final int WRITE_ATTEMPTS = 10;
+
+    private final StatusBoard board;
+    private final Dcs dcs;
+    private final Backups.Source source;
+    private final Ticker ticker;
+    private final InstantSource wall;
+    private final Semaphore wake = new Semaphore(0);
+    private final Thread rounds = daemon(this::run, "backups");
+    private volatile Optional<Backups> backups = Optional.empty();
+    private volatile Optional<Backups.Local> local = Optional.empty();
+    private volatile Optional<Problem> problem = Optional.empty();
+    private volatile Optional<Activity> activity = Optional.empty();
+    private volatile Thread job = new Thread();
+    /** The lock under which the job runs; empty for a test. */
+    private volatile Optional<LeaderLock> jobLock = Optional.empty();
+    /** What the last listing rests on. Another value, as after a promotion, makes the next one due. */
+    private volatile List<Object> listedFor = List.of();
+    private Tick listedAt;
+    private Optional<BackupCatalog> catalog = Optional.empty();
+    private Optional<Problem> listingProblem = Optional.empty();
+
+    /** The facts of one round. */
+    private record Round(NodeStatus status, ClusterView view, BackupSettings settings, Backups backups, Optional<LeaderLock> lock) {
+
+        BackupState state() {
+            return view.backup().value().orElse(BackupState.EMPTY);
+        }
+
+        MemberName me() {
+            return status.settings().me();
+        }
+    }
+
+    private interface Work {
+
+        /** Returns the label of the backup that was taken or restored. */
+        Optional<String> run() throws Backups.Failure;
+    }
+
+    public BackupKeeper(StatusBoard board, Dcs dcs, Backups.Source source, Ticker ticker, InstantSource wall) {
+        this.board = board;
+        this.dcs = dcs;
+        this.source = source;
+        this.ticker = ticker;
+        this.wall = wall;
+    }
+
+    /** Returns the fields for the member key, and has the next round run. For the loop's thread, in every tick; does not block. */
+    public Map<String, Object> attend() {
+        Optional<NodeStatus> status = board.read();
+        if (jobLock.isPresent() && status.filter(now -> now.postgres().alive() && now.lock().lock().isPresent()).isEmpty()) {
+            job.interrupt();
+        }
+        if (status.flatMap(NodeStatus::cluster).filter(view -> view.config().document().get(BackupSettings.KEY) != null).isEmpty()) {
+            return Map.of();
+        }
+        if (rounds.getState() == Thread.State.NEW) {
+            rounds.start();
+        }
+        wake.release();
+        return backups.flatMap(open -> local.map(own -> new BackupReport(List.of(RestoreOperation.KIND), problem, own.space(), own.linked(),
+                open.restoring().or(() -> activity)).fields())).orElse(Map.of());
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                round();
+                if (wake.tryAcquire(ROUND.toMillis(), TimeUnit.MILLISECONDS)) {
+                    wake.drainPermits();
+                }
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("backups stop with the agent");
+        }
+    }
+
+    private void round() {
+        NodeStatus status = board.read().orElseThrow();
+        Optional<ClusterView> view = status.freshCluster(ticker.now());
+        if (view.isEmpty()) {
+            return;
+        }
+        boolean first = local.isEmpty();
+        backups = source.under(view.get().config().document());
+        Optional<BackupSettings> settings = BackupSettings.of(view.get().config().document());
+        if (backups.isEmpty() || settings.isEmpty() || view.get().backup().isUnreadable()) {
+            return;
+        }
+        try {
+            if (first) {
+                backups.get().clearTest();
+            }
+            attend(new Round(status, view.get(), settings.get(), backups.get(),
+                    status.lock().lock().filter(lock -> status.isLeaderAt(ticker.now()) && status.postgres().isRunningPrimary())));
+        } catch (Backups.Failure e) {
+            report(Optional.of(e.problem()));
+        } catch (RuntimeException e) {
+            LOG.error("Unexpected exception raised, please report it as a BUG", e);
+        }
+    }
+
+    private void attend(Round round) throws Backups.Failure {
+        boolean busy = job.isAlive();
+        Backups.Local own = round.backups.local(round.state().catalog().stream().flatMap(known -> known.backups().stream())
+                .mapToLong(BackupCatalog.Backup::bytes).max().orElse(0));
+        local = Optional.of(own);
+        if (round.lock.isPresent()) {
+            lead(round, own, busy);
+        } else if (round.view.isUnlocked() && !round.state().open(Kind.LIST, Kind.ARCHIVE).isEmpty()) {
+            answer(round, round.state().open(Kind.LIST, Kind.ARCHIVE), Optional.empty());
+        } else if (isListingDue(List.of(round.settings, round.state().stanza()))) {
+            report(BackupPlanner.compare(round.view, round.settings, round.backups.labels()));
+        }
+        round.state().test().filter(order -> order.member().equals(round.me()) && !busy && !job.isAlive()).ifPresent(order -> test(round, order));
+    }
+
+    private boolean isListingDue(List<Object> grounds) {
+        boolean due = !grounds.equals(listedFor) || ticker.now().since(listedAt).compareTo(problem.isPresent() ? LISTING_IN_TROUBLE : LISTING) >= 0;
+        if (due) {
+            listedFor = grounds;
+            listedAt = ticker.now();
+        }
+        return due;
+    }
+
+    private void report(Optional<Problem> now) {
+        if (!now.equals(problem)) {
+            now.ifPresentOrElse(found -> LOG.error("backups: {}", found.detail()), () -> LOG.info("backups: the repository can be used again"));
+        }
+        problem = now;
+    }
+
+    private void lead(Round round, Backups.Local own, boolean busy) {
+        List<String> asked = round.state().open(Kind.LIST, Kind.ARCHIVE);
+        List<Object> grounds = List.of(round.settings, round.lock, round.status.postgres().startTime(), round.view.config().modified(), own.tablespaces(),
+                own.backlog(), busy, round.state().open(Kind.FULL, Kind.INCREMENTAL, Kind.TEST, Kind.CREATE));
+        boolean changed = !grounds.equals(listedFor);
+        if (isListingDue(grounds)) {
+            list(round, changed ? Optional.empty() : catalog);
+            publish(round, UnaryOperator.identity());
+        }
+        if (!asked.isEmpty()) {
+            Optional<String> error = round.state().open(Kind.ARCHIVE).isEmpty() ? Optional.empty() : planner(round, own, busy).obstacle()
+                    .filter(found -> found.fault() != BackupReport.Fault.OTHER_TIMELINE).map(Problem::detail).or(() -> perform(round, () -> {
+                        round.backups.archivePoint(Long.toString(wall.millis()));
+                        return Optional.empty();
+                    }).error());
+            answer(round, asked, error);
+        }
+        report(planner(round, own, busy).obstacle());
+        if (planner(round, own, busy).next().isPresent()) { // the view on the board may lack this member's last write
+            dcs.view(Duration.ZERO, STORE_TIMEOUT).map(view -> new Round(round.status, view, round.settings, round.backups, round.lock))
+                    .ifPresent(fresh -> planner(fresh, own, busy).next().ifPresent(task -> begin(fresh, task)));
+        }
+    }
+
+    private BackupPlanner planner(Round round, Backups.Local own, boolean busy) {
+        return new BackupPlanner(wall.instant(), round.view, round.settings, new BackupPlanner.Primary(round.me(),
+                round.status.postgres().systemIdentifier().orElse(""), round.status.postgres().timeline(), own.tablespaces()), catalog, listingProblem, own.backlog(), busy);
+    }
+
+    private void list(Round round, Optional<BackupCatalog> known) {
+        try {
+            catalog = round.backups.catalog(known);
+            listingProblem = round.lock.isPresent() ? round.backups.archiving() : Optional.empty();
+        } catch (Backups.Failure e) {
+            catalog = Optional.empty();
+            listingProblem = Optional.of(e.problem());
+        }
+    }
+
+    private void answer(Round round, List<String> requests, Optional<String> error) {
+        list(round, Optional.empty());
+        Outcome outcome = new Outcome(round.me(), wall.instant(), Duration.ZERO, Optional.empty(),
+                error.or(() -> listingProblem.filter(found -> catalog.isEmpty()).map(Problem::detail)));
+        publish(round, state -> state.answering(requests, outcome));
+    }
+
+    /** Publishes the catalog with a change. The last catalog stays if the repository cannot be listed. */
+    private void publish(Round round, UnaryOperator<BackupState> change) {
+        Optional<BackupCatalog> listed = catalog;
+        update(round.lock, state -> change.apply(state.with(next -> {
+            next.catalog = listed.or(state::catalog);
+            next.tablespaces = round.lock.flatMap(lock -> local).map(Backups.Local::tablespaces).orElse(state.tablespaces());
+        })));
+    }
+
+    private void begin(Round round, BackupPlanner.Task task) {
+        if (task instanceof BackupPlanner.CreateStanza create) {
+            createStanza(round, create);
+        } else if (task instanceof BackupPlanner.TakeBackup backup) {
+            start(round.lock, () -> backup(round, backup));
+        } else if (task instanceof BackupPlanner.OrderTest test) {
+            orderTest(round, test);
+        } else if (task instanceof BackupPlanner.Refuse refuse) {
+            Outcome outcome = new Outcome(round.me(), wall.instant(), Duration.ZERO, Optional.empty(), Optional.of(refuse.reason()));
+            update(round.lock, state -> state.answering(refuse.requests(), outcome));
+        } else {
+            update(round.lock, state -> state.with(next -> next.test = Optional.empty()));
+        }
+    }
+
+    private void createStanza(Round round, BackupPlanner.CreateStanza task) {
+        Outcome outcome = perform(round, () -> {
+            round.backups.create();
+            return Optional.empty();
+        });
+        outcome.error().ifPresent(error -> LOG.error("backups: cannot create the stanza: {}", error));
+        list(round, Optional.empty());
+        publish(round, state -> state.answering(task.requests(), outcome).with(next -> {
+            next.lastBackup = Optional.of(outcome).filter(failed -> failed.error().isPresent());
+            if (outcome.error().isEmpty()) {
+                next.stanza = round.status.postgres().systemIdentifier().map(identifier -> new BackupState.Stanza(round.settings.location(), identifier));
+                next.lastTest = Optional.empty();
+                next.proof = Optional.empty();
+            }
+        }));
+    }
+
+    private void backup(Round round, BackupPlanner.TakeBackup task) {
+        LOG.info("taking {} backup: {}", task.full() ? "a full" : "an incremental", task.reason());
+        Outcome outcome = perform(round, () -> {
+            round.backups.backup(task.full(), now -> activity = Optional.of(now));
+            return round.backups.labels().flatMap(labels -> labels.stream().reduce((earlier, later) -> later));
+        });
+        if (Thread.currentThread().isInterrupted()) {
+            LOG.info("the backup is cancelled; the next primary takes it");
+            return;
+        }
+        outcome.error().ifPresentOrElse(error -> LOG.error("the backup failed: {}", error),
+                () -> LOG.info("backup {} is complete after {}", outcome.backup().orElse(""), HumanUnits.duration(outcome.took())));
+        update(round.lock, state -> state.answering(task.requests(), outcome).with(next -> next.lastBackup = Optional.of(outcome)));
+    }
+
+    private void orderTest(Round round, BackupPlanner.OrderTest task) {
+        try {
+            TestOrder order = new TestOrder(round.backups.archivePoint(Long.toString(wall.millis())), task.member(), task.backup(),
+                    round.status.postgres().timeline(), task.requests());
+            update(round.lock, state -> state.with(next -> next.test = Optional.of(order)));
+        } catch (Backups.Failure e) {
+            Outcome outcome = new Outcome(round.me(), wall.instant(), Duration.ZERO, Optional.of(task.backup()), Optional.of(e.getMessage()));
+            update(round.lock, state -> state.answering(task.requests(), outcome).with(next -> next.lastTest = Optional.of(outcome)));
+        }
+    }
+
+    private void test(Round round, TestOrder order) {
+        if (dcs.view(Duration.ZERO, STORE_TIMEOUT).flatMap(view -> view.backup().value()).flatMap(BackupState::test).filter(order::equals).isEmpty()) {
+            return;
+        }
+        start(Optional.empty(), () -> {
+            Outcome result = perform(round, () -> {
+                round.backups.test(order, now -> activity = Optional.of(now));
+                return Optional.empty();
+            });
+            if (Thread.currentThread().isInterrupted()) {
+                return;
+            }
+            Outcome outcome = new Outcome(result.member(), result.ended(), result.took(), Optional.of(order.backup()), result.error());
+            outcome.error().ifPresentOrElse(error -> LOG.error("the restore test of backup {} failed: {}", order.backup(), error),
+                    () -> LOG.info("the restore test of backup {} passed after {}", order.backup(), HumanUnits.duration(outcome.took())));
+            update(Optional.empty(), state -> state.test().filter(order::equals).isEmpty() ? state : state.answering(order.requests(), outcome).with(next -> {
+                next.test = Optional.empty();
+                next.lastTest = Optional.of(outcome);
+                next.proof = outcome.error().isEmpty() ? next.lastTest : state.proof();
+            }));
+        });
+    }
+
+    private Outcome perform(Round round, Work work) {
+        Tick began = ticker.now();
+        Optional<String> label = Optional.empty();
+        Optional<String> error = Optional.empty();
+        try {
+            label = work.run();
+        } catch (Backups.Failure e) {
+            error = Optional.of(e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.error("Unexpected exception raised, please report it as a BUG", e);
+            error = Optional.of(e.toString());
+        }
+        return new Outcome(round.me(), Instant.ofEpochMilli(wall.millis()), Duration.ofMillis(ticker.now().since(began).toMillis()), label, error);
+    }
+
+    private void start(Optional<LeaderLock> lock, Runnable work) {
+        job = daemon(() -> {
+            try {
+                work.run();
+            } finally {
+                activity = Optional.empty();
+                listedFor = List.of();
+                wake.release();
+            }
+        }, "backup-job");
+        jobLock = lock;
+        job.start();
+    }
+
+    /** Changes the backup key by compare-and-swap. A change that is lost is made up for: every round decides from the key and the repository. */
+    private void update(Optional<LeaderLock> lock, UnaryOperator<BackupState> change) {
+        for (int attempt = 0; attempt < WRITE_ATTEMPTS && !Thread.currentThread().isInterrupted(); attempt++) {
+            Optional<ClusterView> view = dcs.view(Duration.ZERO, STORE_TIMEOUT).filter(read -> !read.backup().isUnreadable());
+            if (view.isPresent()) {
+                BackupState state = view.get().backup().value().orElse(BackupState.EMPTY);
+                BackupState next = change.apply(state);
+                Optional<LeaderLock> held = lock.flatMap(was -> board.read().flatMap(status -> status.lock().lock())).or(() -> lock);
+                if (next.equals(state) || dcs.writeBackup(next, view.get().backup().modified(), held, STORE_TIMEOUT).isApplied()) {
+                    return;
+                }
+            }
+        }
+        LOG.warn("backups: the store has not taken a change of the backup key");
+    }
+
+    private static Thread daemon(Runnable task, String name) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** Kills a running backup or test. */
+    @Override
+    public void close() {
+        rounds.interrupt();
+        job.interrupt();
+        try {
+            job.join(Duration.ofSeconds(1).toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

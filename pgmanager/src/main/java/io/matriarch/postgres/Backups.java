@@ -1,0 +1,81 @@
+package io.matriarch.postgres;
+
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupReport.Activity;
+import io.matriarch.cluster.BackupReport.Fault;
+import io.matriarch.cluster.BackupReport.Problem;
+import io.matriarch.cluster.BackupState;
+import io.matriarch.config.Internal;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Port: the backup work of one member, under one dynamic configuration. Methods block, and an interrupt cancels them. Any thread. */
+@Internal
+public interface Backups {
+
+    /** Opens the port. */
+    interface Source {
+
+        /** Returns empty if the configuration has no managed backups. */
+        Optional<Backups> under(Map<String, Object> dynamicConfig);
+    }
+
+    /** Work has failed. The message may quote a program. */
+    final class Failure extends Exception {
+
+        private static final long serialVersionUID = 1;
+
+        private final Fault fault;
+
+        public Failure(Fault fault, String message) {
+            super(message);
+            this.fault = fault;
+        }
+
+        public Problem problem() {
+            return new Problem(fault, getMessage());
+        }
+    }
+
+    /**
+     * The member's own data.
+     *
+     * @param space   whether its volume can take a second copy
+     * @param linked  whether it has tablespaces, or its WAL is elsewhere
+     * @param backlog whether it still has WAL of an earlier primary to archive
+     */
+    record Local(boolean space, boolean linked, List<Long> tablespaces, boolean backlog) {
+    }
+
+    /** @param bytes the size of a copy */
+    Local local(long bytes) throws Failure;
+
+    /** Returns the progress of the copy of a restore. Does not block. */
+    Optional<Activity> restoring();
+
+    /** Returns the labels of the backups; empty if there is no stanza. */
+    Optional<List<String>> labels() throws Failure;
+
+    /** Lists the repository; empty if there is no stanza. What {@code known} shows to be complete is not listed again. */
+    Optional<BackupCatalog> catalog(Optional<BackupCatalog> known) throws Failure;
+
+    /** Returns why the running primary does not archive to the repository, if a setting prevents it. */
+    Optional<Problem> archiving() throws Failure;
+
+    /** Creates the stanza of the running primary. */
+    void create() throws Failure;
+
+    /** Takes a backup of the running primary. */
+    void backup(boolean full, Consumer<Activity> progress) throws Failure;
+
+    /** Makes a restore point and a commit on the running primary, and returns the name of the point once both are in the archive. */
+    String archivePoint(String id) throws Failure;
+
+    /** Restores a scratch copy to the restore point, checks it, and removes it. */
+    void test(BackupState.TestOrder order, Consumer<Activity> progress) throws Failure;
+
+    /** Removes the scratch copy that a killed agent has left. */
+    void clearTest() throws Failure;
+}

@@ -1,0 +1,90 @@
+package io.matriarch.postgres;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** A private directory next to the data directory that holds a restored copy in {@code data}, with its tablespaces, socket and log. */
+record CopyDirectory(DataDirectory live, Path home) {
+
+    Path data() {
+        return home.resolve("data");
+    }
+
+    void create() throws IOException {
+        Files.createDirectories(home.getParent());
+        Files.createDirectories(home, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    /** Clears what an earlier attempt has left and pgBackRest would not: replay reuses the files of a tablespace that it creates. */
+    Repository.Place place(List<Long> tablespaces, boolean realLocations) throws IOException {
+        create();
+        clearTablespaces(data(), oid -> !tablespaces.contains(oid));
+        if (Stream.of("PG_VERSION", "backup.manifest").noneMatch(name -> Files.exists(data().resolve(name)))) {
+            removeData(data());
+        }
+        return new Repository.Place(data(), Optional.of(home.resolve("tablespaces")).filter(mapped -> !realLocations));
+    }
+
+    /** The marker of a copy goes last, so that a removal that is cut off is repeated. */
+    void remove() throws IOException {
+        removeData(data());
+        DataDirectory.removeTree(home);
+    }
+
+    /** Removes a data directory that is not the live one, with what only its links lead to. */
+    void removeData(Path directory) throws IOException {
+        clearTablespaces(directory, oid -> true);
+        Path wal = directory.resolve("pg_wal");
+        if (Files.isSymbolicLink(wal) && !usedByOthers(directory).contains(OuterDirectories.end(wal))) {
+            for (Path file : entries(OuterDirectories.end(wal), "(?!lost\\+found).*")) {
+                DataDirectory.removeTree(file);
+            }
+        }
+        DataDirectory.removeTree(directory);
+    }
+
+    private void clearTablespaces(Path directory, Predicate<Long> which) throws IOException {
+        List<Path> used = usedByOthers(directory);
+        String ofThisVersion = "PG_" + new DataDirectory(directory).majorVersion().orElse(0) + "_\\d+";
+        for (long oid : tablespaces(directory)) {
+            Path location = OuterDirectories.end(directory.resolve("pg_tblspc").resolve(Long.toString(oid)));
+            for (Path files : which.test(oid) && !used.contains(location) ? entries(location, ofThisVersion) : List.<Path>of()) {
+                DataDirectory.removeTree(files);
+            }
+        }
+    }
+
+    private List<Path> usedByOthers(Path directory) throws IOException {
+        List<Path> others = new ArrayList<>(live.withSiblings());
+        live.withSiblings().forEach(sibling -> others.add(sibling.resolve("data")));
+        others.remove(directory);
+        return OuterDirectories.ends(others);
+    }
+
+    /** Returns the OIDs of the tablespaces of a data directory, in ascending order. */
+    static List<Long> tablespaces(Path directory) throws IOException {
+        return entries(directory.resolve("pg_tblspc"), "\\d{1,10}").stream().map(link -> Long.valueOf(link.getFileName().toString())).sorted().toList();
+    }
+
+    /** Checks whether a data directory has tablespaces, or its WAL elsewhere. */
+    static boolean isLinked(Path directory) throws IOException {
+        return !OuterDirectories.ends(List.of(directory)).isEmpty();
+    }
+
+    /** Returns the entries whose names match, in order; none if there is no such directory. */
+    static List<Path> entries(Path directory, String name) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.filter(entry -> entry.getFileName().toString().matches(name)).sorted().toList();
+        }
+    }
+}

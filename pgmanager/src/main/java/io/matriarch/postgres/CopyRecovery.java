@@ -1,0 +1,186 @@
+package io.matriarch.postgres;
+
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupReport.Phase;
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.RestoreOperation.Recovered;
+import io.matriarch.cluster.RestoreOperation.Target;
+import io.matriarch.cluster.RestoreOperation.TargetKind;
+import io.matriarch.cluster.Timeline;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Recovers a restored copy up to a target, where it stays paused, and checks its databases. An interrupt cancels it. */
+final class CopyRecovery {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CopyRecovery.class);
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration FOR_NEXT_SEGMENT = Duration.ofSeconds(15);
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS'+00'").withZone(ZoneOffset.UTC);
+    private static final List<String> NOT_REACHED = List.of("recovery ended before configured recovery target was reached",
+            "requested recovery stop point is before consistent recovery point");
+    private static final String STATE = """
+            SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE true END, coalesce(pg_last_wal_replay_lsn(), '0/0'),
+              EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup' AND wait_event = 'RecoveryRetrieveRetryInterval')""";
+
+    /**
+     * Where recovery goes.
+     *
+     * @param from  where it begins
+     * @param end   where the last archived segment begins; zero for an undo
+     * @param limit the position after which the target cannot lie, if one is known
+     */
+    record Route(Target target, Timeline timeline, String restoreCommand, Lsn from, Lsn end, Optional<Lsn> limit) {
+
+        static Route of(Target target, Timeline timeline, String restoreCommand, BackupCatalog catalog, BackupCatalog.Backup backup, Optional<Lsn> limit) {
+            return new Route(target, timeline, restoreCommand, backup.startLsn(), new Lsn(Math.max(0, catalog.archivedEnd(timeline).value() - catalog.segmentBytes())),
+                    limit);
+        }
+
+        /** Without a target the server would promote itself at the end of the WAL, unless it is a standby. */
+        boolean isOpenEnded() {
+            return target.kind() == TargetKind.LATEST || target.kind() == TargetKind.KEPT;
+        }
+    }
+
+    private final PrivateServer server;
+    private final Path data;
+    private final BiConsumer<Phase, Optional<Integer>> progress;
+
+    CopyRecovery(PrivateServer server, Path data, BiConsumer<Phase, Optional<Integer>> progress) {
+        this.server = server;
+        this.data = data;
+        this.progress = progress;
+    }
+
+    /**
+     * Returns true with the server at the target, or false if the WAL does not have the target.
+     *
+     * @param promotable whether the copy marks its WAL for the archive after a promotion
+     */
+    boolean run(Route route, boolean promotable) throws OperationFailedException, IOException {
+        progress.accept(Phase.RECOVERING, Optional.empty());
+        if (route.isOpenEnded()) {
+            new DataDirectory(data).markStandby();
+        } else {
+            new DataDirectory(data).markRecovery();
+        }
+        while (true) {
+            server.start(options(route, promotable));
+            boolean reached = await(route);
+            if (!server.isOutgrown()) {
+                return reached;
+            }
+            LOG.info("the WAL needs higher limits than the copy was started with; restarting it");
+        }
+    }
+
+    private static Map<String, String> options(Route route, boolean promotable) {
+        Map<String, String> options = new LinkedHashMap<>(Map.of("archive_mode", promotable ? "on" : "off", "restore_command", route.restoreCommand(),
+                "recovery_target_timeline", route.timeline().isKnown() ? route.timeline().toString() : "current", "recovery_target_action", "pause",
+                "primary_conninfo", "", "recovery_min_apply_delay", "0", "archive_cleanup_command", "", "recovery_end_command", ""));
+        String value = route.target().value();
+        options.putAll(switch (route.target().kind()) {
+            case TIME -> Map.of("recovery_target_time", TIME.format(Instant.parse(value)));
+            case LSN -> Map.of("recovery_target_lsn", value, "recovery_target_inclusive", "off");
+            case NAME -> Map.of("recovery_target_name", value);
+            case LATEST, KEPT -> Map.<String, String>of();
+        });
+        return options;
+    }
+
+    private boolean await(Route route) throws OperationFailedException, IOException {
+        while (server.isAlive()) {
+            try (Connection connection = server.connect().orElse(null)) {
+                if (connection != null) {
+                    return watch(connection, route);
+                }
+            } catch (SQLException e) {
+                if (String.valueOf(e.getSQLState()).matches("(28|3D).*")) {
+                    throw new OperationFailedException("the copy rejects the agent's superuser: " + e.getMessage(), e);
+                }
+                LOG.debug("the copy does not answer", e);
+            }
+            pause();
+        }
+        String errors = server.errors();
+        if (server.isOutgrown() || NOT_REACHED.stream().anyMatch(errors::contains)) {
+            return false;
+        }
+        throw new OperationFailedException("recovery failed: " + errors);
+    }
+
+    private boolean watch(Connection connection, Route route) throws SQLException, OperationFailedException {
+        Lsn before = Lsn.ZERO;
+        for (long moved = System.nanoTime(); true; pause()) {
+            try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(STATE)) {
+                row.next();
+                Lsn replayed = Lsn.parse(row.getString(2));
+                boolean lacksWal = route.isOpenEnded() && row.getBoolean(3);
+                moved = replayed.equals(before) ? moved : System.nanoTime();
+                before = replayed;
+                if (row.getBoolean(1)) {
+                    return true;
+                }
+                if (lacksWal && replayed.compareTo(route.end()) >= 0) {
+                    LocalSql.ask(connection, "SELECT pg_wal_replay_pause()");
+                    return true;
+                }
+                if (route.limit().filter(limit -> replayed.compareTo(limit) > 0).isPresent() || (lacksWal && System.nanoTime() - moved > FOR_NEXT_SEGMENT.toNanos())) {
+                    return false;
+                }
+                long total = route.end().value() - route.from().value();
+                progress.accept(Phase.RECOVERING, Optional.of(total).filter(bytes -> bytes > 0)
+                        .map(bytes -> (int) Math.max(0, Math.min(99, 100 * (replayed.value() - route.from().value()) / bytes))));
+            }
+        }
+    }
+
+    /** Queries every database of the recovered copy. A time target stops at commits, and {@code DROP DATABASE} does its damage before its commit. */
+    Recovered inspect(String backup) throws SQLException {
+        progress.accept(Phase.CHECKING, Optional.empty());
+        try (Connection connection = server.connect(server.target().database()); Statement statement = connection.createStatement();
+             ResultSet row = statement.executeQuery("SELECT coalesce(pg_last_wal_replay_lsn(), '0/0'), pg_last_xact_replay_timestamp(),"
+                     + " ARRAY(SELECT datname::text FROM pg_database WHERE datallowconn ORDER BY 1), ARRAY(SELECT subname::text FROM pg_subscription WHERE subenabled)")) {
+            row.next();
+            List<String> unusable = new ArrayList<>();
+            for (String database : (String[]) row.getArray(3).getArray()) {
+                try (Connection other = server.connect(database)) {
+                    LocalSql.ask(other, "SELECT count(*) FROM pg_class");
+                } catch (SQLException e) {
+                    LOG.warn("database {} of the copy does not answer: {}", database, e.getMessage());
+                    unusable.add(database);
+                }
+            }
+            Connections.Target target = server.target();
+            return new Recovered(backup, Lsn.parse(row.getString(1)), Optional.ofNullable(row.getObject(2, OffsetDateTime.class)).map(OffsetDateTime::toInstant),
+                    target.libpqHost(), target.port(), target.login().username(), unusable, List.of((String[]) row.getArray(4).getArray()));
+        }
+    }
+
+    private static void pause() throws OperationFailedException {
+        try {
+            Thread.sleep(POLL.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new OperationFailedException("cancelled", e);
+        }
+    }
+}

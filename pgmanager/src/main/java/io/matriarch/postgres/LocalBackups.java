@@ -1,0 +1,219 @@
+package io.matriarch.postgres;
+
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupReport.Activity;
+import io.matriarch.cluster.BackupReport.Fault;
+import io.matriarch.cluster.BackupReport.Phase;
+import io.matriarch.cluster.BackupReport.Problem;
+import io.matriarch.cluster.BackupState;
+import io.matriarch.cluster.RestoreOperation;
+import io.matriarch.config.HumanUnits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The backup work on this machine. */
+record LocalBackups(Repository repository, ServerSettings settings, Programs programs, Supplier<Connections.Target> primary, LocalRestoreSite site)
+        implements Backups {
+
+    /** How the names of the agents' restore points begin. */
+    static final String TEST_POINT = "matriarch-";
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration ARCHIVE_STALLED = Duration.ofSeconds(20);
+    private static final Duration POLL = Duration.ofMillis(50);
+
+    private interface Step<T> {
+        T run() throws OperationFailedException, IOException, SQLException, Repository.Unusable, InterruptedException;
+    }
+
+    /** Returns empty unless the agents manage backups. */
+    static Optional<Backups> of(ServerSettings settings, Programs programs, Supplier<Connections.Target> primary, LocalRestoreSite site) {
+        return PgBackRest.of(settings, programs).map(repository -> new LocalBackups(repository, settings, programs, primary, site));
+    }
+
+    private static <T> T attempt(Step<T> step) throws Failure {
+        try {
+            return step.run();
+        } catch (Repository.Unusable e) {
+            throw new Failure(e.fault(), e.getMessage());
+        } catch (OperationFailedException | SQLException e) {
+            throw new Failure(Fault.UNREACHABLE, e.getMessage());
+        } catch (IOException e) {
+            throw new Failure(Fault.UNREACHABLE, e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Failure(Fault.UNREACHABLE, "cancelled");
+        }
+    }
+
+    private DataDirectory live() {
+        return new DataDirectory(settings.local().dataDir());
+    }
+
+    /** A copy needs its files, the WAL of its recovery, and must leave space for the live server. */
+    @Override
+    public Local local(long bytes) throws Failure {
+        return attempt(() -> {
+            Path parent = Files.createDirectories(live().realPath().getParent());
+            return new Local(Files.getFileStore(parent).getUsableSpace() > bytes + bytes / 4, CopyDirectory.isLinked(live().realPath()),
+                    CopyDirectory.tablespaces(live().path()), backlog() > 0);
+        });
+    }
+
+    private int backlog() throws IOException {
+        Optional<ArchiveBacklog> backlog = new ControlFile(live().path(), programs).read().map(control -> new ArchiveBacklog(live(), control));
+        return backlog.isEmpty() ? 0 : backlog.get().names(ArchiveBacklog.State.WAITING).size() + (Files.exists(PredecessorWal.positionFile(backlog.get())) ? 1 : 0);
+    }
+
+    @Override
+    public Optional<Activity> restoring() {
+        return site.activity();
+    }
+
+    @Override
+    public Optional<List<String>> labels() throws Failure {
+        return attempt(repository::labels);
+    }
+
+    @Override
+    public Optional<BackupCatalog> catalog(Optional<BackupCatalog> known) throws Failure {
+        return attempt(() -> repository.catalog(known));
+    }
+
+    @Override
+    public Optional<Problem> archiving() throws Failure {
+        return attempt(() -> {
+            try (Connection connection = connect()) {
+                if (LocalSql.ask(connection, "SHOW archive_mode").filter("on"::equals).isEmpty()) {
+                    return Optional.of(new Problem(Fault.ARCHIVE_MODE, "archive_mode is not on: remove any other value from the PostgreSQL"
+                            + " parameters, and run 'matriarch roll restart'"));
+                }
+                return LocalSql.ask(connection, "SELECT CASE WHEN coalesce(current_setting('archive_library', true), '') = '' THEN"
+                        + " current_setting('archive_command') END").filter(command -> command.contains(repository.archiveCommand())).isPresent() ? Optional.empty()
+                        : Optional.of(new Problem(Fault.OWN_ARCHIVE_COMMAND, "another archive_command or an archive_library is in effect: remove it, or let"
+                                + " the command also run: " + repository.archiveCommand()));
+            }
+        });
+    }
+
+    private Connection connect() throws SQLException {
+        return Connections.open(primary.get(), "Matriarch", QUERY_TIMEOUT.plusSeconds(1), QUERY_TIMEOUT);
+    }
+
+    /** libpq tries only one password, and during a rotation the server may still have the other. */
+    private Connections.Target accepted() throws SQLException {
+        Connections.Target both = primary.get();
+        if (both.login().alternate().isEmpty() || both.login().password().isEmpty()) {
+            return both;
+        }
+        try {
+            Connections.Target first = new Connections.Target(both.host(), both.port(), both.database(), both.login().withOnly(both.login().password().get()),
+                    both.sockets(), true);
+            Connections.open(first, "Matriarch", QUERY_TIMEOUT, QUERY_TIMEOUT).close();
+            return first;
+        } catch (SQLException e) {
+            if (!Connections.isWrongPassword(e)) {
+                throw e;
+            }
+            return new Connections.Target(both.host(), both.port(), both.database(), both.login().withOnly(both.login().alternate().get()), both.sockets(), true);
+        }
+    }
+
+    @Override
+    public void create() throws Failure {
+        attempt(() -> {
+            repository.create(accepted());
+            return null;
+        });
+    }
+
+    @Override
+    public void backup(boolean full, Consumer<Activity> progress) throws Failure {
+        attempt(() -> {
+            progress.accept(new Activity(Phase.BACKING_UP, false, Optional.empty()));
+            repository.backup(accepted(), full, percent -> progress.accept(new Activity(Phase.BACKING_UP, false, Optional.of(percent))));
+            return null;
+        });
+    }
+
+    /** A time target is reached only at a later commit, which a restore point is not. */
+    @Override
+    public String archivePoint(String id) throws Failure {
+        return attempt(() -> {
+            try (Connection connection = connect()) {
+                LocalSql.ask(connection, "SELECT pg_create_restore_point('" + TEST_POINT + id.replaceAll("\\W", "") + "'), txid_current()");
+                awaitArchive(LocalSql.ask(connection, "SELECT pg_walfile_name(pg_switch_wal())").orElseThrow());
+            }
+            return TEST_POINT + id.replaceAll("\\W", "");
+        });
+    }
+
+    private void awaitArchive(String segment) throws IOException, InterruptedException, OperationFailedException {
+        long fewest = Long.MAX_VALUE;
+        for (long moved = System.nanoTime(); System.nanoTime() - moved < ARCHIVE_STALLED.toNanos(); Thread.sleep(POLL.toMillis())) {
+            long waiting = backlog() + CopyDirectory.entries(live().path().resolve("pg_wal/archive_status"), ".*\\.ready").stream()
+                    .filter(mark -> mark.getFileName().toString().compareTo(segment + ".ready") <= 0).count();
+            if (waiting == 0) {
+                return;
+            }
+            moved = waiting < fewest ? System.nanoTime() : moved;
+            fewest = Math.min(fewest, waiting);
+        }
+        throw new OperationFailedException("the primary has archived nothing for " + HumanUnits.duration(ARCHIVE_STALLED) + ", and " + fewest
+                + " WAL files wait; see the PostgreSQL log");
+    }
+
+    private CopyDirectory scratch() {
+        return new CopyDirectory(live(), live().sibling("restore-test"));
+    }
+
+    @Override
+    public void test(BackupState.TestOrder order, Consumer<Activity> progress) throws Failure {
+        clearTest();
+        RestoredCopy copy = new RestoredCopy(scratch(), scratch().data(), programs, settings);
+        attempt(() -> {
+            try {
+                RestoreOperation.Recovered recovered = copy.make(new RestoreOperation.Order(new RestoreOperation.Target(RestoreOperation.TargetKind.NAME,
+                        order.point()), order.timeline(), order.backup(), order.member(), true, false, false),
+                        (phase, percent) -> progress.accept(new Activity(phase, true, percent)));
+                if (!recovered.unusable().isEmpty()) {
+                    throw new OperationFailedException("these databases of the copy do not answer: " + String.join(", ", recovered.unusable()));
+                }
+                copy.server().stop();
+                verifyChecksums(copy.server());
+                return null;
+            } finally {
+                copy.server().kill();
+                scratch().remove();
+            }
+        });
+    }
+
+    private void verifyChecksums(PrivateServer stopped) throws OperationFailedException {
+        if (stopped.control().filter(control -> control.data().dataChecksums()).isPresent()) {
+            Programs.Result result = programs.run("pg_checksums", List.of("--check", "-D", scratch().data().toString()), Map.of(), Programs.UNLIMITED);
+            if (!result.ok()) {
+                throw new OperationFailedException("the copy has damaged pages: " + result.complaint());
+            }
+        }
+    }
+
+    @Override
+    public void clearTest() throws Failure {
+        attempt(() -> {
+            if (Files.exists(scratch().home())) {
+                new PrivateServer(scratch().home(), scratch().data(), programs, settings).kill();
+                scratch().remove();
+            }
+            return null;
+        });
+    }
+}

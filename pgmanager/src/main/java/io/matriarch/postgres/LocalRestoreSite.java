@@ -1,0 +1,347 @@
+package io.matriarch.postgres;
+
+import io.matriarch.cluster.BackupReport.Activity;
+import io.matriarch.cluster.PostgresState;
+import io.matriarch.cluster.RestoreOperation.Order;
+import io.matriarch.cluster.RestoreOperation.Recovered;
+import io.matriarch.cluster.RestoreOperation.TargetKind;
+import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.ha.ControlData;
+import io.matriarch.ha.Operation;
+import io.matriarch.ha.RestoreFiles;
+import io.matriarch.ha.RestoreFiles.Copy;
+import io.matriarch.ha.RestoreFiles.KeptData;
+import io.matriarch.ha.RestoreFiles.State;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The directories of a restore: the copy in {@code main.restore}, and kept data in {@code main.kept-ID}. A marker in the first names the
+ * restore. Every change is one rename or can be repeated, so after a crash the disk shows what has happened.
+ */
+final class LocalRestoreSite implements RestoreSite, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalRestoreSite.class);
+    private static final String KEPT = "kept-";
+    private static final String OWN = "own";
+    private static final String NEXT_TO = "next-to";
+    private static final String ALL_SETTINGS = ".*\\.conf|patroni\\.dynamic\\.json";
+    private static final String ACCESS_RULES = "pg_(hba|ident)\\.conf";
+
+    /** The file {@code marker}: the id, and the place of the copy, which is {@code own}, {@code next-to} or the name of kept data. */
+    private record Marker(String id, String place) {
+    }
+
+    private interface Chore {
+        void run() throws OperationFailedException, IOException;
+    }
+
+    private final DataDirectory live;
+    private final Programs programs;
+    private final Supplier<ServerSettings> settings;
+    private final Runnable changed;
+    private volatile RestoreFiles files;
+    private volatile Optional<RestoredCopy> copy = Optional.empty();
+    private volatile Optional<Activity> activity = Optional.empty();
+    private volatile Thread worker = new Thread();
+    /** The id of the copy that the worker makes; empty while it removes something. */
+    private volatile Optional<String> making = Optional.empty();
+
+    LocalRestoreSite(DataDirectory live, Programs programs, Supplier<ServerSettings> settings, Runnable changed) {
+        this.live = live;
+        this.programs = programs;
+        this.settings = settings;
+        this.changed = changed;
+    }
+
+    @Override
+    public RestoreFiles files() {
+        if (files == null) {
+            scan();
+        }
+        if (files.copy().filter(found -> found.state() == State.READY).isPresent() && copy.filter(made -> !made.server().isAlive()).isPresent()) {
+            show(Copy.of(files.copy().get().id(), files.copy().get().overOwnData(), State.IDLE));
+        }
+        return files;
+    }
+
+    Optional<Activity> activity() {
+        return activity;
+    }
+
+    private CopyDirectory directory() {
+        return new CopyDirectory(live, live.sibling("restore"));
+    }
+
+    private Optional<Marker> marker() throws IOException {
+        return Optional.ofNullable(DurableFiles.read(directory().home().resolve("marker"))).map(text -> text.strip().split(" ", -1))
+                .filter(words -> words.length == 2).map(words -> new Marker(words[0], words[1]));
+    }
+
+    private void mark(Marker marker) throws IOException {
+        directory().create();
+        DurableFiles.delete(promotedFile());
+        DurableFiles.write(directory().home().resolve("marker"), marker.id + " " + marker.place + "\n", false);
+    }
+
+    private Path promotedFile() {
+        return directory().home().resolve("promoted");
+    }
+
+    private Path data(Marker marker) {
+        return marker.place.startsWith(KEPT) ? live.sibling(marker.place) : directory().data();
+    }
+
+    private void scan() {
+        try {
+            Optional<Marker> marker = marker();
+            if (marker.isPresent() && Files.exists(promotedFile()) && !Files.exists(data(marker.get()))) {
+                directory().remove(); // it has been installed
+                marker = Optional.empty();
+            }
+            List<KeptData> kept = new ArrayList<>();
+            for (Path data : keptDirectories()) {
+                kept.add(new KeptData(live.endingOf(data).substring(KEPT.length()), control(data).map(ControlData::systemIdentifier).orElse(""),
+                        CopyDirectory.isLinked(data) || CopyRoom.obstacle(new DataDirectory(data)).isPresent()));
+            }
+            files = new RestoreFiles(marker.map(this::describe), kept);
+        } catch (IOException e) {
+            LOG.warn("cannot read the directories of a restore next to {}: {}", live.path(), e.toString());
+            files = files == null ? RestoreFiles.NONE : files;
+        }
+    }
+
+    private List<Path> keptDirectories() throws IOException {
+        return Files.isDirectory(live.realPath().getParent())
+                ? live.withSiblings().stream().filter(path -> !path.equals(live.realPath()) && live.endingOf(path).startsWith(KEPT)).sorted().toList() : List.of();
+    }
+
+    private Optional<ControlData> control(Path data) {
+        return new ControlFile(data, programs).read().map(ControlFile.Contents::data);
+    }
+
+    private Copy describe(Marker marker) {
+        Optional<RestoreFiles.Promoted> promoted = control(data(marker)).filter(control -> Files.exists(promotedFile()))
+                .map(control -> new RestoreFiles.Promoted(control.systemIdentifier(), control.checkpointTimeline(), control.checkpoint(),
+                        new DataDirectory(data(marker)).history(control.checkpointTimeline()).orElse(TimelineHistory.ABSENT)));
+        return new Copy(marker.id, marker.place.equals(OWN), promoted.isPresent() ? State.PROMOTED : State.IDLE, Optional.empty(), Optional.empty(), promoted);
+    }
+
+    private void show(Copy now) {
+        files = new RestoreFiles(Optional.of(now), files.kept());
+    }
+
+    @Override
+    public void prepare(String id, Order order) {
+        if (isFree(Optional.of(id))) {
+            show(Copy.of(id, order.overOwnData() || files.copy().filter(Copy::overOwnData).isPresent(), State.WORKING));
+            start(Optional.of(id), () -> make(id, order));
+        }
+    }
+
+    /** Cancels the making of another copy. The caller comes again when that has ended. */
+    private boolean isFree(Optional<String> wanted) {
+        if (making.isPresent() && !making.equals(wanted)) {
+            worker.interrupt();
+        }
+        return !worker.isAlive();
+    }
+
+    private void make(String id, Order order) {
+        Marker marker = new Marker(id, order.target().kind() == TargetKind.KEPT ? KEPT + order.target().value() : order.overOwnData() ? OWN : NEXT_TO);
+        try {
+            if (marker().filter(earlier -> !earlier.place.equals(marker.place)).isPresent()) {
+                remove();
+            }
+            stopCopy();
+            mark(marker);
+            refuseMisplaced(marker);
+            show(Copy.of(id, order.overOwnData(), State.WORKING));
+            copy = Optional.of(new RestoredCopy(directory(), data(marker), programs, settings.get()));
+            Recovered recovered = copy.get().make(order, (phase, percent) -> activity = Optional.of(new Activity(phase, false, percent)));
+            LOG.info("restore {}: the copy is ready at {}", id, recovered.position());
+            show(new Copy(id, order.overOwnData(), State.READY, Optional.of(recovered), Optional.empty(), Optional.empty()));
+        } catch (OperationFailedException | IOException | RuntimeException e) {
+            String error = e instanceof OperationFailedException ? e.getMessage() : e.toString();
+            LOG.error("restore {}: {}", id, error);
+            show(new Copy(id, order.overOwnData(), State.FAILED, Optional.empty(), Optional.of(error), Optional.empty()));
+        } finally {
+            activity = Optional.empty();
+        }
+    }
+
+    private void refuseMisplaced(Marker marker) throws OperationFailedException, IOException {
+        if (marker.place.startsWith(KEPT) && !keptDirectories().contains(data(marker))) {
+            throw new OperationFailedException("the kept data " + data(marker) + " does not exist");
+        }
+        for (Path kept : marker.place.equals(OWN) ? keptDirectories() : List.<Path>of()) {
+            if (CopyDirectory.isLinked(kept)) {
+                throw new OperationFailedException(kept + " occupies the tablespaces; choose another member, or finish the last restore first");
+            }
+        }
+    }
+
+    @Override
+    public void discardCopy() {
+        if (isFree(Optional.empty())) {
+            start(Optional.empty(), () -> {
+                remove();
+                scan();
+            });
+        }
+    }
+
+    private void remove() throws IOException {
+        stopCopy();
+        directory().remove();
+    }
+
+    private void stopCopy() throws IOException {
+        Optional<RestoredCopy> made = copy;
+        copy = Optional.empty();
+        Optional<PrivateServer> server = made.isPresent() ? made.map(RestoredCopy::server)
+                : marker().map(marker -> new PrivateServer(directory().home(), data(marker), programs, settings.get()));
+        if (server.isPresent()) {
+            server.get().kill();
+        }
+    }
+
+    @Override
+    public void discardKept() {
+        if (!worker.isAlive()) {
+            start(Optional.empty(), () -> {
+                for (Path kept : keptDirectories()) {
+                    Files.deleteIfExists(kept.resolve("global/pg_control")); // what is half removed is never taken back
+                    directory().removeData(kept);
+                    LOG.info("removed {}, the data from before a finished restore", kept);
+                }
+                scan();
+            });
+        }
+    }
+
+    private void start(Optional<String> id, Chore chore) {
+        making = id;
+        worker = new Thread(() -> {
+            try {
+                chore.run();
+                changed.run();
+            } catch (OperationFailedException | IOException e) {
+                LOG.warn("cannot remove the directories of a restore; retrying: {}", e.toString());
+            }
+        }, "restore");
+        worker.setDaemon(true);
+        worker.start();
+    }
+
+    /** Performs a step on the thread of the operations. */
+    String run(Work work, Operation.RestoreStep step, Operations.Parts parts) throws OperationFailedException {
+        try {
+            work.show(PostgresState.STOPPING);
+            if (making.isPresent()) {
+                worker.interrupt();
+            }
+            worker.join();
+            parts.server().stop(Operation.StopMode.IMMEDIATE, ServerProcess.after(Duration.ofSeconds(1)), () -> { });
+            parts.starter().killLeftovers();
+            work.show(PostgresState.STOPPED);
+            return switch (step.kind()) {
+                case GIVE_UP -> giveUp(step.id());
+                case PROMOTE -> promote(work, step);
+                case INSTALL -> install(step.id());
+                case KEEP -> {
+                    parts.rewind().archiveRest(work, false);
+                    yield "kept the previous data in " + move(live.realPath(), live.sibling(KEPT + step.id()));
+                }
+                case RETURN -> "moved the kept data back to " + move(live.sibling(KEPT + step.id()), live.realPath());
+            };
+        } catch (IOException e) {
+            throw new OperationFailedException("cannot move the data directories of the restore: " + e, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new OperationFailedException("cancelled", e);
+        } finally {
+            boolean interrupted = Thread.interrupted();
+            scan();
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private String giveUp(String id) throws IOException {
+        remove();
+        mark(new Marker(id, OWN));
+        saveSettings();
+        live.unmarkRewind();
+        return "the replica's data is now in " + move(live.realPath(), directory().data());
+    }
+
+    private String promote(Work work, Operation.RestoreStep step) throws OperationFailedException, IOException {
+        RestoredCopy ready = copy.orElseThrow(() -> new OperationFailedException("the copy is not running"));
+        show(Copy.of(step.id(), files.copy().filter(Copy::overOwnData).isPresent(), State.WORKING));
+        ready.promote(work, step.highest());
+        DurableFiles.write(promotedFile(), "", false);
+        return "promoted the copy";
+    }
+
+    private String install(String id) throws IOException {
+        Path data = data(marker().orElseThrow(() -> new IOException(directory().home() + " has no marker")));
+        saveSettings();
+        Path saved = directory().home().resolve("settings");
+        boolean same = control(data).map(ControlData::systemIdentifier).equals(Optional.ofNullable(DurableFiles.read(saved.resolve("identifier"))));
+        for (Path file : CopyDirectory.entries(saved, same ? ALL_SETTINGS : ACCESS_RULES)) {
+            DurableFiles.write(data.resolve(file.getFileName()), DurableFiles.read(file), new DataDirectory(data).groupMayRead());
+        }
+        if (!OuterDirectories.isVacant(live.realPath())) {
+            move(live.realPath(), live.sibling(KEPT + id));
+        }
+        live.unmarkRewind();
+        copy = Optional.empty();
+        return "moved the restored data to " + move(data, live.realPath());
+    }
+
+    /** The configuration files are not in the WAL, so the member's present ones replace those of the backup. */
+    private void saveSettings() throws IOException {
+        Path saved = Files.createDirectories(directory().home().resolve("settings"));
+        for (Path file : CopyDirectory.entries(live.path(), ALL_SETTINGS)) {
+            Files.copy(file, saved.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+        }
+        Optional<String> identifier = control(live.path()).map(ControlData::systemIdentifier);
+        if (identifier.isPresent()) {
+            DurableFiles.write(saved.resolve("identifier"), identifier.get(), false);
+        }
+    }
+
+    private static Path move(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.syncDirectory(to.getParent());
+        DurableFiles.syncDirectory(from.getParent());
+        return to;
+    }
+
+    /** Stops the private server. The next agent makes the copy again. */
+    @Override
+    public void close() {
+        worker.interrupt();
+        try {
+            worker.join(Duration.ofSeconds(1).toMillis());
+            if (copy.isPresent()) {
+                stopCopy();
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot stop the copy of a restore: {}", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

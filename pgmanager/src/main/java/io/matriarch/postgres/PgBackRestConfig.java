@@ -1,0 +1,85 @@
+package io.matriarch.postgres;
+
+import io.matriarch.config.BackupAccess;
+import io.matriarch.config.BackupSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The private configuration of pgBackRest, in a directory next to the data directory, and the command lines that name it. */
+record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSettings settings, BackupAccess access) {
+
+    static final String DIRECTORY = "pgbackrest";
+    static final String FILE = "pgbackrest.conf";
+
+    /** Returns empty unless the agents manage backups. A standby cluster takes none. */
+    static Optional<PgBackRestConfig> of(ServerSettings server) {
+        return BackupSettings.of(server.dynamic()).filter(settings -> server.standbyCluster().isEmpty())
+                .map(settings -> new PgBackRestConfig(new DataDirectory(server.local().dataDir()), server.scope(), settings, server.local().backup()));
+    }
+
+    Path directory() {
+        return dataDirectory.sibling(DIRECTORY);
+    }
+
+    String stanza() {
+        return scope.replaceAll("[^\\w-]", "_");
+    }
+
+    /** Returns the words with which every call begins. */
+    List<String> words() {
+        return List.of(access.program().map(Path::toString).orElse("pgbackrest"), "--config=" + directory().resolve(FILE), "--stanza=" + stanza());
+    }
+
+    String archiveCommand() {
+        return shell(words()) + " archive-push \"%p\"";
+    }
+
+    /** The queue of asynchronous mode belongs to the member's own server. */
+    String restoreCommand(Path data) {
+        return shell(words()) + (data.equals(dataDirectory.path()) ? "" : " " + shell(List.of("--pg1-path=" + data, "--no-archive-async"))) + " archive-get %f \"%p\"";
+    }
+
+    private static String shell(List<String> words) {
+        return words.stream().map(word -> word.matches("[\\w./=:@,+-]+") ? word : "'" + word.replace("'", "'\\''").replace("%", "%%") + "'")
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Writes the file if it differs. Only its owner can read it. */
+    void write() throws IOException {
+        synchronized (PgBackRestConfig.class) {
+            Files.createDirectories(directory().getParent());
+            Files.createDirectories(directory(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            DurableFiles.write(directory().resolve(FILE), text(), false);
+        }
+    }
+
+    String text() {
+        Map<String, String> global = new TreeMap<>(Map.of("repo1-path", settings.path(), "repo1-retention-full-type", "time",
+                "repo1-retention-full", Long.toString(settings.keepDays()), "repo1-bundle", "y", "compress-type", "zst", "start-fast", "y",
+                "log-level-file", "off", "log-path", directory().toString(), "lock-path", directory().resolve("lock").toString(),
+                "spool-path", directory().resolve("spool").toString()));
+        settings.s3().ifPresent(s3 -> {
+            String[] address = s3.endpoint().split(":", 2);
+            global.putAll(Map.of("repo1-type", "s3", "repo1-s3-endpoint", address[0], "repo1-storage-port", address.length > 1 ? address[1] : "443",
+                    "repo1-s3-bucket", s3.bucket(), "repo1-s3-region", s3.region(), "repo1-s3-uri-style", address[0].endsWith(".amazonaws.com") ? "host" : "path"));
+            access.s3Key().ifPresent(key -> global.put("repo1-s3-key", key.reveal()));
+            access.s3Secret().ifPresent(secret -> global.put("repo1-s3-key-secret", secret.reveal()));
+        });
+        access.passphrase().ifPresent(secret -> global.putAll(Map.of("repo1-cipher-type", "aes-256-cbc", "repo1-cipher-pass", secret.reveal())));
+        global.putAll(settings.options());
+        global.putAll(access.options());
+        StringBuilder text = new StringBuilder("# Matriarch overwrites this file.\n[global]\n");
+        global.forEach((name, value) -> text.append(name).append('=').append(value).append('\n'));
+        if (!global.containsKey("process-max")) {
+            text.append("\n[global:restore]\nprocess-max=").append(Math.min(4, Runtime.getRuntime().availableProcessors())).append('\n');
+        }
+        return text.append("\n[").append(stanza()).append("]\npg1-path=").append(dataDirectory.path()).append('\n').toString();
+    }
+}

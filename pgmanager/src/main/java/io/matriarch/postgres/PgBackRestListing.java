@@ -1,0 +1,143 @@
+package io.matriarch.postgres;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupCatalog.Backup;
+import io.matriarch.cluster.BackupCatalog.Branch;
+import io.matriarch.cluster.BackupCatalog.Fork;
+import io.matriarch.cluster.BackupCatalog.WalRun;
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.postgres.Repository.Unusable;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** Makes the catalog of a stanza. {@code info} reports only the first and the last segment, so the archive is listed to find gaps. */
+final class PgBackRestListing {
+
+    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}-[0-9a-f]{40}(\\.(gz|bz2|lz4|zst))?");
+    private static final long USUAL_SEGMENT = 16 << 20;
+    private static final long DIRECTORY_BYTES = 1L << 32;
+    private static final String FAILOVER = "no recovery target specified";
+
+    private final PgBackRest tool;
+    private final JsonNode info;
+    private final JsonNode database;
+    private final Optional<BackupCatalog> known;
+
+    PgBackRestListing(PgBackRest tool, JsonNode info, Optional<BackupCatalog> known) {
+        this.tool = tool;
+        this.info = info;
+        this.database = current(info);
+        this.known = known.filter(earlier -> earlier.systemIdentifier().equals(database.path("system-id").asText()));
+    }
+
+    /** A stanza has one database for each major version that it has seen. */
+    private static JsonNode current(JsonNode info) {
+        return info.path("db").path(info.path("db").size() - 1);
+    }
+
+    static String archiveId(JsonNode info) {
+        return current(info).path("version").asText() + "-" + current(info).path("id").asText();
+    }
+
+    BackupCatalog catalog() throws Unusable {
+        List<Backup> backups = new ArrayList<>();
+        long segmentBytes = USUAL_SEGMENT;
+        for (JsonNode backup : info.path("backup")) {
+            if (backup.path("database").path("id").equals(database.path("id")) && backup.path("lsn").path("start").isTextual()) {
+                backups.add(backup(backup));
+                segmentBytes = segmentBytes(backup, segmentBytes);
+            }
+        }
+        List<Branch> branches = new ArrayList<>();
+        List<WalRun> wal = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> entry : sorted(tool.list(archiveId(info))).entrySet()) {
+            if (entry.getKey().matches("[0-9A-F]{8}\\.history")) {
+                branches.add(branch(entry.getKey(), time(entry.getValue().path("time"))));
+            } else if (entry.getKey().matches("[0-9A-F]{16}") && !backups.isEmpty()) {
+                addDirectory(entry.getKey(), segmentBytes, wal);
+            }
+        }
+        return new BackupCatalog(database.path("system-id").asText(), segmentBytes, backups, branches, wal);
+    }
+
+    private Backup backup(JsonNode backup) throws Unusable {
+        String label = backup.path("label").asText();
+        Optional<Backup> listed = known.stream().flatMap(earlier -> earlier.backups().stream()).filter(earlier -> earlier.label().equals(label)).findFirst();
+        if (listed.isPresent()) {
+            return listed.get();
+        }
+        List<Long> tablespaces = tool.info("--set=" + label).stream().flatMap(one -> one.path("backup").path(0).path("tablespace").findValues("oid").stream())
+                .map(JsonNode::asLong).sorted().toList();
+        return new Backup(label, backup.path("type").asText().equals("full"), time(backup.path("timestamp").path("start")),
+                time(backup.path("timestamp").path("stop")), timeline(backup.path("archive").path("start").asText()),
+                Lsn.parse(backup.path("lsn").path("start").asText()), Lsn.parse(backup.path("lsn").path("stop").asText()),
+                backup.path("info").path("size").asLong(), backup.path("info").path("repository").path("delta").asLong(), tablespaces);
+    }
+
+    /** Derives the size of a segment from the position and the segment at which a backup begins. */
+    private static long segmentBytes(JsonNode backup, long otherwise) {
+        long number = Long.parseLong(backup.path("archive").path("start").asText().substring(16), 16);
+        long offset = Lsn.parse(backup.path("lsn").path("start").asText()).value() % DIRECTORY_BYTES;
+        return number == 0 ? otherwise : Long.highestOneBit(offset / number);
+    }
+
+    private Branch branch(String file, Instant archived) throws Unusable {
+        Optional<Branch> listed = known.stream().flatMap(earlier -> earlier.branches().stream())
+                .filter(earlier -> earlier.timeline().equals(timeline(file)) && earlier.began().equals(archived)).findFirst();
+        if (listed.isPresent()) {
+            return listed.get();
+        }
+        List<TimelineHistory.Entry> history = DataDirectory.parseHistory(tool.file(archiveId(info) + "/" + file)).entries();
+        return new Branch(timeline(file), archived, !history.isEmpty() && !history.get(history.size() - 1).reason().equals(FAILOVER),
+                history.stream().map(entry -> new Fork(new Timeline(entry.timeline()), entry.switchpoint())).toList());
+    }
+
+    /** A directory holds 4 GB of one timeline. It is not listed again if a known run covers it and continues after it. */
+    private void addDirectory(String name, long segmentBytes, List<WalRun> wal) throws Unusable {
+        long from = Long.parseLong(name.substring(8), 16) * DIRECTORY_BYTES;
+        Optional<WalRun> covering = known.stream().flatMap(earlier -> earlier.wal().stream()).filter(run -> run.timeline().equals(timeline(name))
+                && run.from().value() <= from && from + DIRECTORY_BYTES < run.to().value()).findFirst();
+        if (covering.isPresent()) {
+            add(new WalRun(timeline(name), new Lsn(from), new Lsn(from + DIRECTORY_BYTES), covering.get().archived()), wal);
+            return;
+        }
+        sorted(tool.list(archiveId(info) + "/" + name)).forEach((file, attributes) -> {
+            if (SEGMENT.matcher(file).matches()) {
+                long start = from + Long.parseLong(file.substring(16, 24), 16) * segmentBytes;
+                add(new WalRun(timeline(file), new Lsn(start), new Lsn(start + segmentBytes), time(attributes.path("time"))), wal);
+            }
+        });
+    }
+
+    private static void add(WalRun next, List<WalRun> wal) {
+        WalRun last = wal.isEmpty() ? null : wal.get(wal.size() - 1);
+        if (last != null && last.timeline().equals(next.timeline()) && next.from().compareTo(last.to()) <= 0) {
+            wal.set(wal.size() - 1, new WalRun(last.timeline(), last.from(), next.to(), next.archived()));
+        } else {
+            wal.add(next);
+        }
+    }
+
+    private static SortedMap<String, JsonNode> sorted(JsonNode directory) {
+        SortedMap<String, JsonNode> entries = new TreeMap<>();
+        directory.properties().forEach(entry -> entries.put(entry.getKey(), entry.getValue()));
+        return entries;
+    }
+
+    private static Timeline timeline(String walName) {
+        return new Timeline(Integer.parseInt(walName.substring(0, 8), 16));
+    }
+
+    private static Instant time(JsonNode epochSeconds) {
+        return Instant.ofEpochSecond(epochSeconds.asLong());
+    }
+}

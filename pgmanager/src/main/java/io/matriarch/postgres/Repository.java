@@ -1,0 +1,66 @@
+package io.matriarch.postgres;
+
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupReport.Fault;
+import io.matriarch.cluster.Timeline;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+
+/** Port: the backup tool and its repository. Any thread. An interrupt kills the tool. */
+interface Repository {
+
+    /** The repository cannot be read. */
+    final class Unusable extends Exception {
+
+        private static final long serialVersionUID = 1;
+
+        private final Fault fault;
+
+        Unusable(Fault fault, String message) {
+            super(message);
+            this.fault = fault;
+        }
+
+        Fault fault() {
+            return fault;
+        }
+    }
+
+    /**
+     * Where a backup is restored to.
+     *
+     * @param tablespaces the directory that gets all tablespaces; empty for their real locations
+     */
+    record Place(Path data, Optional<Path> tablespaces) {
+    }
+
+    /** Returns the shell command for {@code archive_command}. */
+    String archiveCommand();
+
+    /** Returns the shell command for {@code restore_command} of the server in this directory. */
+    String restoreCommand(Path data);
+
+    /** Returns the labels of the backups with one request; empty if there is no stanza. */
+    Optional<List<String>> labels() throws Unusable;
+
+    /**
+     * Lists the backups and the archive; empty if there is no stanza.
+     *
+     * @param known an earlier result, whose older parts are not listed again
+     */
+    Optional<BackupCatalog> catalog(Optional<BackupCatalog> known) throws Unusable;
+
+    /** Returns the content of an archived timeline history file. */
+    String history(Timeline timeline) throws Unusable;
+
+    /** Creates the stanza of the running primary. May be repeated. */
+    void create(Connections.Target primary) throws OperationFailedException;
+
+    /** Takes a backup of the running primary, and expires old ones. */
+    void backup(Connections.Target primary, boolean full, IntConsumer percent) throws OperationFailedException;
+
+    /** Restores a backup without recovery settings. Files that are already there are kept if they match. */
+    void restore(String label, Place place, IntConsumer percent) throws OperationFailedException;
+}

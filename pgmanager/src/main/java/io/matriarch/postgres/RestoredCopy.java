@@ -1,0 +1,176 @@
+package io.matriarch.postgres;
+
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupCatalog.Backup;
+import io.matriarch.cluster.BackupReport.Phase;
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.RestoreOperation.Order;
+import io.matriarch.cluster.RestoreOperation.Recovered;
+import io.matriarch.cluster.RestoreOperation.TargetKind;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineHistory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+/** Makes the copy of a restore or a restore test, and promotes it in private. One thread at a time. */
+final class RestoredCopy {
+
+    private static final Duration POLL = Duration.ofMillis(10);
+
+    private final CopyDirectory directory;
+    private final Path data;
+    private final Programs programs;
+    private final ServerSettings settings;
+    private final PrivateServer server;
+
+    /** @param data the data directory of the copy; for an undo it is the kept one */
+    RestoredCopy(CopyDirectory directory, Path data, Programs programs, ServerSettings settings) {
+        this.directory = directory;
+        this.data = data;
+        this.programs = programs;
+        this.settings = settings;
+        this.server = new PrivateServer(directory.home(), data, programs, settings);
+    }
+
+    PrivateServer server() {
+        return server;
+    }
+
+    /** Returns with the server paused at the target. An earlier attempt is restored over, which copies only the files that differ. */
+    Recovered make(Order order, BiConsumer<Phase, Optional<Integer>> progress) throws OperationFailedException {
+        CopyRecovery recovery = new CopyRecovery(server, data, progress);
+        try {
+            server.kill();
+            Optional<String> obstacle = order.beside() ? Optional.empty() : directory.live().stagingObstacle();
+            if (obstacle.isPresent()) {
+                throw new OperationFailedException("the data directory cannot be replaced: " + obstacle.get());
+            }
+            if (order.target().kind() == TargetKind.KEPT) {
+                recovery.run(new CopyRecovery.Route(order.target(), Timeline.UNKNOWN, "", Lsn.ZERO, Lsn.ZERO, Optional.empty()), true);
+                return recovery.inspect("");
+            }
+            Repository repository = PgBackRest.of(settings, programs)
+                    .orElseThrow(() -> new OperationFailedException("the dynamic configuration has no valid section backup"));
+            BackupCatalog catalog = repository.catalog(Optional.empty())
+                    .orElseThrow(() -> new OperationFailedException("this member finds no backups in the repository; check that it is mounted"));
+            Recovered recovered = recovery.inspect(restore(order, repository, catalog, recovery, progress));
+            if (!order.beside()) {
+                prepareForPromotion(order, repository, catalog);
+            }
+            return recovered;
+        } catch (IOException | SQLException e) {
+            throw new OperationFailedException("cannot make the copy in " + data + ": " + e, e);
+        } catch (Repository.Unusable e) {
+            throw new OperationFailedException(e.getMessage(), e);
+        }
+    }
+
+    /** The position of a restore point is unknown, so older backups are tried, each up to the end of the next one. Returns the label. */
+    private String restore(Order order, Repository repository, BackupCatalog catalog, CopyRecovery recovery, BiConsumer<Phase, Optional<Integer>> progress)
+            throws OperationFailedException, IOException {
+        List<Backup> backups = catalog.backupsOn(order.timeline());
+        int newest = backups.stream().map(Backup::label).toList().indexOf(order.backup());
+        if (newest < 0) {
+            throw new OperationFailedException("this member does not find backup " + order.backup() + " for timeline " + order.timeline() + " in the repository");
+        }
+        boolean searches = order.target().kind() == TargetKind.NAME && !order.target().value().startsWith(LocalBackups.TEST_POINT);
+        for (int i = newest; i >= (searches ? 0 : newest); i--) {
+            Backup backup = backups.get(i);
+            if (!order.overOwnData()) {
+                refuseLiveTablespaces(order, catalog, backup);
+            }
+            server.kill();
+            progress.accept(Phase.RESTORING, Optional.empty());
+            repository.restore(backup.label(), directory.place(backup.tablespaces(), order.overOwnData()),
+                    percent -> progress.accept(Phase.RESTORING, Optional.of(percent)));
+            Optional<Lsn> limit = i == newest ? Optional.empty() : Optional.of(backups.get(i + 1).stopLsn());
+            if (recovery.run(CopyRecovery.Route.of(order.target(), order.timeline(), repository.restoreCommand(data), catalog, backup, limit), !order.beside())) {
+                return backup.label();
+            }
+        }
+        Optional<Lsn> gap = Optional.of(catalog.reach(backups.get(newest), order.timeline()).map(BackupCatalog.WalRun::to).orElse(backups.get(newest).startLsn()))
+                .filter(end -> end.compareTo(catalog.archivedEnd(order.timeline())) < 0);
+        throw new OperationFailedException("recovery from backup " + order.backup() + " on timeline " + order.timeline() + " did not reach the target: "
+                + gap.map(end -> "the archive lacks the WAL segment at " + end).orElse(searches ? "the archive has no such restore point" : server.errors()));
+    }
+
+    /** Replay creates a tablespace at its real location, whatever was mapped, and would overwrite the live tables there. */
+    private void refuseLiveTablespaces(Order order, BackupCatalog catalog, Backup backup) throws IOException, OperationFailedException {
+        for (long oid : CopyDirectory.tablespaces(directory.live().path())) {
+            if (catalog.mayCreateTablespace(backup, order.timeline(), order.target(), oid)) {
+                throw new OperationFailedException("the tablespace with OID " + oid + " was created after backup " + backup.label()
+                        + ", so a copy on this machine would overwrite it; choose a target after the next backup");
+            }
+        }
+    }
+
+    /** Does now what would otherwise lengthen the stop. */
+    private void prepareForPromotion(Order order, Repository repository, BackupCatalog catalog) throws IOException, OperationFailedException, Repository.Unusable {
+        if (!order.overOwnData() && CopyDirectory.isLinked(data)) {
+            throw new OperationFailedException("the restored data has tablespaces, which need their real locations; choose a target after the next backup,"
+                    + " or a member without data");
+        }
+        for (BackupCatalog.Branch branch : catalog.branches()) {
+            if (!Files.exists(historyFile(data, branch.timeline().value()))) {
+                DurableFiles.write(historyFile(data, branch.timeline().value()), repository.history(branch.timeline()), false);
+            }
+        }
+        Programs.Result synced = programs.run("initdb", List.of("--sync-only", "-D", data.toString()), Map.of(), Programs.UNLIMITED);
+        if (!synced.ok()) {
+            throw new OperationFailedException("cannot sync " + data + ": " + synced.complaint());
+        }
+    }
+
+    /** Promotes the ready copy to a timeline above {@code highest}, gives the agents' roles their present passwords, and shuts it down. */
+    void promote(Work work, Timeline highest) throws OperationFailedException, IOException {
+        for (int timeline = 2; timeline <= highest.value(); timeline++) { // PostgreSQL takes the first number without a history file
+            if (!Files.exists(historyFile(data, timeline))) {
+                DurableFiles.write(historyFile(data, timeline), Optional.ofNullable(DurableFiles.read(historyFile(directory.live().path(), timeline)))
+                        .orElse("# This number is reserved for a timeline that a restore gave up.\n"), false);
+            }
+        }
+        try (Connection connection = server.connect(server.target().database()); Statement statement = connection.createStatement()) {
+            statement.execute("SELECT pg_promote(false) WHERE pg_is_in_recovery()");
+            while (LocalSql.ask(connection, "SELECT pg_is_in_recovery()").orElseThrow().equals("t")) {
+                work.pause(POLL);
+            }
+        } catch (SQLException e) {
+            throw new OperationFailedException("the copy was not promoted: " + e.getMessage() + "; " + server.errors(), e);
+        }
+        try (Connection connection = server.connect(server.target().database()); Statement statement = connection.createStatement()) {
+            Founding.renewAgentRoles(statement, settings.authentication());
+        } catch (SQLException e) {
+            throw new OperationFailedException("cannot set the passwords of the agents' roles in the copy: " + e.getMessage(), e);
+        }
+        server.stop();
+        server.kill();
+        Path history = historyFile(data, server.control().orElseThrow().data().checkpointTimeline().value());
+        DurableFiles.write(history, withoutUnreached(Files.readString(history)), false);
+    }
+
+    /**
+     * PostgreSQL continues the history of the target timeline, even if recovery stopped on one of its ancestors. Positions in the file would
+     * then go backwards, and {@code pg_rewind} and later restores would choose the wrong timeline.
+     */
+    static String withoutUnreached(String history) {
+        List<TimelineHistory.Entry> entries = DataDirectory.parseHistory(history).entries();
+        TimelineHistory.Entry last = entries.get(entries.size() - 1);
+        List<TimelineHistory.Entry> passed = entries.stream().takeWhile(entry -> entry.switchpoint().compareTo(last.switchpoint()) < 0).toList();
+        return passed.stream().map(entry -> entry.timeline() + "\t" + entry.switchpoint() + "\t" + entry.reason() + "\n\n").collect(Collectors.joining())
+                + entries.get(passed.size()).timeline() + "\t" + last.switchpoint() + "\t" + last.reason() + "\n";
+    }
+
+    private static Path historyFile(Path dataDirectory, int timeline) {
+        return dataDirectory.resolve("pg_wal").resolve(String.format("%08X.history", timeline));
+    }
+}

@@ -30,10 +30,13 @@ public enum Program {
     OPENSSL("openssl", "openssl"),
     PATRONI("patroni", "patroni python3-etcd python3-psycopg2"),
     PATRONICTL("patronictl", "patroni python3-etcd python3-psycopg2"),
+    PGBACKREST("pgbackrest", "pgbackrest"),
     PGBOUNCER("pgbouncer", "pgbouncer"),
     PG_LSCLUSTERS("pg_lsclusters", "postgresql-common"),
     PROMETHEUS("prometheus", "prometheus"),
     PROMTOOL("promtool", "prometheus"),
+    /** Version 1.65 or later, which serves S3. */
+    RCLONE("rclone", "rclone"),
     SYSTEMD_ANALYZE("systemd-analyze", "systemd"),
     XZ("xz", "xz-utils");
 

@@ -1,0 +1,208 @@
+package io.matriarch.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.harness.LongLease;
+import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.LocalNetwork;
+import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.ServerAccount;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+/** Real agents in quorum mode with managed backups, driven through the command line. */
+final class BackedUpCluster implements AutoCloseable {
+
+    static final String PASSPHRASE = "correct horse battery staple";
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    /** The exit code of a command, and its output with its errors. */
+    record Run(int code, String output) {
+    }
+
+    private final LocalCluster cluster;
+
+    private BackedUpCluster(LocalCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Returns a new directory that the servers' user owns. */
+    static Path directory(Path parent, String name) throws IOException {
+        Files.setPosixFilePermissions(parent, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Path directory = Files.createDirectory(parent.toRealPath().resolve(name));
+        ServerAccount.choose().own(directory);
+        return directory;
+    }
+
+    /**
+     * Starts a cluster and waits for its replicas.
+     *
+     * @param backup the dynamic section, in YAML's flow style
+     * @param local  further lines of the section in each node's file
+     */
+    static BackedUpCluster start(Path directory, int size, String backup, String local) throws IOException {
+        LocalCluster.Plan usual = LocalCluster.Plan.usual(size, directory);
+        BackedUpCluster started = new BackedUpCluster(LongLease.cluster(new LocalCluster.Plan(size, directory, usual.binDir(), usual.account(),
+                AgentLaunch.find(usual.account(), directory, text -> { }), LocalNetwork.loopback(), Replication.QUORUM, "")));
+        try {
+            for (LocalAgent agent : started.cluster.agents()) {
+                Path program = Files.writeString(agent.site().dir().resolve("pgbackrest"), "#!/bin/sh\ncase \"$*\" in *archive-push*) test ! -e '"
+                        + archiveBlock(agent) + "' || exit 1;; esac\nexec " + Program.PGBACKREST.command() + " \"$@\"\n");
+                Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
+                Files.writeString(agent.site().configFile(), Files.readString(agent.site().configFile()).replace("  dcs:\n", "  dcs:\n    backup: " + backup + "\n")
+                        + "backup:\n  passphrase: " + PASSPHRASE + "\n  program: " + program + "\n" + local);
+            }
+            started.cluster.startAll();
+            started.awaitReplicas(size - 1);
+            return started;
+        } catch (IOException | RuntimeException e) {
+            started.close();
+            throw e;
+        }
+    }
+
+    /** While this file exists, the node archives nothing. */
+    static Path archiveBlock(LocalAgent agent) {
+        return agent.site().dir().resolve("archive-blocked");
+    }
+
+    LocalCluster cluster() {
+        return cluster;
+    }
+
+    LocalAgent primary() {
+        return cluster.awaitPrimary(TIMEOUT);
+    }
+
+    List<LocalAgent> replicas() {
+        LocalAgent primary = primary();
+        return cluster.agents().stream().filter(agent -> agent.isAlive() && !agent.equals(primary)).toList();
+    }
+
+    void awaitReplicas(int count) {
+        cluster.awaitStreaming(count, TIMEOUT);
+        if (count > 0) {
+            cluster.awaitSynchronous(count, TIMEOUT);
+        }
+    }
+
+    /** Waits until the agents have taken a backup and proven it, with no command. */
+    void awaitProof() throws Exception {
+        await("a restore test has ended", () -> logs().contains("the restore test of backup"));
+        assertTrue(logs().contains(" passed after "), this::logsOrFailure);
+    }
+
+    private String logsOrFailure() {
+        return cluster.failure("the first restore test failed").getMessage();
+    }
+
+    String logs() throws IOException {
+        StringBuilder all = new StringBuilder();
+        for (LocalAgent agent : cluster.agents()) {
+            all.append(new String(Files.readAllBytes(agent.site().log()), StandardCharsets.UTF_8));
+        }
+        return all.toString();
+    }
+
+    Run attempt(String... words) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("matriarch.home"), "bin", "matriarch").toString(), "-c",
+                cluster.agent(0).site().configFile().toString()));
+        command.addAll(List.of(words));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectInput(Path.of("/dev/null").toFile()).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        System.out.println("$ matriarch " + String.join(" ", words) + "\n" + output);
+        return new Run(process.waitFor(), output);
+    }
+
+    String succeed(String... words) throws IOException, InterruptedException {
+        Run run = attempt(words);
+        assertEquals(0, run.code(), () -> cluster.failure(String.join(" ", words) + ":\n" + run.output()).getMessage());
+        return run.output();
+    }
+
+    void fail(String expected, String... words) throws IOException, InterruptedException {
+        Run run = attempt(words);
+        assertTrue(run.code() != 0 && run.output().contains(expected), run::output);
+    }
+
+    /** Runs statements on the primary, each in its own transaction, and returns the first value of the last one. */
+    String sql(String... statements) throws SQLException {
+        try (Connection connection = connect(primary())) {
+            return run(connection, statements);
+        }
+    }
+
+    Connection connect(LocalAgent agent) throws SQLException {
+        return DriverManager.getConnection("jdbc:postgresql://" + agent.site().host() + ":" + agent.site().postgresPort() + "/postgres", cluster.login());
+    }
+
+    static String run(Connection connection, String... statements) throws SQLException {
+        String value = "";
+        try (Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                if (statement.execute(sql)) {
+                    ResultSet row = statement.getResultSet();
+                    value = row.next() ? row.getString(1) : "";
+                }
+            }
+        }
+        return value;
+    }
+
+    /** Returns the primary's time as PostgreSQL prints it. */
+    String now() throws SQLException {
+        return sql("SELECT clock_timestamp()::text");
+    }
+
+    /** Runs a query on the copy of a restore, with the {@code psql} command that its output has. */
+    String onCopy(String output, String query) throws IOException, InterruptedException {
+        String printed = output.lines().filter(line -> line.contains("psql -h ")).findFirst().orElseThrow(() -> new AssertionError(output));
+        List<String> command = new ArrayList<>(ServerAccount.choose().prefix());
+        command.addAll(List.of("sh", "-c", Program.POSTGRES.path().getParent() + "/" + printed.substring(printed.indexOf("psql -h ")) + " -XAtc \"$0\"", query));
+        Process psql = new ProcessBuilder(command).directory(Path.of("/").toFile()).redirectErrorStream(true).start();
+        String answer = new String(psql.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        psql.waitFor();
+        return answer;
+    }
+
+    /** Returns the directories that restores and restore tests have left on the running nodes. */
+    List<Path> leftovers() throws IOException {
+        List<Path> found = new ArrayList<>();
+        for (LocalAgent agent : cluster.agents().stream().filter(LocalAgent::isAlive).toList()) {
+            try (Stream<Path> entries = Files.list(agent.site().dir())) {
+                entries.filter(entry -> entry.getFileName().toString().matches("data\\.(restore|kept).*")).forEach(found::add);
+            }
+        }
+        return found;
+    }
+
+    void await(String what, Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (!condition.call()) {
+            assertTrue(System.nanoTime() - deadline < 0, () -> cluster.failure("waited in vain: " + what).getMessage());
+            Poll.pause();
+        }
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

@@ -26,7 +26,7 @@ public record BackupSettings(String path, Optional<S3> s3, BackupSchedule full, 
     private static final Map<String, Optional<Duration>> TESTS = new TreeMap<>(Map.of("daily", Optional.of(Duration.ofDays(1)),
             "weekly", Optional.of(Duration.ofDays(7)), "monthly", Optional.of(Duration.ofDays(30)), "off", Optional.empty()));
     private static final Pattern SECRET = Pattern.compile("repo\\d*-(cipher-pass|s3-key|s3-key-secret|s3-token|s3-sse-customer-key|azure-key|sftp-private-key-passphrase)");
-    private static final Pattern RESERVED = Pattern.compile("pg\\d*-.*|repo([2-9]|\\d\\d+)-.*|repo1?-(path|retention-.*)|stanza|config.*|(lock|spool)-path"
+    private static final Pattern RESERVED = Pattern.compile("pg\\d*-.*|repo([2-9]|\\d\\d+)-.*|repo1?-(path|host.*|retention-.*)|stanza|config.*|(lock|spool)-path"
             + "|log-level-(console|stderr)|archive-(push-)?queue-max|archive-check|backup-standby|recovery-option|(tablespace|link)-.*|db-(in|ex)clude");
 
     /** A bucket. The endpoint is a host name with an optional port. */

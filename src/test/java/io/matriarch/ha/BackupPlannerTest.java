@@ -1,0 +1,181 @@
+package io.matriarch.ha;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupCatalog.Backup;
+import io.matriarch.cluster.BackupCatalog.WalRun;
+import io.matriarch.cluster.BackupReport;
+import io.matriarch.cluster.BackupReport.Fault;
+import io.matriarch.cluster.BackupReport.Problem;
+import io.matriarch.cluster.BackupState;
+import io.matriarch.cluster.BackupState.Kind;
+import io.matriarch.cluster.BackupState.Outcome;
+import io.matriarch.cluster.ClusterDocuments;
+import io.matriarch.cluster.ClusterKeys;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.StoredKey;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.Versioned;
+import io.matriarch.config.BackupSettings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Each case changes a healthy cluster on a Saturday noon, which has Sunday's full backup, today's incremental one and a recent proof. */
+class BackupPlannerTest {
+
+    private static final long SEGMENT = 16 << 20;
+    private static final String IDENTIFIER = "7277694203142172922";
+    private static final MemberName PRIMARY = new MemberName("a");
+    private static final MemberName REPLICA = new MemberName("b");
+    private static final Timeline FIRST = new Timeline(1);
+    private static final BackupSettings SETTINGS = BackupSettings.of(Map.of("backup", Map.of("repository", Map.of("path", "/backup")))).orElseThrow();
+
+    private Instant now = Instant.parse("2026-12-26T12:00:00Z");
+    private final List<Backup> backups = new ArrayList<>(List.of(backup("F", true, "2026-12-20T02:00:00Z", 2), backup("I", false, "2026-12-26T02:00:00Z", 5)));
+    private List<WalRun> wal = List.of(run(1, 9));
+    private List<BackupCatalog.Branch> branches = List.of();
+    private String owner = IDENTIFIER;
+    private boolean stanzaSeen = true;
+    private List<Long> tablespaces = List.of();
+    private Optional<Problem> problem = Optional.empty();
+    private boolean backlog;
+    private boolean space = true;
+    private BackupState state = BackupState.EMPTY.with(next -> {
+        next.stanza = Optional.of(new BackupState.Stanza("/backup", IDENTIFIER));
+        next.lastTest = outcome(Optional.empty());
+    });
+
+    @Test
+    void nothingIsDueUntilTheNextTime() {
+        now = Instant.parse("2026-12-27T01:59:59Z");
+        assertEquals(Optional.empty(), planner().next());
+    }
+
+    @Test
+    void missedTimesBecomeOneFullBackupWhichAlsoCountsAsTheIncrementalOne() {
+        now = Instant.parse("2026-12-29T12:00:00Z");
+        assertEquals(Optional.of(new BackupPlanner.TakeBackup(true, "due", List.of())), planner().next());
+        backups.add(backup("F2", true, "2026-12-29T12:00:00Z", 8));
+        assertEquals(Optional.empty(), planner().next());
+        now = Instant.parse("2026-12-30T02:00:00Z");
+        assertEquals(Optional.of(new BackupPlanner.TakeBackup(false, "due", List.of())), planner().next());
+    }
+
+    @Test
+    void aFailedBackupIsRetriedAfterAMinute() {
+        backups.clear();
+        state = state.with(next -> next.lastBackup = outcome(Optional.of("full")));
+        assertEquals(Optional.empty(), planner().next());
+        now = now.plusSeconds(60);
+        assertEquals(Optional.of(new BackupPlanner.TakeBackup(true, "due", List.of())), planner().next());
+    }
+
+    @Test
+    void aGapTriggersABackupUnlessTheBacklogMayCloseIt() {
+        wal = List.of(run(1, 7), run(8, 9));
+        assertEquals(Optional.of(new BackupPlanner.TakeBackup(false, "the archive has a gap", List.of())), planner().next());
+        backlog = true;
+        assertEquals(Optional.empty(), planner().next());
+    }
+
+    @Test
+    void aRequestedTestSeesTheGapBeforeABackupHidesIt() {
+        wal = List.of(run(1, 7), run(8, 9));
+        state = state.asking("t", Kind.TEST);
+        assertEquals(Optional.of(new BackupPlanner.OrderTest(REPLICA, "I", List.of("t"))), planner().next());
+    }
+
+    @Test
+    void aNewTablespaceIsBackedUpBeforeAnyTest() {
+        tablespaces = List.of(16_384L);
+        state = state.asking("t", Kind.TEST);
+        assertEquals(Optional.of(new BackupPlanner.TakeBackup(false, "a tablespace is new", List.of())), planner().next());
+    }
+
+    @Test
+    void aTestWithoutSpaceIsRefusedAndNeverRunsOnThePrimary() {
+        space = false;
+        state = state.asking("t", Kind.TEST);
+        assertEquals(Optional.of(new BackupPlanner.Refuse("no running replica has free space for a second copy of the data", List.of("t"))), planner().next());
+    }
+
+    @Test
+    void theStanzaIsCreatedOnceAndAgainOnlyOnRequest() {
+        stanzaSeen = false;
+        assertEquals(Optional.empty(), planner().next());
+        assertEquals(Optional.of(Fault.OTHER_REPOSITORY), planner().obstacle().map(Problem::fault));
+        state = state.asking("c", Kind.CREATE);
+        assertEquals(Optional.of(new BackupPlanner.CreateStanza(List.of("c"))), planner().next());
+        state = BackupState.EMPTY;
+        assertEquals(Optional.of(new BackupPlanner.CreateStanza(List.of())), planner().next());
+    }
+
+    @Test
+    void theRepositoryOfAnotherClusterIsNeverWritten() {
+        owner = "7000000000000000000";
+        state = BackupState.EMPTY.asking("c", Kind.CREATE);
+        assertTrue(planner().next().orElseThrow() instanceof BackupPlanner.Refuse);
+        assertEquals(Optional.of(Fault.OTHER_CLUSTER), planner().obstacle().map(Problem::fault));
+    }
+
+    @Test
+    void aTimelineOfAPromotedCopyIsReported() {
+        branches = List.of(new BackupCatalog.Branch(new Timeline(2), now, true, List.of(new BackupCatalog.Fork(FIRST, new Lsn(6 * SEGMENT)))));
+        assertEquals(Optional.of(Fault.OTHER_TIMELINE), planner().obstacle().map(Problem::fault));
+    }
+
+    @Test
+    void aRequestIsAnsweredWithTheProblem() {
+        problem = Optional.of(new Problem(Fault.OWN_ARCHIVE_COMMAND, "yours"));
+        state = state.asking("n", Kind.INCREMENTAL);
+        assertEquals(Optional.of(new BackupPlanner.Refuse("yours", List.of("n"))), planner().next());
+    }
+
+    @Test
+    void aMemberThatLacksTheNewestBackupSeesAnotherRepository() {
+        state = state.with(next -> next.catalog = planner().catalog());
+        assertEquals(Optional.empty(), BackupPlanner.compare(view(), SETTINGS, Optional.of(List.of("F", "I"))));
+        assertEquals(Optional.of(Fault.OTHER_REPOSITORY), BackupPlanner.compare(view(), SETTINGS, Optional.of(List.of("F"))).map(Problem::fault));
+    }
+
+    private BackupPlanner planner() {
+        return new BackupPlanner(now, view(), SETTINGS, new BackupPlanner.Primary(PRIMARY, IDENTIFIER, FIRST, tablespaces),
+                Optional.of(new BackupCatalog(owner, SEGMENT, backups, branches, wal)).filter(catalog -> stanzaSeen), problem, backlog, false);
+    }
+
+    private ClusterView view() {
+        ClusterKeys keys = ClusterKeys.of("/service", "main");
+        return ClusterDocuments.view(keys, new Revision(1), Map.of(keys.initialize(), IDENTIFIER, keys.backup(), Versioned.text(state), keys.member(PRIMARY), member(true),
+                keys.member(REPLICA), member(space)).entrySet().stream().map(key -> new StoredKey(key.getKey(), key.getValue(), new Revision(1), LeaseId.NONE)).toList());
+    }
+
+    private static String member(boolean hasSpace) {
+        Map<String, Object> fields = new HashMap<>(new BackupReport(List.of("restore"), Optional.empty(), hasSpace, false, Optional.empty()).fields());
+        fields.put("state", "running");
+        return ClusterDocuments.config(fields);
+    }
+
+    private Optional<Outcome> outcome(Optional<String> error) {
+        return Optional.of(new Outcome(REPLICA, now, Duration.ZERO, Optional.empty(), error));
+    }
+
+    private static Backup backup(String label, boolean full, String started, long segment) {
+        return new Backup(label, full, Instant.parse(started), Instant.parse(started), FIRST, new Lsn(segment * SEGMENT + 40), new Lsn(segment * SEGMENT + 256), 1, 1, List.of());
+    }
+
+    private static WalRun run(long from, long to) {
+        return new WalRun(FIRST, new Lsn(from * SEGMENT), new Lsn(to * SEGMENT), Instant.EPOCH);
+    }
+}

@@ -1,5 +1,6 @@
 package io.matriarch.tools;
 
+import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
@@ -19,6 +20,7 @@ import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.MemoryReplicatedStore;
 import io.matriarch.dcs.ReplicatedStore;
+import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.raft.ChangeReport;
 import io.matriarch.raft.GroupChange;
@@ -31,6 +33,7 @@ import java.io.StringReader;
 import java.io.StringWriter;
 import java.net.URI;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -64,6 +67,12 @@ final class FakeWorld {
     final Map<String, MemberApi.Reply> journals = new TreeMap<>();
     /** Before each answer. */
     Runnable onRequest = () -> { };
+    /** Before each read of the store. */
+    Runnable onRead = () -> { };
+    final Map<String, String> environment = new TreeMap<>();
+    /** Members without a data directory. */
+    final List<String> empty = new ArrayList<>();
+    Timeline timeline = new Timeline(1);
     /** Without one the store has what it had last. */
     boolean majority = true;
     /** The address of the own REST API in the configuration. */
@@ -83,13 +92,15 @@ final class FakeWorld {
     SortedMap<String, String> objections = new TreeMap<>(Map.of("a:1", "", "b:1", ""));
     Optional<String> scope = Optional.of("batman");
     final ReplicatedStore replicated = new MemoryReplicatedStore();
+    /** Holds the keys of backups and restores. */
+    final StoreDcs dcs = new StoreDcs(replicated, ClusterKeys.of("/service", "batman"));
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
     int run(String input, String... arguments) {
         Terminal terminal = new Terminal(new PrintWriter(out), new PrintWriter(err),
                 new BufferedReader(new StringReader(input)), false);
-        CtlContext context = new CtlContext(terminal, Map.of(), (file, environment) -> new ClientConfig(scope, "/service",
+        CtlContext context = new CtlContext(terminal, environment, (file, variables) -> new ClientConfig(scope, "/service",
                 restapi, new CtlConfig(Optional.empty(), false), Optional.empty(), Optional.empty()),
                 (c, cluster) -> opened(c), (c, insecure) -> this::answer, Clock.fixed(NOW, ZoneOffset.UTC), new Group());
         return MatriarchCommand.commandLine(context, arguments).execute(arguments);
@@ -189,10 +200,11 @@ final class FakeWorld {
     ClusterView view() {
         TreeMap<MemberName, Member> members = new TreeMap<>();
         List.of("a", "b", "c").forEach(name -> members.put(new MemberName(name), member(name)));
+        ClusterView stored = dcs.view(Duration.ZERO, Duration.ofSeconds(5)).orElseThrow();
         return new ClusterView(new Revision(7), Optional.of("42"),
                 leader.map(l -> new LeaderLock(new MemberName(l), new LeaseId(1), new Revision(2))), members,
                 new DynamicConfig(Map.copyOf(config), new Revision(5)), failover, history,
-                new ClusterStatus(new Lsn(POSITION), Map.of(), List.of()), sync, Map.of());
+                new ClusterStatus(new Lsn(POSITION), Map.of(), List.of()), sync, Map.of(), Optional.empty(), stored.backup(), stored.operation());
     }
 
     private Member member(String name) {
@@ -201,10 +213,10 @@ final class FakeWorld {
         return new Member(new MemberName(name), new Revision(3 + (renewing ? looks++ : 0)), new Member.MemberRecord(
                 Optional.of("postgres://10.0.0." + (name.charAt(0) - 'a' + 1) + ":5432/postgres"),
                 Optional.of("http://" + name + ":8008/patroni"), "running",
-                locked ? leaderRole : PostgresRole.REPLICA, "0.1.0", Optional.of(new Lsn(POSITION)),
+                locked ? leaderRole : empty.contains(name) ? PostgresRole.UNINITIALIZED : PostgresRole.REPLICA, "0.1.0", Optional.of(new Lsn(POSITION)),
                 locked ? Optional.empty() : Optional.of(new Lsn(POSITION)),
                 locked ? Optional.empty() : Optional.of(new Lsn(POSITION)),
-                locked ? Optional.empty() : Optional.of("streaming"), Optional.of(new Timeline(1)),
+                locked ? Optional.empty() : Optional.of("streaming"), Optional.of(timeline),
                 paused.contains(name), tags, published.getOrDefault(name, Map.of())));
     }
 
@@ -223,6 +235,7 @@ final class FakeWorld {
 
         @Override
         public ClusterView read() {
+            onRead.run();
             if (storeDown) {
                 throw new CtlError("the store did not answer");
             }

@@ -5,10 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RestoreOperation;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.Versioned;
 import io.matriarch.contract.MemoryReplicatedStore;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.store.Command;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,6 +141,10 @@ class RollTest {
     @Test
     void refusesAnUnhealthyCluster() {
         assertRefused(ALL, "the cluster is paused", c -> c.config.put("pause", true));
+        RestoreOperation.Order restore = new RestoreOperation.Order(new RestoreOperation.Target(RestoreOperation.TargetKind.LATEST, ""), new Timeline(1), "F",
+                new MemberName("b"), false, false, false);
+        assertRefused(ALL, "a restore is under way",
+                c -> c.keys.put("operation", Versioned.text(RestoreOperation.begin("r1", "ann", Instant.EPOCH, restore, Optional.empty()))));
         assertRefused(ALL, "the cluster has no leader", c -> c.leader = "gone");
         assertRefused(ALL, "PostgreSQL on c is not running (stopped)", c -> c.nodes.get("c").status.put("state", "stopped"));
         assertRefused(ALL, "c is not streaming", c -> c.nodes.get("c").status.put("timeline", 1));

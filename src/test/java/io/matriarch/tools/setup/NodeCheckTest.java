@@ -97,6 +97,11 @@ class NodeCheckTest {
         }
 
         @Override
+        public boolean lacksProgram(Path program) {
+            return missing.contains(program);
+        }
+
+        @Override
         public Optional<Boolean> isForAgent(Path file) {
             return missing.contains(file) ? Optional.empty() : Optional.of(!ofRoot.contains(file));
         }
@@ -129,6 +134,17 @@ class NodeCheckTest {
         assertFound();
         around.clock = Optional.empty();
         assertFound();
+    }
+
+    @Test
+    void pgBackRestIsNeededOnlyWithBackups() throws Exception {
+        String file = files().ofNode(new Node("node1", List.of("10.0.0.11"))) + "backup:\n  passphrase: x\n";
+        AgentConfig config = ConfigLoader.load(Optional.empty(), Map.of("PATRONI_CONFIGURATION", file)).config();
+        assertEquals(List.of(), new NodeCheck(around).agent(config, FILE));
+        around.missing.add(Path.of("pgbackrest"));
+        assertFound();
+        assertEquals(List.of("backup: pgBackRest is not installed on this machine, so WAL cannot be archived; run: apt-get install pgbackrest"),
+                new NodeCheck(around).agent(config, FILE));
     }
 
     @Test

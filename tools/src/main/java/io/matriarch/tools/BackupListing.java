@@ -56,7 +56,7 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
         state.lastBackup().filter(last -> last.error().isPresent()).ifPresent(last -> lines.add("Last backup: " + text(last)));
         lines.add("Last restore test: " + state.lastTest().map(BackupListing::text).orElse("none"));
         if (!state.proof().equals(state.lastTest())) {
-            lines.add("Last test that passed: " + state.proof().map(BackupListing::text).orElse("none"));
+            lines.add("Last successful test: " + state.proof().map(BackupListing::text).orElse("none"));
         }
         lines.add("Next: full backup " + BackupText.second(cluster.settings().full().next(now)) + ", incremental backup "
                 + nextIncremental().map(BackupText::second).orElse("off") + ", restore test "

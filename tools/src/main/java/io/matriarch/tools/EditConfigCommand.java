@@ -64,8 +64,10 @@ final class EditConfigCommand implements Callable<Integer> {
     public Integer call() {
         try (CtlSession session = CtlSession.open(root, cluster)) {
             if (plan != null) {
-                return plan.show(root, session, ground -> ConfigPlan.of(ground, changed(session.terminal(),
-                        present(session, ground.view().config()).document()), REFUSAL), p -> PlanOption.FORCE);
+                return plan.show(root, session, ground -> {
+                    Map<String, Object> after = changed(session.terminal(), present(session, ground.view().config()).document());
+                    return BackupExpiry.remarked(ConfigPlan.of(ground, after, REFUSAL), ground.view(), after, ground.now());
+                }, p -> PlanOption.FORCE);
             }
             edit(session, present(session, session.store().read().config()));
             return 0;

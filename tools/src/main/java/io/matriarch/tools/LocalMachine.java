@@ -145,6 +145,12 @@ final class LocalMachine implements Machine {
                 .orElse(OptionalInt.empty());
     }
 
+    @Override
+    public boolean lacksProgram(Path program) {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1)).map(directory -> Path.of(directory).resolve(program))
+                .noneMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file));
+    }
+
     private static OptionalInt major(String version) {
         Matcher number = MAJOR.matcher(version);
         return number.find() ? OptionalInt.of(Integer.parseInt(number.group(1))) : OptionalInt.empty();

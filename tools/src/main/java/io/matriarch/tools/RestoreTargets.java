@@ -79,7 +79,7 @@ final class RestoreTargets {
     }
 
     private static Duration span(String text) {
-        return Pattern.compile(SPAN).matcher(text.substring(0, text.length() - "ago".length()).replaceAll("(?<=[a-z])(?=\\d)", " ")).results()
+        return Pattern.compile(SPAN).matcher(text).results()
                 .map(part -> part.group(1).strip().startsWith("a") ? UNITS.get(part.group(2).charAt(0))
                         : UNITS.get(part.group(2).charAt(0)).multipliedBy(Long.parseLong(part.group(1).strip()))).reduce(Duration.ZERO, Duration::plus);
     }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Follows one restore, which the agents carry out, and reports its steps. One thread. */
 final class RestoreWatch {
@@ -80,6 +81,7 @@ final class RestoreWatch {
 
     /** Confirms the copy, and watches the rest. */
     int confirm() {
+        AtomicBoolean written = new AtomicBoolean();
         store.change(cluster -> {
             RestoreOperation restore = own(cluster);
             if (restore.order().beside()) {
@@ -92,9 +94,12 @@ final class RestoreWatch {
                 return restore;
             }
             RestoreChecks.notPaused(cluster.view());
+            written.compareAndSet(false, !restore.confirmed());
             return restore.with(next -> next.confirmed = true);
         });
-        session.note("restore", "restore " + id + " confirmed", Map.of("id", id));
+        if (written.get()) {
+            session.note("restore", "restore " + id + " confirmed", Map.of("id", id));
+        }
         return follow(AtReady.REPORT);
     }
 

@@ -55,6 +55,9 @@ final class SetupCommand implements Callable<Integer> {
     @Option(names = "--pgbouncer", description = "Start a router on each node, and write a pgbouncer.ini for the machines named by --client.")
     private boolean pgbouncer;
 
+    @Mixin
+    private SetupBackup backup;
+
     @Option(names = "--scope", paramLabel = "NAME", description = "Name of the PostgreSQL cluster. Default: main")
     private Optional<String> scope = Optional.empty();
 
@@ -97,6 +100,9 @@ final class SetupCommand implements Callable<Integer> {
         if (adopt.isEmpty() && (planOnly || skipCheck)) {
             throw new UsageError("--plan and --skip-check need --adopt.");
         }
+        if (adopt.isPresent() && backup.isGiven()) {
+            throw new UsageError("--backup cannot be combined with --adopt. Adopt the server first, then set backup.repository with matriarch edit-config.");
+        }
         if (check) {
             return new SetupCheck(root.context()).run(root.file());
         }
@@ -121,7 +127,10 @@ final class SetupCommand implements Callable<Integer> {
             return 0;
         }
         SetupSteps steps = new SetupSteps(directory, plan);
+        SetupBackup.Sections backups = backup.sections(directory, root.context().environment(), terminal);
         terminal.print(steps.written(files.write(plan)));
+        backups.write(directory, plan);
+        terminal.print(backups.advice(directory.resolve(plan.nodes().get(0).name()).resolve("matriarch.yml")));
         if (send) {
             new SetupSending(steps, terminal).send(plan);
         } else {

@@ -73,6 +73,11 @@ public interface Machine {
     /** Whether a file is there, and a user other than root can read it. */
     Optional<Boolean> isForAgent(Path file);
 
+    /** Checks whether an executable is known to be missing. A name without a directory is looked up in the search path. */
+    default boolean lacksProgram(Path program) {
+        return false;
+    }
+
     /** Returns the nearest existing directory above a path, if the agent's user is known to be unable to write to it. */
     default Optional<Path> unwritableAbove(Path path) {
         return Optional.empty();

@@ -1,6 +1,8 @@
 package io.matriarch.tools.setup;
 
 import io.matriarch.config.AgentConfig;
+import io.matriarch.config.BackupAccess;
+import io.matriarch.config.BackupSettings;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.HumanUnits;
@@ -75,6 +77,7 @@ public final class NodeCheck {
             }
         }
         OptionalInt version = programs(postgresql.tools().binDir());
+        pgBackRest(config);
         data(postgresql.dataDir(), version, inService);
         room("postgresql.data_dir", postgresql.dataDir(), ROOM_FOR_DATA);
         config.raft().ifPresent(raft -> {
@@ -182,6 +185,15 @@ public final class NodeCheck {
                     + "; run: apt-get install postgresql");
         }
         return binDir.isPresent() ? version : OptionalInt.empty();
+    }
+
+    private void pgBackRest(AgentConfig config) {
+        BackupAccess access = config.postgresql().backup();
+        boolean needed = config.bootstrap().dcs().get(BackupSettings.KEY) != null || !access.equals(BackupAccess.NONE);
+        if (needed && machine.lacksProgram(access.program().orElse(Path.of("pgbackrest")))) {
+            findings.add("backup: pgBackRest is not installed " + access.program().map(file -> "as " + file + " (backup.program)").orElse("on this machine")
+                    + ", so WAL cannot be archived; run: apt-get install pgbackrest");
+        }
     }
 
     private void data(Path directory, OptionalInt version, boolean inService) {

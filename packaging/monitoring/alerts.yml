@@ -146,3 +146,38 @@ groups:
         annotations:
           summary: The doctor has found {{ $labels.id }} in cluster {{ $labels.scope }}
           description: "For the details and the fix, run: matriarch doctor"
+      - alert: MatriarchNoBackup
+        expr: max by (scope) (matriarch_backups) == 0
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: Cluster {{ $labels.scope }} has had no backup for six hours
+          description: "To see whether one is under way, or why not, run: matriarch backup list"
+      - alert: MatriarchBackupProblem
+        expr: max by (scope, id) (matriarch_finding{id=~"backup-(repository|missing|gap)",severity="warning"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The doctor has found {{ $labels.id }} in cluster {{ $labels.scope }}
+          description: >-
+            Earliest time that a restore can reach:
+            {{ with printf "max(matriarch_restore_from_timestamp_seconds{scope=%q})" $labels.scope | query }}{{ . | first | value | humanizeTimestamp }}{{ else }}none{{ end }}.
+            Latest: {{ with printf "max(matriarch_restore_to_timestamp_seconds{scope=%q})" $labels.scope | query }}{{ . | first | value | humanizeTimestamp }}{{ else }}none{{ end }}.
+            For the details and the fix, run: matriarch doctor
+      - alert: MatriarchRestoreUnproven
+        expr: max by (scope) (matriarch_finding{id="restore-test"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The restore test of cluster {{ $labels.scope }} has failed or is overdue
+          description: >-
+            Last passed: {{ with printf "max(matriarch_restore_proof_timestamp_seconds{scope=%q})" $labels.scope | query }}{{ . | first | value | humanizeTimestamp }}{{ else }}never{{ end }}.
+            Duration: {{ with printf "max(matriarch_restore_proof_duration_seconds{scope=%q})" $labels.scope | query }}{{ . | first | value | humanizeDuration }}{{ else }}unknown{{ end }}.
+            To repeat it, run: matriarch backup test
+      - alert: MatriarchRestoreOpen
+        expr: max by (scope) (matriarch_finding{id="restore-open"}) == 1
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: A restore of cluster {{ $labels.scope }} has been open for a day, and its data takes disk space
+          description: "For the next step, run: matriarch restore show"

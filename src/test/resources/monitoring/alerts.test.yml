@@ -280,6 +280,62 @@ tests:
             exp_annotations:
               summary: "The doctor has found disk-data in cluster main"
               description: "For the details and the fix, run: matriarch doctor"
+  - name: MatriarchNoBackup, the first backup may take hours
+    interval: 4m
+    input_series:
+      - {series: 'matriarch_backups{scope="main",name="node1"}', values: 0x100}
+    alert_rule_test:
+      - {eval_time: 5h, alertname: MatriarchNoBackup, exp_alerts: []}
+      - eval_time: 370m
+        alertname: MatriarchNoBackup
+        exp_alerts:
+          - exp_labels: {scope: main, severity: warning}
+            exp_annotations:
+              summary: "Cluster main has had no backup for six hours"
+              description: "To see whether one is under way, or why not, run: matriarch backup list"
+  - name: MatriarchBackupProblem, with the period that can be restored
+    interval: 1m
+    input_series:
+      - {series: 'matriarch_finding{scope="main",name="node1",id="backup-missing",severity="warning"}', values: 1x30}
+      - {series: 'matriarch_restore_from_timestamp_seconds{scope="main",name="node1"}', values: 86400x30}
+      - {series: 'matriarch_restore_to_timestamp_seconds{scope="main",name="node1"}', values: 172800x30}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: MatriarchBackupProblem, exp_alerts: []}
+      - eval_time: 20m
+        alertname: MatriarchBackupProblem
+        exp_alerts:
+          - exp_labels: {scope: main, id: backup-missing, severity: warning}
+            exp_annotations:
+              summary: "The doctor has found backup-missing in cluster main"
+              description: "Earliest time that a restore can reach: 1970-01-02 00:00:00 +0000 UTC. Latest: 1970-01-03 00:00:00 +0000 UTC. For the details and the fix, run: matriarch doctor"
+  - name: MatriarchRestoreUnproven, with the last proof
+    interval: 1m
+    input_series:
+      - {series: 'matriarch_finding{scope="main",name="node1",id="restore-test",severity="warning"}', values: 1x30}
+      - {series: 'matriarch_restore_proof_timestamp_seconds{scope="main",name="node1"}', values: 86400x30}
+      - {series: 'matriarch_restore_proof_duration_seconds{scope="main",name="node1"}', values: 95x30}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: MatriarchRestoreUnproven, exp_alerts: []}
+      - eval_time: 20m
+        alertname: MatriarchRestoreUnproven
+        exp_alerts:
+          - exp_labels: {scope: main, severity: warning}
+            exp_annotations:
+              summary: "The restore test of cluster main has failed or is overdue"
+              description: "Last passed: 1970-01-02 00:00:00 +0000 UTC. Duration: 1m 35s. To repeat it, run: matriarch backup test"
+  - name: MatriarchRestoreOpen, not finished for a day
+    interval: 4m
+    input_series:
+      - {series: 'matriarch_finding{scope="main",name="node1",id="restore-open",severity="warning"}', values: 1x370}
+    alert_rule_test:
+      - {eval_time: 20h, alertname: MatriarchRestoreOpen, exp_alerts: []}
+      - eval_time: 1450m
+        alertname: MatriarchRestoreOpen
+        exp_alerts:
+          - exp_labels: {scope: main, severity: warning}
+            exp_annotations:
+              summary: "A restore of cluster main has been open for a day, and its data takes disk space"
+              description: "For the next step, run: matriarch restore show"
   - name: a cluster in which all is well
     interval: 1m
     input_series:

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.BackupReport;
+import io.matriarch.cluster.BackupSamples;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
@@ -71,6 +74,18 @@ class ExaminationTest {
             p.plant("a", "host.worst_stall", 9200);
             p.plant("a", "host.lease", 5000);
         }));
+        all.put(Check.BACKUP_CONFIG, new Fault(CRITICAL, "backup.repository.path: missing", p -> p.config.put("backup", Map.of("keep", "7d"))));
+        all.put(Check.BACKUP_REPOSITORY, new Fault(WARNING, "archive_mode is not on",
+                p -> p.withBackups().publish("a", "", Map.of(), BackupSamples.problem(BackupReport.Fault.ARCHIVE_MODE))));
+        all.put(Check.BACKUP_MISSING, new Fault(WARNING, "The last backup failed on a 60 s ago", p -> p.backup = p.withBackups().backup
+                .map(known -> known.with(state -> state.lastBackup = BackupSamples.failed("a", Patient.NOW.minusSeconds(60))))));
+        all.put(Check.BACKUP_GAP, new Fault(CRITICAL, "lacks the WAL segment at 0/4000000, so no restore can go past 2026-11-20T06:00:00Z",
+                p -> p.withBackups().backup = Optional.of(BackupSamples.state("42", List.of(BackupSamples.backup(1, 2, Patient.NOW)),
+                        BackupSamples.wal(1, 1, 4, Patient.NOW), BackupSamples.wal(1, 5, 9, Patient.NOW)))));
+        all.put(Check.RESTORE_TEST, new Fault(WARNING, "The restore test failed on b", p -> p.backup = p.withBackups().backup
+                .map(known -> known.with(state -> state.lastTest = BackupSamples.failed("b", Patient.NOW)))));
+        all.put(Check.RESTORE_OPEN, new Fault(WARNING, "is ready on b, and waits for a confirmation",
+                p -> p.operation = Optional.of(BackupSamples.restore("b", RestoreOperation.Step.READY, false, Patient.NOW))));
         all.put(Check.TTL_RULE, new Fault(WARNING, "at least loop_wait + 2 * retry_timeout, which is 50", p -> p.config.put("retry_timeout", 20)));
         all.put(Check.SLOT_RETAINS, new Fault(CRITICAL, "retains 70 GB of WAL; the disk has 56 GB of free space",
                 p -> p.plant("a", "server.slots.0.retained", 70 * GIB)));

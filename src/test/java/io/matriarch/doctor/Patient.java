@@ -1,5 +1,7 @@
 package io.matriarch.doctor;
 
+import io.matriarch.cluster.BackupSamples;
+import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
@@ -10,6 +12,7 @@ import io.matriarch.cluster.Member;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
@@ -60,6 +63,8 @@ final class Patient {
     private final Map<MemberName, Map<String, Object>> facts = new TreeMap<>();
     Optional<SyncState> sync = Optional.empty();
     List<String> retainedSlots = List.of();
+    Optional<BackupState> backup = Optional.empty();
+    Optional<RestoreOperation> operation = Optional.empty();
 
     Patient() {
         for (String letter : List.of("a", "b", "c")) {
@@ -104,6 +109,22 @@ final class Patient {
             at = (Map<String, Object>) next;
         }
         at.put(steps[steps.length - 1], value instanceof String text && text.startsWith("{") ? object(text) : value);
+    }
+
+    /** Configures managed backups, of which one was taken three hours ago. */
+    Patient withBackups() {
+        config.put("backup", BackupSamples.SECTION);
+        backup = Optional.of(BackupSamples.state("42", List.of(BackupSamples.backup(1, 2, NOW.minusSeconds(3 * 3600))), BackupSamples.wal(1, 1, 9, NOW)));
+        return this;
+    }
+
+    /** Stops the PostgreSQL of a replica, whose agent keeps running. */
+    void stop(String member) {
+        MemberName name = new MemberName(member);
+        reports.put(name, new PeerReport(new Tick(0), false, PostgresRole.REPLICA, Lsn.ZERO, Timeline.UNKNOWN, false, Map.of()));
+        records.compute(name, (key, r) -> new MemberRecord(r.connUrl(), r.apiUrl(), "stopped", r.role(), r.version(), Optional.empty(), Optional.empty(),
+                Optional.empty(), Optional.empty(), Optional.empty(), false, r.tags(), r.extra()));
+        forget(member);
     }
 
     void forget(String member) {
@@ -164,7 +185,8 @@ final class Patient {
         ClusterView view = new ClusterView(new Revision(7), Optional.of("42"),
                 Optional.of(new LeaderLock(new MemberName("a"), new LeaseId(1), new Revision(2))),
                 members, new DynamicConfig(Map.copyOf(config), new Revision(5)), Optional.empty(), TimelineHistory.ABSENT,
-                new ClusterStatus(new Lsn(POSITION), Map.of(), retainedSlots), sync, Map.of());
+                new ClusterStatus(new Lsn(POSITION), Map.of(), retainedSlots), sync, Map.of(), Optional.empty(), BackupSamples.key(backup),
+                BackupSamples.key(operation));
         Map<MemberName, MemberFacts> known = new TreeMap<>();
         facts.forEach((name, document) -> known.put(name, FactsDocument.read(MemberFacts.class, document)));
         return new ClusterFacts("main", view, reports, known, NOW);

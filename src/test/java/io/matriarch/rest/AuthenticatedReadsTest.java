@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.BackupReport;
+import io.matriarch.cluster.BackupSamples;
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.HostPort;
@@ -78,7 +80,11 @@ class AuthenticatedReadsTest {
     }
 
     private void start(String keys) throws Exception {
-        RestPorts fake = new FakePorts(Situations.primary()).ports();
+        start(keys, Situations.primary());
+    }
+
+    private void start(String keys, Situations.Node node) throws Exception {
+        RestPorts fake = new FakePorts(node).ports();
         Map<String, Object> facts = Map.of("facts", JsonText.read(FACTS));
         server = RestServer.start(config(keys), new RestPorts(fake.board(), fake.ticker(), fake.wall(), fake.dcs(), fake.control(), fake.peers(),
                 fake.scope(), fake.name(), fake.version(), fake.measurements(), fake.program(), () -> {
@@ -111,6 +117,18 @@ class AuthenticatedReadsTest {
             assertTrue(open.body().contains("\"clients\": 5") && open.body().contains("--validate-config"), open.body());
         }
         assertTrue(get("/doctor", "secret").body().contains("m.yml:3: unknown key Hunter2"));
+    }
+
+    @Test
+    void noOpenRouteHasTheBackupErrorOfAMemberKey() throws Exception {
+        Situations.Node node = Situations.primary();
+        List.of("a", "b").forEach(name -> node.cluster.put(Situations.member(name, Map.of(), BackupSamples.problem(BackupReport.Fault.UNREADABLE))));
+        start(CREDENTIALS, node);
+        for (String path : List.of("/cluster", "/patroni", "/primary", "/doctor", "/events", "/metrics", "/history", "/config")) {
+            RawHttp.Answer open = get(path);
+            assertEquals(200, open.status(), path);
+            assertFalse(open.body().contains(BackupSamples.QUOTED), open.body());
+        }
     }
 
     @Test

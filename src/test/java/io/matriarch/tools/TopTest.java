@@ -40,6 +40,15 @@ class TopTest {
     }
 
     @Test
+    void backupsAndAnOpenRestoreHaveTheirRows() throws IOException {
+        String state = document("healthy").replaceFirst("\\{", """
+                {"backups": {"lines": ["From 2026-12-22T02:01:00Z.", "Proven."]}, "restore": {"text": "It waits."},""");
+
+        assertTrue(screen(state, Optional.empty()).stream().map(line -> line.text().replaceAll(" +", " ")).toList()
+                .containsAll(List.of("Backups From 03:01:00. Proven.", "Restore It waits.")));
+    }
+
+    @Test
     void namesCannotControlTheTerminal() throws IOException {
         assertFalse(screen(document("healthy").replace("node2", "\\u001b[2J"), Optional.empty()).toString().contains("\033"));
     }

@@ -39,9 +39,9 @@ public final class ExplanationOfPast {
         LeaderChange change = changes.get(changes.size() - number);
         String from = change.from().map(MemberName::value).orElse("nobody");
         List<String> lines = new ArrayList<>();
-        lines.add((change.isPlanned() ? "Switchover" : "Failover") + " of " + DAY.format(change.ended().atZone(seen.zone())) + ": " + from + " -> " + change.to()
-                + ", no write acknowledged for " + Messages.length(change));
-        if (!change.isPlanned()) {
+        lines.add((change.isRestore() ? "Restore" : change.isPlanned() ? "Switchover" : "Failover") + " of " + DAY.format(change.ended().atZone(seen.zone()))
+                + ": " + from + " -> " + change.to() + ", no write acknowledged for " + Messages.length(change));
+        if (!change.isPlanned() && !change.isRestore()) {
             lines.add("  " + MOMENT.format(change.began().atZone(seen.zone())) + "  " + from + "  last seen as the leader");
         }
         lines.addAll(told(seen, change.events()));
@@ -55,6 +55,9 @@ public final class ExplanationOfPast {
     /** Returns why another member did not take over. */
     private static String whyNot(LeaderChange change, MemberName other) {
         List<JournalEvent> events = change.events();
+        if (change.cause() == LeaderChange.Cause.RESTORE) {
+            return "it did not have the restored data";
+        }
         if (change.isHandedOver()) {
             return "the lock was handed to " + change.to() + ", without a race";
         }

@@ -46,7 +46,15 @@ public record Measurement(Metric metric, Map<String, String> labels, double valu
         CLUSTER_WRITES("matriarch_cluster_writes", "gauge", "Value is 1 for whether the cluster accepts writes as this member assesses it: yes, no or unknown."),
         CLUSTER_SUCCESSORS("matriarch_cluster_successors", "gauge", "Members that could take over if the node of the primary were lost; absent if unknown."),
         CLUSTER_FAULT("matriarch_cluster_fault", "gauge", "Value is 1 for each present fault in the assessment of this member."),
-        ASSESSMENT_AGE("matriarch_assessment_age_seconds", "gauge", "How long ago this member assessed the cluster.");
+        ASSESSMENT_AGE("matriarch_assessment_age_seconds", "gauge", "How long ago this member assessed the cluster."),
+        BACKUPS("matriarch_backups", "gauge", "Completed backups in the history of the cluster's timeline; absent if unknown."),
+        BACKUP_LAST("matriarch_backup_last_timestamp_seconds", "gauge", "Epoch seconds at which the newest backup was completed."),
+        RESTORE_FROM("matriarch_restore_from_timestamp_seconds", "gauge", "Epoch seconds of the earliest time that a restore can reach."),
+        RESTORE_TO("matriarch_restore_to_timestamp_seconds", "gauge",
+                "Epoch seconds of the latest time that a restore can reach. It does not advance while the database is idle."),
+        RESTORE_GAP("matriarch_restore_gap", "gauge", "Value is 1 if a gap in the archive keeps a restore from reaching the latest archived WAL."),
+        RESTORE_PROOF("matriarch_restore_proof_timestamp_seconds", "gauge", "Epoch seconds at which a restore test last passed."),
+        RESTORE_PROOF_DURATION("matriarch_restore_proof_duration_seconds", "gauge", "How long that restore test took.");
 
         private final String text;
         private final String type;

@@ -40,7 +40,8 @@ final class AgentChecks {
             }
             agent.certificates().forEach(certificate -> end(cluster.now(), name, certificate, found));
         });
-        cluster.leader().map(cluster.members()::get).flatMap(MemberFacts::backups).ifPresent(backups -> backups(backups, isTrial(cluster), found));
+        cluster.leader().map(cluster.members()::get).flatMap(MemberFacts::backups).filter(backups -> !BackupStatus.isManaged(cluster.view()))
+                .ifPresent(backups -> backups(backups, isTrial(cluster), found));
     }
 
     private static void guard(String cluster, MemberName name, AgentFacts agent, Findings found) {

@@ -1,5 +1,6 @@
 package io.matriarch.doctor;
 
+import java.util.EnumSet;
 import java.util.Locale;
 
 /** What is looked for. The ids are part of the interface: scripts and alarms name them. */
@@ -14,7 +15,13 @@ public enum Check {
     LB_SLOW, LB_ABSENT, KEEPALIVE, REST_OPEN, SECRETS_READABLE, GUARD_OFF,
     SLOTS_LOGICAL, CONFIG_IGNORED, BOOTSTRAP_DIFFERS, STANDBY_SOURCE,
     REPLICA_DOWN, TIMELINE_BEHIND, VERSIONS_MIXED, DATA_UNUSABLE, POSTMASTER_SILENT, CERT_END, PG_BINARY_NEWER,
-    PASSWORD_REJECTED, REPLAY_PAUSED, ROLL_UNFINISHED;
+    PASSWORD_REJECTED, REPLAY_PAUSED, ROLL_UNFINISHED,
+    BACKUP_CONFIG, BACKUP_REPOSITORY, BACKUP_MISSING, BACKUP_GAP, RESTORE_TEST, RESTORE_OPEN;
+
+    /** Returns the number of checks that are run, which depends on whether the cluster has managed backups. */
+    public static int count(boolean backups) {
+        return values().length - (backups ? 0 : EnumSet.range(BACKUP_CONFIG, RESTORE_OPEN).size());
+    }
 
     /** For example {@code failover-nobody}. */
     public String id() {

@@ -11,7 +11,7 @@ public final class Examination {
 
     private static final List<BiConsumer<ClusterFacts, Findings>> SUBJECTS = List.of(FailoverChecks::look, QuorumChecks::look, MeshChecks::look,
             SyncChecks::look, ReplicationChecks::look, WalChecks::look, DiskChecks::look, ServerChecks::look, HostChecks::look, SettingsChecks::look,
-            AgentChecks::look, BalancerChecks::look);
+            AgentChecks::look, BalancerChecks::look, BackupChecks::look, RestoreChecks::look);
 
     private static final Set<Check> OF_THE_GROUP = Set.of(Check.QUORUM_EVEN, Check.QUORUM_MARGIN);
 
@@ -38,6 +38,6 @@ public final class Examination {
     public static List<Finding> of(ClusterFacts cluster) {
         Findings found = new Findings();
         SUBJECTS.forEach(subject -> subject.accept(cluster, found));
-        return VolumeFindings.add(found.sorted(), cluster.reports());
+        return VolumeFindings.add(RestoreChecks.withoutEffects(cluster, found.sorted()), cluster.reports());
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.doctor;
 
+import io.matriarch.config.BackupSettings;
 import io.matriarch.config.DynamicCheck;
 import io.matriarch.config.DynamicNumber;
 import java.time.Duration;
@@ -17,7 +18,9 @@ final class SettingsChecks {
 
     static void look(ClusterFacts cluster, Findings found) {
         timings(cluster.dynamic(), found);
-        DynamicCheck.remarks(withSufficientTtl(cluster.dynamic()))
+        Map<String, Object> rest = withSufficientTtl(cluster.dynamic());
+        rest.remove(BackupSettings.KEY); // has a check of its own
+        DynamicCheck.remarks(rest)
                 .forEach(remark -> found.add(Check.CONFIG_IGNORED, Severity.WARNING, "The dynamic configuration: "
                 + remark + ".",
                 Remedy.run("matriarch edit-config")));

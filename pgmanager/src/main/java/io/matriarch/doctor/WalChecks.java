@@ -90,11 +90,13 @@ final class WalChecks {
     }
 
     private static void archiving(ClusterFacts cluster, MemberName member, Archiver archiver, Findings found) {
+        boolean managed = BackupStatus.isManaged(cluster.view());
         found.add(Check.ARCHIVE_FAILS, Severity.CRITICAL, member, "The archiver fails on " + archiver.segment()
                 + archiver.idle().map(seconds -> ", has archived nothing for " + Words.time(Duration.ofSeconds(seconds)))
                 .orElse(" and has never archived anything")
-                + ", and WAL is retained until it succeeds.",
-                    Remedy.query("Correct archive_command; the PostgreSQL log has its error. To see the command", cluster.cluster(), member,
+                + ", and WAL is retained until it succeeds." + (managed ? BackupChecks.timeLeft(cluster, member) : ""),
+                    managed ? Remedy.run("Check that the backup repository is reachable and has free space. The PostgreSQL log has the error; see also",
+                            "matriarch backup list") : Remedy.query("Correct archive_command; the PostgreSQL log has its error. To see the command", cluster.cluster(), member,
                             "SHOW archive_command"));
     }
 

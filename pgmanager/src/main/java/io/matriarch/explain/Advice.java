@@ -18,7 +18,7 @@ public record Advice(Kind kind, Optional<MemberName> member, Optional<String> co
 
     public enum Kind {
         WAIT, START_AGENT, CHECK_ACCESS, CHECK_NETWORK, CHECK_RAFT, RECOVER_GROUP, READ_LOG, RESUME_REPLAY, RESUME, REMOVE_NOFAILOVER, RAISE_LAG_LIMIT,
-        PROMOTE, ADD_MEMBER, REMOVE_OBSTACLES, RUN_DOCTOR, REMEDY
+        PROMOTE, ADD_MEMBER, REMOVE_OBSTACLES, RUN_DOCTOR, REMEDY, ABORT_RESTORE, UNDO_RESTORE, FINISH_RESTORE
     }
 
     static Advice of(Kind kind, String command) {

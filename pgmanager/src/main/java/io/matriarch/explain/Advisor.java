@@ -5,6 +5,7 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.Remedy;
+import io.matriarch.doctor.RestoreStatus;
 import io.matriarch.doctor.Words;
 import io.matriarch.explain.Advice.Kind;
 import io.matriarch.explain.Assessment.Outlook;
@@ -29,18 +30,20 @@ final class Advisor {
     private final Observations seen;
     private final List<Fault> faults;
     private final Outlook outlook;
+    private final Optional<RestoreStatus> restore;
     private final String cluster;
     private final Set<Advice> steps = new LinkedHashSet<>();
 
-    private Advisor(Observations seen, List<Fault> faults, Outlook outlook) {
+    private Advisor(Observations seen, List<Fault> faults, Outlook outlook, Optional<RestoreStatus> restore) {
         this.seen = seen;
+        this.restore = restore;
         this.faults = faults;
         this.outlook = outlook;
         this.cluster = Words.shell(seen.cluster());
     }
 
-    static List<Advice> advise(Observations seen, Situation situation, List<Fault> faults, Outlook outlook) {
-        Advisor advisor = new Advisor(seen, faults, outlook);
+    static List<Advice> advise(Observations seen, Situation situation, List<Fault> faults, Outlook outlook, Optional<RestoreStatus> restore) {
+        Advisor advisor = new Advisor(seen, faults, outlook, restore);
         advisor.advise(situation);
         return List.copyOf(advisor.steps);
     }
@@ -61,11 +64,24 @@ final class Advisor {
             case MINORITY -> regainMajority();
             case NO_LEADER -> provideLeader();
             case UNFENCED, PRIMARY_STOPPING -> steps.add(WAIT);
-            case NO_MEMBERS, PROMOTING, HOLDER_UNREACHABLE -> { }
+            case NO_MEMBERS, PROMOTING, HOLDER_UNREACHABLE, RESTORING -> { }
         }
+        restore.filter(open -> open.stopsWrites() && seen.current() && situation != Situation.HOLDER_UNREACHABLE).ifPresent(this::endRestore);
         if (seen.view().isPaused()) {
             steps.add(Advice.of(Kind.RESUME, "matriarch resume"));
         }
+    }
+
+    /** Advises to wait for the restoring member or, if it is gone, to do without it. */
+    private void endRestore(RestoreStatus open) {
+        MemberName name = open.member();
+        if (seen.reports().containsKey(name) || !seen.survey().whoReaches(name).isEmpty()) {
+            steps.add(WAIT);
+            return;
+        }
+        steps.add(Advice.about(Kind.START_AGENT, name, START, seen.host(name)));
+        open.withoutMember().flatMap(Remedy::command).ifPresent(command -> steps.add(Advice.about(
+                open.stage() == RestoreStatus.Stage.STOPPING ? Kind.ABORT_RESTORE : Kind.UNDO_RESTORE, name, command, Optional.empty())));
     }
 
     private void repair(Fault fault) {
@@ -92,7 +108,8 @@ final class Advisor {
             case UNCHECKED -> steps.add(Advice.of(Kind.RUN_DOCTOR, "matriarch doctor"));
             case REPLAY_PAUSED -> member.ifPresent(name -> steps.add(new Advice(Kind.RESUME_REPLAY, member,
                     Remedy.query("", seen.cluster(), name, "SELECT pg_wal_replay_resume()").command(), Optional.empty(), Optional.empty())));
-            case REPLAY_BACKLOG, CLONING, REWINDING, TOO_FAR_BEHIND -> { }
+            case KEEPS_DATA -> member.ifPresent(name -> steps.add(Advice.about(Kind.FINISH_RESTORE, name, "matriarch restore finish", Optional.empty())));
+            case REPLAY_BACKLOG, CLONING, REWINDING, TOO_FAR_BEHIND, RESTORES_IN_PLACE -> { }
         }
     }
 
@@ -121,7 +138,7 @@ final class Advisor {
     }
 
     private void provideSuccessor() {
-        if (!outlook.successors().isEmpty()) {
+        if (!outlook.successors().isEmpty() || restore.filter(RestoreStatus::stopsWrites).isPresent()) {
             return;
         }
         removeTags();
@@ -138,6 +155,7 @@ final class Advisor {
         }
         removeTags();
         seen.reports().entrySet().stream().filter(entry -> entry.getValue().running() && !blockedBy(Obstacle.Kind.NOFAILOVER).contains(entry.getKey()))
+                .filter(entry -> !RestoreStatus.isSuperseded(seen.view(), entry.getValue().timeline()))
                 .max(Comparator.comparing(entry -> entry.getValue().position())).map(Map.Entry::getKey).ifPresent(name -> steps.add(Advice.about(Kind.PROMOTE,
                         name, "matriarch failover " + cluster + " --candidate " + Words.shell(name.value()) + " --plan", Optional.empty())));
     }

@@ -4,6 +4,8 @@ import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Internal;
+import io.matriarch.doctor.BackupStatus;
+import io.matriarch.doctor.RestoreStatus;
 import io.matriarch.ha.Succession;
 import java.time.Instant;
 import java.util.List;
@@ -21,11 +23,22 @@ import java.util.Optional;
  * @param pause      present while management is paused
  * @param outlook    who leads after the loss of the primary or, if there is no primary, who can lead now
  * @param lastChange the end of the last outage, if it was within a day
+ * @param backups    what can be restored; empty if the dynamic configuration has no section {@code backup}
+ * @param restore    a restore that is open
  */
 @Internal
 public record Assessment(String cluster, Optional<MemberName> observer, Instant at, Situation situation, Statement writes, Optional<MemberName> leader,
                          Optional<Instant> since, Optional<FailoverRequest> switchover, Optional<Pause> pause, List<Fault> faults, List<Advice> advice,
-                         List<MemberState> members, Outlook outlook, Optional<LeaderChange> lastChange) {
+                         List<MemberState> members, Outlook outlook, Optional<LeaderChange> lastChange, Optional<BackupStatus> backups,
+                         Optional<RestoreStatus> restore) {
+
+    /** Creates the assessment of a cluster without managed backups. */
+    public Assessment(String cluster, Optional<MemberName> observer, Instant at, Situation situation, Statement writes, Optional<MemberName> leader,
+                      Optional<Instant> since, Optional<FailoverRequest> switchover, Optional<Pause> pause, List<Fault> faults, List<Advice> advice,
+                      List<MemberState> members, Outlook outlook, Optional<LeaderChange> lastChange) {
+        this(cluster, observer, at, situation, writes, leader, since, switchover, pause, faults, advice, members, outlook, lastChange, Optional.empty(),
+                Optional.empty());
+    }
 
     /** What was found about the primary, and what follows for writes. */
     public enum Situation {
@@ -54,7 +67,9 @@ public record Assessment(String cluster, Optional<MemberName> observer, Instant 
         NO_MAJORITY(Truth.NO),
         PROMOTING(Truth.NO),
         HOLDER_NOT_READY(Truth.NO),
-        NO_LEADER(Truth.NO);
+        NO_LEADER(Truth.NO),
+        /** A restore has stopped the primary, and the restored data does not accept writes yet. */
+        RESTORING(Truth.NO);
 
         private final Truth writes;
 

@@ -1,7 +1,9 @@
 package io.matriarch.explain;
 
+import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Internal;
+import io.matriarch.doctor.BackupStatus;
 import io.matriarch.ha.Succession;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -20,7 +22,7 @@ public final class AssessmentDocument {
 
     public static Map<String, Object> of(Assessment state) {
         Messages messages = new Messages(state, Instant::toString);
-        return object("cluster", state.cluster(), "time", state.at().toString(), "situation", id(state.situation()), "writes", statement(state.writes()),
+        Map<String, Object> document = object("cluster", state.cluster(), "time", state.at().toString(), "situation", id(state.situation()), "writes", statement(state.writes()),
                 "summary", messages.headline(true), "leader", name(state.leader()), "since", state.since().map(Instant::toString).orElse(null),
                 "paused", state.pause().isPresent(),
                 "faults", state.faults().stream().map(fault -> object("kind", id(fault.kind()), "member", name(fault.member()),
@@ -32,6 +34,25 @@ public final class AssessmentDocument {
                         "lag_bytes", member.lag().orElse(null), "synchronous", member.synchronous())).toList(),
                 "outlook", state.situation().hasPrimary() || state.situation() == Assessment.Situation.NO_LEADER ? outlook(state.outlook()) : null,
                 "last_change", state.lastChange().map(AssessmentDocument::change).orElse(null));
+        document.putAll(backups(state, messages));
+        return document;
+    }
+
+    /** Returns the fields {@code backups} and {@code restore}. Each is absent if the cluster has no such thing. */
+    public static Map<String, Object> backups(Assessment state, Messages messages) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        state.backups().ifPresent(status -> fields.put("backups", object("coverage", id(status.coverage()),
+                "from", status.window().map(window -> window.from().toString()).orElse(null), "to", status.window().map(window -> window.to().toString()).orElse(null),
+                "gap", status.window().map(BackupCatalog.Window::gap).orElse(null), "stale", status.stale(),
+                "last_backup", status.lastBackup().map(Instant::toString).orElse(null), "failed_backup", attempt(status.failedBackup()),
+                "proof", attempt(status.proof()), "failed_test", attempt(status.failedTest()), "lines", messages.backups())));
+        state.restore().ifPresent(restore -> fields.put("restore", object("stage", id(restore.stage()), "member", restore.member().value(),
+                "began", restore.begun().toString(), "text", restore.meaning(), "step", restore.remedy().step(), "command", restore.remedy().command().orElse(null))));
+        return fields;
+    }
+
+    private static Map<String, Object> attempt(Optional<BackupStatus.Attempt> attempt) {
+        return attempt.map(last -> object("member", last.member().value(), "time", last.ended().toString(), "seconds", last.took().toMillis() / MILLIS)).orElse(null);
     }
 
     private static Map<String, Object> outlook(Assessment.Outlook outlook) {

@@ -6,7 +6,9 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.config.Internal;
+import io.matriarch.doctor.BackupStatus;
 import io.matriarch.doctor.Check;
+import io.matriarch.doctor.RestoreStatus;
 import io.matriarch.doctor.Severity;
 import io.matriarch.explain.Assessment.MemberState;
 import io.matriarch.explain.Assessment.Outlook;
@@ -39,9 +41,11 @@ public final class Assessor {
             Check.SYNC_MISSING);
 
     private final Observations seen;
+    private final Optional<RestoreStatus> restore;
 
     private Assessor(Observations seen) {
         this.seen = seen;
+        this.restore = Restores.open(seen);
     }
 
     public static Assessment assess(Observations seen) {
@@ -65,14 +69,14 @@ public final class Assessor {
                 && situation != Situation.HOLDER_UNREACHABLE && since.filter(seen.now().minus(LONGEST_SWITCHOVER)::isAfter).isEmpty());
         Outlook outlook = outlook(situation, seen.reports());
         List<MemberState> members = members();
-        List<Fault> faults = Faults.of(seen, situation, members, outlook);
+        List<Fault> faults = Faults.of(seen, situation, members, outlook, restore);
         Optional<LeaderChange> last = LeaderChanges.in(seen.events()).stream().reduce((first, second) -> second)
                 .filter(change -> seen.primary().equals(Optional.of(change.to())) && change.ended().isAfter(seen.now().minus(RECENT)));
         Optional<Assessment.Pause> pause = seen.view().isPaused() ? Optional.of(new Assessment.Pause(seen.events().stream()
                 .filter(event -> event.name().equals("pause")).reduce((first, second) -> second))) : Optional.empty();
         Statement writes = new Statement(situation.writes(), leader.filter(seen.reports()::containsKey), seen.now());
         return new Assessment(seen.cluster(), seen.survey().observer(), seen.now(), situation, writes, leader, since, switchover, pause, faults,
-                Advisor.advise(seen, situation, faults, outlook), members, outlook, last);
+                Advisor.advise(seen, situation, faults, outlook, restore), members, outlook, last, BackupStatus.of(seen.view()), restore);
     }
 
     /** Returns a switchover that was requested for now and has not happened yet. */
@@ -103,6 +107,9 @@ public final class Assessor {
         if (former.mayAcceptWrites()) {
             return Situation.UNFENCED;
         }
+        if (restore.filter(RestoreStatus::stopsWrites).isPresent()) {
+            return Situation.RESTORING;
+        }
         return seen.holder().map(holder -> seen.reports().get(holder).running() ? Situation.PROMOTING : Situation.HOLDER_NOT_READY)
                 .orElse(Situation.NO_LEADER);
     }
@@ -132,6 +139,9 @@ public final class Assessor {
     private Outlook outlook(Situation situation, Map<MemberName, PeerReport> reports) {
         Succession.Prediction race = Succession.predict(seen.holder(), seen.view(), reports, NOW, seen.now());
         Truth majority = !seen.current() ? Truth.UNKNOWN : situation.hasPrimary() ? majorityWithout(seen.primary().orElseThrow()) : Truth.YES;
+        if (restore.filter(RestoreStatus::stopsWrites).isPresent()) {
+            return new Outlook(majority, List.of(), Map.of(), Optional.empty());
+        }
         return majority == Truth.NO ? new Outlook(majority, List.of(), race.obstacles(), Optional.empty())
                 : new Outlook(majority, race.outlook().successors(), race.obstacles(), race.outlook().cost());
     }

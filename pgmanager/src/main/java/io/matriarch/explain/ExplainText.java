@@ -30,6 +30,7 @@ public final class ExplainText {
         messages.reasons().forEach(reason -> lines.add("  " + reason));
         lines.addAll(problems(member -> true));
         if (!state.situation().hasPrimary()) {
+            lines.addAll(backups());
             return lines;
         }
         List<String> replicas = state.members().stream().filter(member -> !state.leader().equals(Optional.of(member.name())))
@@ -42,10 +43,19 @@ public final class ExplainText {
         if (state.outlook().successors().isEmpty()) {
             state.outlook().obstacles().forEach((name, obstacle) -> lines.add("  " + name + "  cannot lead: " + obstacle.text()));
         }
+        lines.addAll(backups());
         state.lastChange().ifPresent(change -> lines.addAll(List.of("Last outage, at " + time.apply(change.began()) + ":",
                 "  Why   " + Messages.cause(change) + ".",
                 "  Cost  no write was acknowledged for " + Messages.length(change) + ". " + Messages.loss(change.loss()),
-                "  More  matriarch explain " + (change.isFailover() ? "failover" : change.to()))));
+                "  More  matriarch " + (change.isRestore() ? "restore show" : "explain " + (change.isFailover() ? "failover" : change.to())))));
+        return lines;
+    }
+
+    /** A restore that stops writes is among the reasons of the headline instead. */
+    private List<String> backups() {
+        List<String> lines = section("Backups:", messages.backups().stream());
+        lines.addAll(section("Restore:", state.restore().filter(restore -> !restore.stopsWrites()).stream()
+                .flatMap(restore -> Stream.of(restore.meaning(), restore.remedy().text()))));
         return lines;
     }
 

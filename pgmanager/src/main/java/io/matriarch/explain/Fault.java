@@ -31,7 +31,11 @@ public record Fault(Kind kind, Optional<MemberName> member, String detail, Optio
         NOT_RUNNING,
         NOT_STREAMING, REPLAY_PAUSED, REPLAY_BACKLOG, CLONING, REWINDING, TOO_FAR_BEHIND,
         /** The checks of the primary gave no result, as when a disk hangs. The detail is the reason. */
-        UNCHECKED
+        UNCHECKED,
+        /** The member has given up its data to make the copy of a restore. */
+        RESTORES_IN_PLACE,
+        /** The member keeps the data from before a restore, and is no replica until it has cloned or the restore is finished. */
+        KEEPS_DATA
     }
 
     static Fault of(Kind kind, MemberName member, String detail) {

@@ -3,6 +3,7 @@ package io.matriarch.explain;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Tags;
 import io.matriarch.doctor.Check;
+import io.matriarch.doctor.RestoreStatus;
 import io.matriarch.doctor.Severity;
 import io.matriarch.explain.Assessment.MemberState;
 import io.matriarch.explain.Assessment.Outlook;
@@ -19,12 +20,13 @@ import java.util.Set;
 final class Faults {
 
     /** The assessment derives these from current answers, whereas a finding may be a minute old. */
-    private static final Set<Check> DERIVED = EnumSet.of(Check.FAILOVER_NOBODY, Check.QUORUM_MARGIN, Check.REPLICA_DOWN, Check.REPLAY_PAUSED);
+    private static final Set<Check> DERIVED = EnumSet.of(Check.FAILOVER_NOBODY, Check.QUORUM_MARGIN, Check.REPLICA_DOWN, Check.REPLAY_PAUSED,
+            Check.RESTORE_OPEN);
 
     private Faults() {
     }
 
-    static List<Fault> of(Observations seen, Situation situation, List<MemberState> members, Outlook outlook) {
+    static List<Fault> of(Observations seen, Situation situation, List<MemberState> members, Outlook outlook, Optional<RestoreStatus> restore) {
         List<Fault> faults = new ArrayList<>();
         seen.findings().stream().filter(finding -> finding.severity() == Severity.CRITICAL && !DERIVED.contains(finding.check())).distinct()
                 .forEach(finding -> faults.add(new Fault(Kind.FINDING, finding.member(), "", Optional.of(finding))));
@@ -39,7 +41,13 @@ final class Faults {
             if (!member.answers()) {
                 faults.add(Fault.of(member.up().value() == Truth.YES ? Kind.UNREACHABLE_FROM_HERE : Kind.UNREACHABLE, member.name(),
                         seen.survey().errors().getOrDefault(member.name(), "")));
-            } else if (!seen.holder().equals(Optional.of(member.name()))) {
+            } else if (restore.filter(RestoreStatus::stopsWrites).isPresent() && member.status().flatMap(MemberStatus::problem).isEmpty()) {
+                continue; // the restore stops the primary, so no replica streams
+            } else if (restore.filter(open -> open.excluded().contains(member.name())).isPresent() && !member.running()) {
+                boolean overwrites = seen.view().operation().value().filter(open -> open.isUnderWay() && open.order().overOwnData()
+                        && open.order().member().equals(member.name())).isPresent();
+                faults.add(Fault.of(overwrites ? Kind.RESTORES_IN_PLACE : Kind.KEEPS_DATA, member.name(), ""));
+            } else if (!seen.holder().equals(Optional.of(member.name())) || situation == Situation.RESTORING) {
                 ofReplica(seen, member, outlook).ifPresent(faults::add);
             }
         }

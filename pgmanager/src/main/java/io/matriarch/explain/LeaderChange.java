@@ -35,6 +35,10 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
     /** Why the former leader stopped leading. */
     public enum Cause {
         SWITCHOVER,
+        /** A restore, or its undo, replaced the data. */
+        RESTORE,
+        /** A restore stopped the primary, and the journals show no commit, as after an abort. */
+        RESTORE_NOT_COMMITTED,
         /** The agent of the former leader was running, and lost contact with the majority of the store. */
         NO_MAJORITY,
         /** The former leader recorded a decision to stop: a restart, a shutdown or a fence. */
@@ -61,7 +65,7 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
      */
     public record Loss(Truth lost, Reason reason, long bytes) {
 
-        public enum Reason { SAME_PRIMARY, HANDED_OVER, SYNCHRONOUS, ASYNCHRONOUS, FORCED, JOURNAL_INCOMPLETE }
+        public enum Reason { SAME_PRIMARY, HANDED_OVER, SYNCHRONOUS, ASYNCHRONOUS, FORCED, JOURNAL_INCOMPLETE, RESTORED, RESTORE_UNCERTAIN }
     }
 
     public boolean isFailover() {
@@ -70,7 +74,16 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
 
     /** Returns whether this was a switchover that ran to its end. A race for the lock shows that it was interrupted. */
     public boolean isPlanned() {
-        return during(Rule.SWITCHOVER_STOPS).findAny().isPresent() && during(Rule.ACQUIRE).findAny().isEmpty();
+        return during(Rule.SWITCHOVER_STOPS).findAny().isPresent() && during(Rule.ACQUIRE).findAny().isEmpty() && !isRestore();
+    }
+
+    /** Returns whether a restore caused the outage, whether or not it was committed. */
+    public boolean isRestore() {
+        return during(Rule.RESTORE_STOPS, Rule.RESTORE_RELEASES, Rule.RESTORE_COMMITS, Rule.RESTORE_INSTALLS).findAny().isPresent();
+    }
+
+    private boolean isCommitted() {
+        return during(Rule.RESTORE_INSTALLS).findAny().isPresent() || during(Rule.RESTORE_COMMITS).anyMatch(event -> !event.facts().containsKey("failed"));
     }
 
     /** Returns whether the new leader received the lock from another member, without a race. */
@@ -83,6 +96,9 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
     }
 
     public Cause cause() {
+        if (isRestore()) {
+            return isCommitted() ? Cause.RESTORE : Cause.RESTORE_NOT_COMMITTED;
+        }
         if (isPlanned()) {
             return Cause.SWITCHOVER;
         }
@@ -127,6 +143,12 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
     }
 
     public Loss loss() {
+        if (isCommitted()) {
+            return new Loss(Truth.YES, Loss.Reason.RESTORED, 0);
+        }
+        if (isRestore() && (isFailover() || during(Rule.RESTORE_COMMITS).findAny().isPresent())) {
+            return new Loss(Truth.UNKNOWN, Loss.Reason.RESTORE_UNCERTAIN, 0);
+        }
         if (during(Rule.FORCED_PROMOTION).findAny().isPresent()) {
             return new Loss(Truth.UNKNOWN, Loss.Reason.FORCED, 0);
         }

@@ -3,6 +3,7 @@ package io.matriarch.explain;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
+import io.matriarch.doctor.RestoreStatus;
 import io.matriarch.doctor.Words;
 import io.matriarch.explain.Assessment.MemberState;
 import io.matriarch.explain.Assessment.Situation;
@@ -65,7 +66,7 @@ public final class Messages {
                     + ", but an unreachable member may still be a primary.";
             case NOTHING_KNOWN -> unknown + observer() + " cannot read the store, and knows no member.";
             case NO_MEMBERS -> "The store has no member of cluster " + state.cluster() + ". Check the cluster name, and that an agent is running.";
-            case NO_MAJORITY, PROMOTING, HOLDER_NOT_READY, NO_LEADER -> cluster + " has NO PRIMARY" + outage + ". Writes fail.";
+            case NO_MAJORITY, PROMOTING, HOLDER_NOT_READY, NO_LEADER, RESTORING -> cluster + " has NO PRIMARY" + outage + ". Writes fail.";
         };
     }
 
@@ -82,12 +83,18 @@ public final class Messages {
                     + holder.map(status -> status.state() + status.problem().map(problem -> ": " + problem).orElse("")).orElse("unknown") + ".");
             default -> { }
         }
+        state.restore().filter(RestoreStatus::stopsWrites).ifPresent(restore -> lines.add(restore.meaning()));
         if (state.situation() == Situation.HOLDER_NOT_READY || state.situation() == Situation.NO_LEADER) {
             state.outlook().successors().forEach(name -> lines.add(name + " can lead as soon as the lock is free."));
             state.outlook().obstacles().entrySet().stream().filter(entry -> entry.getValue().kind() != Obstacle.Kind.UNREACHABLE)
                     .forEach(entry -> lines.add(entry.getKey() + " cannot lead: " + entry.getValue().text() + "."));
         }
         return lines;
+    }
+
+    /** Returns what can be restored, and when that was last proven; nothing without managed backups. */
+    public List<String> backups() {
+        return state.backups().map(status -> BackupMessages.lines(status, time)).orElse(List.of());
     }
 
     public String fault(Fault fault) {
@@ -111,6 +118,8 @@ public final class Messages {
             case CLONING -> name + " is being cloned.";
             case REWINDING -> name + " is being rewound.";
             case TOO_FAR_BEHIND -> name + " is too far behind to take over.";
+            case RESTORES_IN_PLACE -> name + " is not a replica now: it has given up its data for the copy of a restore.";
+            case KEEPS_DATA -> name + " is not a replica now: it keeps the data from before the restore.";
             case UNCHECKED -> "The checks of " + name + " gave no result, so a full or hanging disk cannot be ruled out" + error + ".";
         };
     }
@@ -137,6 +146,9 @@ public final class Messages {
             case PROMOTE -> "or see what a promotion of " + name + " would lose";
             case ADD_MEMBER -> "add a node: an automatic failover needs a second member and three Raft voters";
             case REMOVE_OBSTACLES -> "fix what prevents the promotion of the other members";
+            case ABORT_RESTORE -> "if " + name + " does not return, continue with the present data, which loses nothing";
+            case UNDO_RESTORE -> "if " + name + " does not return, go back to the data from before the restore";
+            case FINISH_RESTORE -> "if " + name + " does not clone, it rejoins when you remove that data, after which there is no undo";
             case RUN_DOCTOR -> "see which checks fail";
             case REMEDY -> (name.isEmpty() ? "" : name + ": ") + step.finding().map(finding -> finding.fix().step()).filter(text -> !text.isEmpty()).orElse("run");
         };
@@ -173,6 +185,12 @@ public final class Messages {
             return state.writes().value() == Truth.YES ? List.of(name + " leads cluster " + state.cluster() + ".")
                     : Stream.concat(Stream.of(headline(true)), reasons().stream()).toList();
         }
+        if (state.restore().filter(RestoreStatus::stopsWrites).isPresent()) {
+            return List.of(name + " waits for a restore. " + state.restore().get().meaning());
+        }
+        if (state.restore().filter(restore -> restore.excluded().contains(name)).isPresent()) {
+            return List.of(name + " is stopped for a restore. " + state.restore().get().meaning());
+        }
         return List.of(name + " is a replica: " + replica(member.get()) + ".",
                 Optional.ofNullable(state.outlook().obstacles().get(name)).map(obstacle -> "It cannot lead: " + obstacle.text() + ".")
                         .orElse("It can lead when the leader lock is free" + (state.outlook().majority() == Truth.YES ? "." : " and the store has a majority.")));
@@ -193,6 +211,8 @@ public final class Messages {
         return switch (change.cause()) {
             case SWITCHOVER -> "an operator requested it" + change.events().stream().filter(LeaderChanges::isRequest).findFirst()
                     .flatMap(event -> LeaderChanges.fact(event, "from")).map(address -> " from " + address).orElse("");
+            case RESTORE -> "an operator restored the cluster to other data";
+            case RESTORE_NOT_COMMITTED -> former + " was stopped for a restore, and the journals do not show that it was committed";
             case DECISION -> former + ": " + change.decision().orElseThrow().text();
             case GUARD -> "the guard on " + former + " fenced PostgreSQL, because the agent did not renew the leader lock in time";
             case NO_MAJORITY -> former + " was running, but could not reach a majority of the store: it was partitioned, or the other voters were down";
@@ -210,6 +230,8 @@ public final class Messages {
             case SYNCHRONOUS -> "No acknowledged commit is lost: replication is synchronous.";
             case ASYNCHRONOUS -> loss.bytes() > 0 ? "At least " + Words.bytes(loss.bytes()) + " of WAL are lost, with any commits in them: replication is asynchronous."
                     : "The most recent commits may be lost: replication is asynchronous.";
+            case RESTORED -> "The restore gave up the commits that the restored data does not contain.";
+            case RESTORE_UNCERTAIN -> "It is unknown whether commits are lost: a restore was under way.";
             case FORCED -> "Acknowledged commits may be lost: an operator forced the promotion.";
             case JOURNAL_INCOMPLETE -> "It is unknown whether commits are lost: another member may have been the primary in between.";
         };

@@ -1,5 +1,7 @@
 package io.matriarch.rest.console;
 
+import io.matriarch.cluster.BackupSamples;
+import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
@@ -11,6 +13,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
@@ -21,14 +24,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.Set;
 
 /** A cluster of node1, node2 and node3 at one moment, healthy until a test changes something. node1 is the primary, and is asked. */
 final class ClusterFixture {
 
     static final Instant NOW = Instant.parse("2026-12-22T03:07:00Z");
+    static final String IDENTIFIER = "7277694203142172922";
     static final long END = 0x5A3F0D8;
     private static final List<String> NODES = List.of("node1", "node2", "node3");
 
@@ -37,6 +41,8 @@ final class ClusterFixture {
     final Map<String, Node> nodes = new LinkedHashMap<>();
     Optional<String> leader = Optional.of("node1");
     Optional<FailoverRequest> failover = Optional.empty();
+    Optional<BackupState> backup = Optional.empty();
+    Optional<RestoreOperation> operation = Optional.empty();
     String servedBy = "node1";
     boolean majority = true;
     Instant asOf = NOW;
@@ -50,6 +56,7 @@ final class ClusterFixture {
         final List<Map<String, Object>> findings = new ArrayList<>();
         Optional<Map<String, Object>> work = Optional.empty();
         Map<String, Object> tags = Map.of();
+        Map<String, Object> extra = Map.of();
         String recorded = "running";
         Optional<String> replication = Optional.of("streaming");
         Optional<Snapshot.Lag> lag = Optional.of(new Snapshot.Lag(0, Optional.of(0.0)));
@@ -134,11 +141,12 @@ final class ClusterFixture {
             members.put(new MemberName(name), new Member(new MemberName(name), new Revision(3), new Member.MemberRecord(
                     Optional.of("postgres://" + name + ":5432/postgres"), Optional.of("http://" + name + ":8008/patroni"), node.recorded,
                     leads ? PostgresRole.PRIMARY : PostgresRole.REPLICA, "4.1.4", Optional.of(new Lsn(END)), Optional.empty(), Optional.empty(), node.replication,
-                    Optional.of(new Timeline(5)), false, node.tags, Map.of())));
+                    Optional.of(new Timeline(5)), false, node.tags, node.extra)));
         });
-        return new ClusterView(new Revision(7), Optional.of("7277694203142172922"), leader.map(name -> new LeaderLock(new MemberName(name), new LeaseId(1),
+        return new ClusterView(new Revision(7), Optional.of(IDENTIFIER), leader.map(name -> new LeaderLock(new MemberName(name), new LeaseId(1),
                 new Revision(2))), members, new DynamicConfig(Map.copyOf(config), new Revision(5)), failover, TimelineHistory.ABSENT,
-                new ClusterStatus(new Lsn(END), Map.of(), NODES), Optional.empty(), Map.of());
+                new ClusterStatus(new Lsn(END), Map.of(), NODES), Optional.empty(), Map.of(), Optional.empty(), BackupSamples.key(backup),
+                BackupSamples.key(operation));
     }
 
     Map<String, Object> document() {

@@ -15,10 +15,15 @@ import java.util.Map;
  * What the doctor found, for people and for programs. Pure.
  *
  * @param unanswered the members that did not answer the request for their facts
+ * @param backups    whether the checks of managed backups were run
  */
-record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unanswered) {
+record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unanswered, boolean backups) {
 
     private static final int UNKNOWN = 3;
+
+    DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unanswered) {
+        this(cluster, diagnosis, unanswered, false);
+    }
 
     /** Returns 2 for a critical finding, 1 for a warning, and 0 only if every member has answered. */
     int exitCode() {
@@ -100,7 +105,7 @@ record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unans
             return (has(Severity.CRITICAL) ? String.join(", ", counts) : "UNKNOWN") + ". No member could be examined.";
         }
         String unknown = exitCode() == UNKNOWN ? "UNKNOWN for " + String.join(", ", unanswered.stream().map(MemberName::value).toList()) + "; " : "";
-        return unknown + (counts.isEmpty() ? "no findings" : String.join(", ", counts)) + " from " + Check.values().length + " checks on " + members
+        return unknown + (counts.isEmpty() ? "no findings" : String.join(", ", counts)) + " from " + Check.count(backups) + " checks on " + members
                 + (members == 1 ? " member." : " members.");
     }
 }

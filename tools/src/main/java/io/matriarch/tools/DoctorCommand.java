@@ -2,9 +2,11 @@ package io.matriarch.tools;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.doctor.BackupStatus;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.Remedy;
+import io.matriarch.doctor.RestoreStatus;
 import io.matriarch.doctor.Severity;
 import io.matriarch.doctor.Words;
 import io.matriarch.rest.Diagnosis;
@@ -95,7 +97,8 @@ final class DoctorCommand implements Callable<Integer> {
             unexamined.put("the store", "no majority of the Raft voters responds, so the list of members may be out of date");
         }
         findings.sort(Comparator.comparing(Finding::severity));
-        return new DiagnosisText(session.cluster(), new Diagnosis(findings, ofMembers.examined(), unexamined), unanswered);
+        return new DiagnosisText(session.cluster(), new Diagnosis(findings, ofMembers.examined(), unexamined), unanswered,
+                BackupStatus.of(view).isPresent() || RestoreStatus.of(view).isPresent());
     }
 
     private static Finding unfinished(RollProgress roll, String cluster) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The lines of {@code matriarch top}: the console's state document as text, the most important first. Pure. */
 final class TopScreen {
@@ -118,6 +119,8 @@ final class TopScreen {
     private void details() {
         add(Style.PLAIN, "Quorum", !state.at("/view/quorum").asBoolean() ? "no majority"
                 : optional("", state.at("/group/answer"), " of " + text("/group/voters") + " voters up, " + text("/group/may_fail") + " more may fail"));
+        add(Style.PLAIN, "Backups", state.at("/backups/lines").valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")));
+        add(Style.DEGRADED, "Restore", text("/restore/text"));
         state.path("left_behind").forEach(left -> add(Style.PLAIN, "Pending", left.asText()));
         JsonNode gap = state.at("/outages/0");
         add(Style.PLAIN, "Last gap", optional((gap.path("lower_bound").asBoolean() ? "at least " : "") + seconds(gap.path("seconds")) + " s without writes at ",

@@ -1,12 +1,14 @@
 package io.matriarch.rest.console;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.doctor.BackupStatus;
 import io.matriarch.explain.Assessment;
 import io.matriarch.explain.AssessmentDocument;
 import io.matriarch.explain.Truth;
 import io.matriarch.rest.Measurement;
 import io.matriarch.rest.Measurement.Metric;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,22 @@ final class AssessmentMetrics {
         }
         state.faults().stream().map(fault -> Map.of("kind", AssessmentDocument.id(fault.kind()), "member", fault.member().map(MemberName::value).orElse("")))
                 .distinct().forEach(labels -> all.add(new Measurement(Metric.CLUSTER_FAULT, labels, 1)));
+        state.backups().ifPresent(status -> addBackups(status, all));
         return all;
+    }
+
+    private static void addBackups(BackupStatus status, List<Measurement> all) {
+        if (status.coverage() != BackupStatus.Coverage.UNKNOWN && status.coverage() != BackupStatus.Coverage.INVALID_SETTINGS) {
+            all.add(Measurement.of(Metric.BACKUPS, status.backups().size()));
+        }
+        status.lastBackup().ifPresent(at -> all.add(moment(Metric.BACKUP_LAST, at)));
+        status.window().ifPresent(window -> all.addAll(List.of(moment(Metric.RESTORE_FROM, window.from()), moment(Metric.RESTORE_TO, window.to()),
+                Measurement.of(Metric.RESTORE_GAP, window.gap() ? 1 : 0))));
+        status.proof().ifPresent(proof -> all.addAll(List.of(moment(Metric.RESTORE_PROOF, proof.ended()),
+                Measurement.of(Metric.RESTORE_PROOF_DURATION, proof.took().toMillis() / MILLIS))));
+    }
+
+    private static Measurement moment(Metric metric, Instant at) {
+        return Measurement.of(metric, (double) at.getEpochSecond());
     }
 }

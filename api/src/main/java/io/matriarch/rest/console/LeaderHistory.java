@@ -105,6 +105,9 @@ final class LeaderHistory {
             document.put("from", outage.from().map(MemberName::value).orElse(null));
             document.put("to", outage.to().value());
             document.put("planned", outage.isPlanned());
+            if (outage.isRestore()) {
+                document.put("restore", true);
+            }
             document.put("seconds", outage.length().toMillis() / MILLIS);
             document.put("lower_bound", outage.lowerBound());
             document.put("cause", Messages.cause(outage));

@@ -8,6 +8,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Tags;
 import io.matriarch.explain.Assessment;
 import io.matriarch.explain.Assessment.Situation;
+import io.matriarch.explain.AssessmentDocument;
 import io.matriarch.explain.Assessor;
 import io.matriarch.explain.Messages;
 import io.matriarch.explain.Truth;
@@ -85,6 +86,7 @@ public final class StateDocument {
         document.put("outages", history.outages());
         document.put("events", events());
         document.put("findings", findings());
+        document.putAll(AssessmentDocument.backups(assessment, messages));
         return document;
     }
 

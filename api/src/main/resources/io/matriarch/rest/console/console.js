@@ -45,6 +45,7 @@ function toggleUtc() {
 const details = button => html`
   ${parts.members(state, button)}
   <div class="pair">${sections.quorum(state)}${sections.leftBehind(state)}</div>
+  ${sections.backups(state)}
   ${parts.history(state, heard + clock.offset)}
   <div class="pair">
     <section class="card"><h2>Replay lag <small>last hour</small></h2><div id="lag" class="chart"></div></section>

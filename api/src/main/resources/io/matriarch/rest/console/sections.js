@@ -83,6 +83,14 @@ export function leftBehind(state) {
     ${all.length ? list(all) : html`<p class="figure">Nothing</p><p>No pause, pending restart, restricting tag or scheduled action.</p>`}</section>`;
 }
 
+export const backups = ({backups: status, restore}) => !status && !restore ? nothing : html`
+  <section class="card" id="backups">
+    <h2>Backups</h2>
+    ${status?.from ? html`<p class="figure ${status.gap ? 'alarm' : ''}">${time(status.from)} <small>to</small> ${time(status.to)}</p>` : nothing}
+    ${list(status?.lines ?? [])}
+    ${restore ? html`<p><b>${sentence(restore.text)}</b> ${restore.step}</p>${command(restore.command)}` : nothing}
+  </section>`;
+
 const remedy = finding => finding.command
   ? html`${finding.step}${finding.on ? ` (on ${finding.on})` : ''}${command(finding.command)}` : finding.remedy;
 

@@ -6,6 +6,7 @@ import io.matriarch.config.AgentConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.dcs.Background;
 import io.matriarch.doctor.BackupFacts;
+import io.matriarch.doctor.BackupStatus;
 import io.matriarch.doctor.ClusterFacts;
 import io.matriarch.doctor.DiskFacts;
 import io.matriarch.doctor.Examination;
@@ -190,7 +191,7 @@ public final class MemberDoctor implements AutoCloseable {
         Optional<Looks.Look<MeshFacts>> reached = view.map(v -> looks.begin("mesh", () -> mesh.look(AgentLook.name(now), v, addresses(group),
                 local.map(LocalPostgres::facts))));
         boolean leads = status.filter(s -> s.isLeaderAt(means.ticker().now())).isPresent();
-        Optional<Looks.Look<Optional<BackupFacts>>> kept = local.filter(postgres -> everything && leads)
+        Optional<Looks.Look<Optional<BackupFacts>>> kept = local.filter(postgres -> everything && leads && view.filter(BackupStatus::isManaged).isEmpty())
                 .map(postgres -> looks.begin("backups", () -> postgres.facts().backups()));
         Map<String, String> unknown = new TreeMap<>();
         Map<String, String> late = new TreeMap<>();

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The content of a backup repository.
@@ -18,6 +19,9 @@ import java.util.Optional;
 public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Backup> backups, List<Branch> branches, List<WalRun> wal) {
 
     public BackupCatalog {
+        if (segmentBytes <= 0) {
+            throw new IllegalArgumentException("not a segment size: " + segmentBytes);
+        }
         backups = List.copyOf(backups);
         branches = List.copyOf(branches);
         wal = List.copyOf(wal);
@@ -69,8 +73,8 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
     }
 
     public Timeline newestTimeline() {
-        return branches.isEmpty() ? backups.stream().map(Backup::timeline).max(Comparator.naturalOrder()).orElse(new Timeline(1))
-                : branches.get(branches.size() - 1).timeline();
+        return Stream.concat(backups.stream().map(Backup::timeline), branches.stream().map(Branch::timeline)).max(Comparator.naturalOrder())
+                .orElse(new Timeline(1));
     }
 
     /** Returns the backups from which the timeline can be reached, oldest first. */
@@ -88,8 +92,7 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
         Backup newest = usable.get(usable.size() - 1);
         WalRun reach = reach(newest, timeline).orElseThrow();
         Backup oldest = usable.stream().filter(backup -> reach(backup, timeline).orElseThrow().to().equals(reach.to())).findFirst().orElseThrow();
-        Instant to = reach.archived().isAfter(newest.finished()) ? reach.archived() : newest.finished();
-        return Optional.of(new Window(oldest.finished(), to, reach.to(), reach.to().compareTo(archivedEnd(timeline)) < 0));
+        return Optional.of(new Window(oldest.finished(), reach.archived(), reach.to(), reach.to().compareTo(archivedEnd(timeline)) < 0));
     }
 
     /** Returns the WAL that follows the backup without a gap along the timeline; empty if it does not make the backup consistent. */
@@ -97,7 +100,8 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
         Lsn start = segmentStart(backup.startLsn());
         WalRun reached = new WalRun(backup.timeline(), start, start, backup.finished());
         for (Optional<WalRun> next = runAt(start, timeline); next.isPresent(); next = runAt(reached.to(), timeline)) {
-            reached = new WalRun(next.get().timeline(), start, next.get().to(), next.get().archived());
+            Instant archived = next.get().archived().isAfter(reached.archived()) ? next.get().archived() : reached.archived();
+            reached = new WalRun(next.get().timeline(), start, next.get().to(), archived);
         }
         return Optional.of(reached).filter(run -> run.to().compareTo(backup.stopLsn()) >= 0);
     }
@@ -125,14 +129,17 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
                 .filter(run -> run.from().compareTo(position) <= 0 && position.compareTo(run.to()) < 0).findFirst();
     }
 
-    /** Returns the part of a run that recovery to the timeline reads. The segment of a fork is read from the later timeline. */
+    /**
+     * Returns the part of a run that recovery to the timeline reads. The segment of a fork is read from the later timeline. The time of a
+     * shortened run is unknown, and given as the epoch.
+     */
     private Optional<WalRun> within(WalRun run, Timeline timeline) {
         if (run.timeline().equals(timeline)) {
             return Optional.of(run);
         }
         return forks(timeline).stream().filter(fork -> fork.timeline().equals(run.timeline())).map(fork -> segmentStart(fork.position()))
                 .filter(limit -> run.from().compareTo(limit) < 0).findFirst()
-                .map(limit -> run.to().compareTo(limit) <= 0 ? run : new WalRun(run.timeline(), run.from(), limit, run.archived()));
+                .map(limit -> run.to().compareTo(limit) <= 0 ? run : new WalRun(run.timeline(), run.from(), limit, Instant.EPOCH));
     }
 
     public List<Fork> forks(Timeline timeline) {

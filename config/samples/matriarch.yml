@@ -124,6 +124,11 @@ postgresql:
   # If this command fails, the member is not promoted.
   # pre_promote: /etc/matriarch/may-lead.sh
 
+# The secrets of managed backups, the same on every node. Keep a copy of the passphrase elsewhere: a restore needs it.
+# backup:
+#   passphrase: change-this-four
+#   s3: {key: ACCESS_KEY, secret: SECRET_KEY}
+
 # Used once, when the cluster is bootstrapped. Later changes: matriarch edit-config.
 bootstrap:
   dcs:
@@ -138,6 +143,8 @@ bootstrap:
     # Permanent slots, which survive a failover. Other slots that no member needs are dropped, unless ignore_slots names them.
     # slots:
     #   warehouse: {type: logical, database: app, plugin: pgoutput}
+    # Managed backups with pgBackRest, to a directory that all nodes share.
+    # backup: {repository: {path: /mnt/backup/main}, full: 'sun 02:00', incremental: 'daily 02:00', keep: 14d, test: weekly}
     # Makes this a standby cluster, which follows an external server until this section is removed.
     # standby_cluster: {host: 198.51.100.7, port: 5432, primary_slot_name: site_b}
     postgresql:

@@ -19,12 +19,20 @@ public record BackupAccess(Optional<Secret> passphrase, Optional<Secret> s3Key, 
 
     static BackupAccess read(Section top) {
         Section backup = top.child(BackupSettings.KEY, "BACKUP_");
+        if (backup.find("s3").filter(setting -> !(setting instanceof Setting.Block)).isPresent()) {
+            backup.findings().bad(backup.origin("s3"), backup.full("s3"), Redaction.MASK, "a mapping with key and secret");
+            return NONE;
+        }
         Section s3 = backup.child("s3", "BACKUP_S3_");
         return new BackupAccess(line(backup, "passphrase"), line(s3, "key"), line(s3, "secret"), backup.file("program"), BackupSettings.options(backup, true));
     }
 
     /** pgBackRest reads one line, and removes the spaces around it. */
     private static Optional<Secret> line(Section section, String key) {
+        if (section.find(key).filter(setting -> !(setting instanceof Setting.Scalar)).isPresent()) {
+            section.findings().bad(section.origin(key), section.full(key), Redaction.MASK, "a string");
+            return Optional.empty();
+        }
         Optional<Secret> secret = section.secret(key);
         if (secret.filter(found -> !found.reveal().matches("\\P{Cntrl}+") || !found.reveal().equals(found.reveal().strip())).isPresent()) {
             section.findings().bad(section.origin(key), section.full(key), Redaction.MASK, "one line that does not begin or end with a space");

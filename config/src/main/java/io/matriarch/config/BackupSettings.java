@@ -22,6 +22,7 @@ public record BackupSettings(String path, Optional<S3> s3, BackupSchedule full, 
                              Optional<Duration> test, Map<String, String> options) {
 
     public static final String KEY = "backup";
+    private static final String OPTIONS = "a mapping of pgBackRest's option names to values of one line";
     private static final long DAY = Duration.ofDays(1).toSeconds();
     private static final Map<String, Optional<Duration>> TESTS = new TreeMap<>(Map.of("daily", Optional.of(Duration.ofDays(1)),
             "weekly", Optional.of(Duration.ofDays(7)), "monthly", Optional.of(Duration.ofDays(30)), "off", Optional.empty()));
@@ -68,35 +69,61 @@ public record BackupSettings(String path, Optional<S3> s3, BackupSchedule full, 
         }
         Optional<Duration> test = backup.choice("test", TESTS, "weekly");
         Map<String, String> options = options(backup, false);
-        for (String key : List.of("passphrase", "s3")) {
-            if (backup.has(key)) {
-                secret(backup, key, backup.full(key));
-            }
-        }
-        List.of("key", "secret").stream().filter(bucket::has).forEach(key -> secret(bucket, key, bucket.full(key)));
+        backup.block().ifPresent(block -> refuseSecrets(block, dynamic.full(KEY), dynamic.findings()));
         return dynamic.findings().problems().size() > faults ? Optional.empty() : Optional.of(new BackupSettings(
                 ("/" + path).replaceAll("/+", "/").replaceFirst("(?<=.)/$", ""), s3, full.orElseThrow(), incremental, keep.getAsLong() / DAY, test, options));
     }
 
-    /** Reads {@code options}. Secrets are allowed only in the node's own file. */
+    /** Refuses secrets in {@code bootstrap.dcs}. Other faults there are only warnings, and the section is copied to the store. */
+    static void refuseSecrets(Section bootstrap) {
+        if (bootstrap.block().map(block -> block.entries().get("dcs")).orElse(null) instanceof Setting.Block dcs) {
+            refuseSecrets(dcs.entries().get(KEY), bootstrap.full("dcs") + "." + KEY, bootstrap.findings());
+        }
+    }
+
+    private static void refuseSecrets(Setting setting, String path, Findings findings) {
+        if (!(setting instanceof Setting.Block block)) {
+            return;
+        }
+        block.entries().forEach((name, value) -> {
+            boolean secret = path.endsWith(".options") ? SECRET.matcher(name).matches()
+                    : Redaction.isSecretKey(name) || name.equals("key") || (name.equals("s3") && !path.endsWith(".repository"));
+            if (secret) {
+                findings.bad(value.origin(), path + "." + name, Redaction.MASK, "absent here: secrets belong in the section backup of each node's own file");
+            } else if (name.equals("options") && !isOptions(value)) {
+                findings.bad(value.origin(), path + "." + name, Redaction.MASK, OPTIONS);
+            } else {
+                refuseSecrets(value, path + "." + name, findings);
+            }
+        });
+    }
+
+    /** Checks the form of {@code options}. In any other form, a secret would not be recognized by its name. */
+    private static boolean isOptions(Setting setting) {
+        return setting instanceof Setting.Block block
+                ? block.entries().entrySet().stream().allMatch(entry -> entry.getKey().matches("[a-z][a-z0-9-]*") && entry.getValue() instanceof Setting.Scalar)
+                : setting instanceof Setting.Scalar scalar && scalar.value() == null;
+    }
+
+    /** Reads {@code options}. In the dynamic configuration, {@code refuseSecrets} reports secrets and a wrong form. */
     static Map<String, String> options(Section backup, boolean local) {
         Map<String, String> options = new TreeMap<>();
+        if (backup.findTyped("options").filter(setting -> !isOptions(setting)).isPresent()) {
+            if (local) {
+                backup.findings().bad(backup.origin("options"), backup.full("options"), Redaction.MASK, OPTIONS);
+            }
+            return options;
+        }
         backup.quietly().textMap("options").forEach((name, value) -> {
             String full = backup.full("options") + "." + name;
-            if (SECRET.matcher(name).matches() && !local) {
-                secret(backup, "options", full);
-            } else if (RESERVED.matcher(name).matches()) {
+            if (RESERVED.matcher(name).matches()) {
                 backup.findings().bad(backup.origin("options"), full, Redaction.MASK, "absent: the agent sets this option, or it would make backups unsafe");
-            } else if (!name.matches("[a-z][a-z0-9-]*") || !value.matches("\\P{Cntrl}+")) {
-                backup.findings().bad(backup.origin("options"), backup.full("options"), Redaction.MASK, "option names of pgBackRest with values of one line");
+            } else if (!value.matches("\\P{Cntrl}+")) {
+                backup.findings().bad(backup.origin("options"), backup.full("options"), Redaction.MASK, OPTIONS);
             }
             options.put(name, value.equals("on") && !name.startsWith("log-level") ? "y" : value.equals("off") && !name.startsWith("log-level") ? "n" : value);
         });
         return options;
-    }
-
-    private static void secret(Section section, String key, String full) {
-        section.findings().bad(section.origin(key), full, Redaction.MASK, "absent here: secrets belong in the section backup of each node's own file");
     }
 
     private static String line(Section section, String key, String form, String meaning) {

@@ -211,6 +211,7 @@ public final class ConfigLoader {
     private Optional<RaftConfig> raft(String namespace) {
         Section bootstrap = top.child("bootstrap");
         Duration ttl = reading.findings().warningsOf(() -> DynamicSettings.check(bootstrap)); // used once, and may be stale
+        BackupSettings.refuseSecrets(bootstrap);
         return StoreReader.raft(raftSection(), namespace, ttl);
     }
 

@@ -183,11 +183,13 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
      * @param ahead             the position of a replica that seems to be ahead of its primary
      * @param replayWait        the last wait for the candidate of a switchover to replay its WAL
      * @param crash             the hand-over after a crash
+     * @param haltedSince       since when the store has shown a free lock together with a restore that lets no member become primary
      */
     public record Upkeep(Optional<Tick> statusAt, Lsn statusWritten, Applied applied,
                          Map<String, Object> config, Optional<Tick> historyAt, Optional<Tick> notStreamingSince,
                          Optional<Tick> nudgedAt, Optional<Tick> refollowAt, long restartTried,
-                         long reinitializeTried, Optional<Gap> leftBehind, Optional<Ahead> ahead, Optional<ReplayWait> replayWait, CrashMemory crash) {
+                         long reinitializeTried, Optional<Gap> leftBehind, Optional<Ahead> ahead, Optional<ReplayWait> replayWait, CrashMemory crash,
+                         Optional<Tick> haltedSince) {
 
         public static final Upkeep NONE = new Draft().done();
 
@@ -196,7 +198,7 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
                       Optional<Tick> notStreamingSince, Optional<Tick> nudgedAt, Optional<Tick> refollowAt, long restartTried, long reinitializeTried,
                       Optional<Gap> leftBehind) {
             this(statusAt, statusWritten, applied, config, historyAt, notStreamingSince, nudgedAt, refollowAt, restartTried, reinitializeTried, leftBehind,
-                    Optional.empty(), Optional.empty(), CrashMemory.NONE);
+                    Optional.empty(), Optional.empty(), CrashMemory.NONE, Optional.empty());
         }
 
         /** The upkeep of a member that misses no WAL. */
@@ -221,6 +223,7 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
             Optional<Ahead> ahead = Optional.empty();
             Optional<ReplayWait> replayWait = Optional.empty();
             CrashMemory crash = CrashMemory.NONE;
+            Optional<Tick> haltedSince = Optional.empty();
 
             private Draft() {
             }
@@ -240,11 +243,12 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
                 ahead = known.ahead;
                 replayWait = known.replayWait;
                 crash = known.crash;
+                haltedSince = known.haltedSince;
             }
 
             private Upkeep done() {
                 return new Upkeep(statusAt, statusWritten, applied, config, historyAt, notStreamingSince, nudgedAt, refollowAt,
-                        restartTried, reinitializeTried, leftBehind, ahead, replayWait, crash);
+                        restartTried, reinitializeTried, leftBehind, ahead, replayWait, crash, haltedSince);
             }
         }
     }

@@ -57,7 +57,7 @@ final class LeaderRace {
         if (restart.isPresent()) {
             return restart.get();
         }
-        if (RestoreRules.isBelowFloor(f, f.postgres().timeline())) {
+        if (RestoreFloor.isBelow(f, f.postgres().timeline())) {
             return f.decide(Rule.RESTORE_SUPERSEDED, "waiting for a leader: the local data is from before the last restore", Facts.CALM);
         }
         if (f.settings().nofailover()) {
@@ -223,7 +223,7 @@ final class LeaderRace {
                 return true;
             }
             Optional<String> limit = Candidates.limitation(f.member(candidate).isPresent() ? answers.get(candidate) : null)
-                    .or(() -> Optional.of("from before the last restore").filter(why -> RestoreRules.isBelowFloor(f, answers.get(candidate).timeline())))
+                    .or(() -> Optional.of("from before the last restore").filter(why -> RestoreFloor.isBelow(f, answers.get(candidate).timeline())))
                     .or(() -> Election.canWin(f, candidate, answers) ? Optional.empty() : Optional.of("not synchronous"));
             if (limit.isEmpty()) {
                 notes.add(Note.info(action + ": to " + candidate + ", i am " + f.me()));
@@ -252,7 +252,7 @@ final class LeaderRace {
     }
 
     private static boolean isTooFarBehind(Facts f, ClusterView view, List<Note> notes) {
-        Timeline cluster = view.history().current();
+        Timeline cluster = RestoreFloor.clusterTimeline(view);
         Timeline mine = f.postgres().timeline();
         Lsn shared = sharedPosition(f.postgres().position(), mine, view.history());
         if (view.status().optime().value() - shared.value() > f.settings().maximumLagOnFailover()) {

@@ -27,6 +27,9 @@ final class LockSafety {
         if (!mayWrite || f.memory().founding()) {
             return f.isHoldContradicted() ? Optional.of(forget(f)) : Optional.empty();
         }
+        if (RestoreRules.endsPrimary(f)) {
+            return Optional.of(fence(f, List.of()));
+        }
         boolean promised = f.seen().lock().isPromisedAt(f.now()) && f.otherLeader().isEmpty() && !f.isBecomingPrimary();
         // backends without a postmaster have no future: the sooner they are ended, the sooner there is a primary again
         boolean orphaned = !f.postgres().alive() && !f.isBecomingPrimary();
@@ -125,7 +128,7 @@ final class LockSafety {
         if (f.clusterIdentifier().isPresent() && !f.clusterIdentifier().equals(f.systemIdentifier())) {
             return fence(f, List.of());
         }
-        Timeline cluster = view.history().current();
+        Timeline cluster = RestoreFloor.clusterTimeline(view);
         Timeline mine = f.postgres().timeline();
         if (cluster.isKnown() && mine.compareTo(cluster) < 0) {
             return fence(f, List.of(Note.warning("My timeline " + mine + " is behind last known cluster timeline "

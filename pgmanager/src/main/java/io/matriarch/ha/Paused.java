@@ -78,7 +78,7 @@ final class Paused {
 
     /** The cluster has gone on to a later timeline: what this primary has is not the cluster's data any more. */
     private static boolean isOfThePast(Facts f) {
-        return f.view().map(view -> view.history().current()).filter(cluster -> cluster.isKnown()
+        return f.view().map(RestoreFloor::clusterTimeline).filter(cluster -> cluster.isKnown()
                 && f.postgres().timeline().compareTo(cluster) < 0).isPresent();
     }
 

@@ -98,7 +98,7 @@ final class PrimaryDuties {
     private static HaMemory history(Facts f, ClusterView view, HaMemory memory, List<Effect> effects) {
         TimelineHistory known = view.history();
         int timeline = f.postgres().timeline().value();
-        boolean stale = timeline > 1 ? known.current().value() != timeline
+        boolean stale = timeline > 1 ? RestoreFloor.clusterTimeline(view).value() != timeline
                 : timeline == 1 && !known.entries().isEmpty();
         boolean due = memory.upkeep().historyAt().map(at -> f.now().since(at).compareTo(HISTORY_AGAIN) >= 0).orElse(true);
         if (!stale || !due) {

@@ -1,6 +1,7 @@
 package io.matriarch.ha;
 
 import io.matriarch.cluster.RestoreOperation;
+import io.matriarch.cluster.RestoreOperation.Kept;
 import io.matriarch.cluster.RestoreOperation.Step;
 import io.matriarch.ha.RestoreFiles.Copy;
 import io.matriarch.ha.RestoreFiles.State;
@@ -17,14 +18,19 @@ final class RestoreDuties {
     static Decision attend(Facts f, Decision decision) {
         boolean busy = f.seen().intent().shutdown() || f.paused() || f.seen().task().filter(task -> task.operation() instanceof Operation.RestoreStep).isPresent()
                 || decision.effects().stream().anyMatch(RestoreDuties::changesRestore);
-        Optional<Effect> duty = RestoreRules.operation(f).filter(restore -> !busy && !RestoreRules.isToInstall(f))
-                .flatMap(restore -> RestoreRules.isMine(f, restore) ? prepare(f, restore) : remove(f, restore));
+        Optional<Effect> duty = RestoreRules.operation(f).filter(restore -> !busy && !holdsCommittedCopy(f, restore) && !RestoreFloor.isToKeep(f, restore))
+                .flatMap(restore -> RestoreRules.isMine(f, restore) ? prepare(f, restore) : offerKept(f, restore).or(() -> remove(f, restore)));
         if (duty.isEmpty()) {
             return decision;
         }
         List<Effect> effects = new ArrayList<>(decision.effects());
         effects.add(duty.get());
         return new Decision(decision.rule(), decision.reason(), effects, decision.memory(), decision.next(), decision.notes());
+    }
+
+    /** Unlike {@link RestoreFloor#isToInstall}, this also holds while the initialize key is damaged. */
+    private static boolean holdsCommittedCopy(Facts f, RestoreOperation restore) {
+        return f.seen().restore().copy().filter(copy -> restore.floor().map(RestoreOperation.Floor::id).equals(Optional.of(copy.id()))).isPresent();
     }
 
     private static boolean changesRestore(Effect effect) {
@@ -49,22 +55,35 @@ final class RestoreDuties {
             return restore;
         }
         return restore.with(next -> {
-            next.error = restore.error().or(() -> copy.flatMap(Copy::error));
+            next.error = restore.error().or(() -> copy.flatMap(Copy::error)).or(() -> obstacle(f, restore));
             next.recovered = copy.flatMap(Copy::recovered);
             boolean sound = next.recovered.filter(recovered -> recovered.unusable().isEmpty()).isPresent();
             boolean accepted = !restore.order().beside() && (restore.confirmed() || (restore.order().force() && sound));
-            boolean leaderless = restore.step() == Step.CONFIRMED && RestoreRules.isUnlockedFor(f, f.longestLife());
+            boolean leaderless = restore.step() == Step.CONFIRMED && f.memory().unlockedSince()
+                    .filter(since -> f.now().since(since).compareTo(f.longestLife()) >= 0).isPresent();
             next.step = state != State.READY ? Step.PREPARING : !accepted ? Step.READY : leaderless ? Step.STOPPING : Step.CONFIRMED;
         });
+    }
+
+    private static Optional<String> obstacle(Facts f, RestoreOperation restore) {
+        return restore.order().overOwnData() && f.holds() && f.postgres().isRunningPrimary()
+                ? Optional.of(f.me() + " is the primary, and cannot restore over its own data; begin the restore again on a replica") : Optional.empty();
+    }
+
+    /** Where every member keeps its data, the undo uses that of the last leader, or else the first that was kept. */
+    private static Optional<Effect> offerKept(Facts f, RestoreOperation restore) {
+        Optional<Kept> mine = Optional.of(new Kept(f.me(), restore.id()));
+        boolean preferred = restore.kept().filter(kept -> kept.id().equals(restore.id())).isEmpty()
+                || restore.former().filter(former -> former.member().equals(f.me())).isPresent();
+        return RestoreFloor.keepsAll(restore) && RestoreFloor.hasKept(f, restore.id()) && preferred && !restore.kept().equals(mine)
+                ? Optional.of(RestoreRules.write(f, restore.with(next -> next.kept = mine))) : Optional.empty();
     }
 
     private static Optional<Effect> remove(Facts f, RestoreOperation restore) {
         if (f.seen().restore().copy().isPresent()) {
             return Optional.of(new Effect.DiscardCopy());
         }
-        boolean serving = f.leader().flatMap(lock -> f.member(lock.holder())).filter(RestoreRules::isRunningPrimary).flatMap(member -> member.record().timeline())
-                .filter(timeline -> !RestoreRules.isBelowFloor(f, timeline)).isPresent();
-        boolean unneeded = restore.step() == Step.FINISHED && serving && !f.seen().restore().kept().isEmpty();
+        boolean unneeded = !f.seen().restore().kept().isEmpty() && RestoreRules.mayRemoveKept(f, restore);
         return unneeded ? Optional.of(new Effect.DiscardKept()) : Optional.empty();
     }
 }

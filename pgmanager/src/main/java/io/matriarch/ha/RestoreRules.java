@@ -32,20 +32,40 @@ import java.util.stream.Stream;
  */
 final class RestoreRules {
 
+    /** How long after an abort the other members leave the lock to the former primary. */
+    private static final Duration FORMER_FIRST = Duration.ofSeconds(10);
+
     private RestoreRules() {
     }
 
     static Optional<Decision> decide(Facts f) {
-        if (f.paused()) {
-            return Optional.empty();
+        if (f.holds() && !f.seen().mayWrite() && f.running().isEmpty() && isUninformed(f)) {
+            return Optional.of(f.decide(Rule.LOCK_PENDING, "waiting for the store to show that no restore is under way", Facts.SOON));
         }
-        if (f.view().isEmpty()) {
-            boolean possible = f.seen().restore().copy().isPresent() || f.memory().upkeep().config().containsKey(BackupSettings.KEY);
-            return possible && f.holds() && !f.seen().mayWrite() && f.running().isEmpty()
-                    ? Optional.of(f.decide(Rule.LOCK_PENDING, "waiting for the store to show that no restore is under way", Facts.SOON)) : Optional.empty();
+        if (f.paused()) {
+            return operation(f).filter(restore -> f.running().isEmpty()).flatMap(restore -> afterCommit(f, restore));
         }
         return operation(f).flatMap(restore -> f.running().isPresent() ? cancel(f, restore)
                 : afterCommit(f, restore).or(() -> stopping(f, restore)).or(() -> overOwnData(f, restore)).or(() -> withoutData(f, restore)));
+    }
+
+    /** Checks whether a restore may have stopped the cluster between the last view and the acquisition of the lock. */
+    private static boolean isUninformed(Facts f) {
+        boolean possible = f.seen().restore().copy().isPresent() || f.memory().upkeep().config().containsKey(BackupSettings.KEY);
+        return possible && f.view().filter(view -> view.revision().compareTo(f.seen().lock().lock().orElseThrow().epoch()) >= 0).isEmpty();
+    }
+
+    static void remember(Facts f, ClusterView view, HaMemory.Upkeep.Draft upkeep) {
+        upkeep.haltedSince = isHalted(view) ? upkeep.haltedSince.or(() -> Optional.of(f.now())) : Optional.empty();
+    }
+
+    private static boolean isHalted(ClusterView view) {
+        return view.isUnlocked() && view.operation().value().filter(restore -> restore.step() == Step.STOPPING).isPresent();
+    }
+
+    /** Checks whether a primary that has lost the lock must not take it again. The restoring member might miss that, and not wait for its end. */
+    static boolean endsPrimary(Facts f) {
+        return f.view().filter(RestoreRules::isHalted).isPresent() || RestoreFloor.isSuperseded(f);
     }
 
     static Optional<RestoreOperation> operation(Facts f) {
@@ -62,15 +82,6 @@ final class RestoreRules {
         return operation(f).filter(restore -> restore.isUnderWay() && restore.order().overOwnData() && restore.order().member().equals(name)).isPresent();
     }
 
-    /** Checks whether a timeline is not known to continue the last restore. */
-    static boolean isBelowFloor(Facts f, Timeline timeline) {
-        return floor(f).filter(floor -> timeline.compareTo(floor.timeline()) < 0).isPresent();
-    }
-
-    private static Optional<Floor> floor(Facts f) {
-        return operation(f).flatMap(RestoreOperation::floor).filter(floor -> f.clusterIdentifier().equals(Optional.of(floor.systemIdentifier())));
-    }
-
     static Effect write(Facts f, RestoreOperation next) {
         return new Effect.WriteOperation(next, f.view().orElseThrow().operation().modified());
     }
@@ -85,33 +96,28 @@ final class RestoreRules {
     }
 
     private static Optional<Decision> afterCommit(Facts f, RestoreOperation restore) {
-        if (floor(f).isEmpty()) {
-            return Optional.empty();
-        }
-        Floor floor = floor(f).get();
-        if (isToInstall(f)) {
+        if (RestoreFloor.isToInstall(f)) {
             List<Effect> more = f.settings().sync().isOn() ? List.of(new Effect.SetStandbyNames(Election.names(f, Optional.empty()).text())) : List.of();
-            return Optional.of(step(f, Rule.RESTORE_INSTALLS, "restore: moving the restored data into place", RestoreStep.Kind.INSTALL, floor.id(), more));
+            return Optional.of(step(f, Rule.RESTORE_INSTALLS, "restore: moving the restored data into place", RestoreStep.Kind.INSTALL,
+                    RestoreFloor.of(f).orElseThrow().id(), more));
         }
-        boolean replaced = floor.replaced().isPresent() && floor.replaced().equals(f.systemIdentifier());
-        boolean superseded = f.hasData() && (replaced || (f.postgres().timeline().isKnown() && isBelowFloor(f, f.postgres().timeline())));
+        boolean superseded = RestoreFloor.isSuperseded(f);
         if (superseded && f.seen().lock().lock().isPresent()) {
             return Optional.of(Recovery.release(f, Rule.RESTORE_SUPERSEDED, "released the leader lock: the local data is from before the last restore", List.of()));
         }
-        boolean keeper = restore.kept().equals(Optional.of(new Kept(f.me(), floor.id())));
-        boolean done = f.seen().restore().kept().stream().anyMatch(kept -> kept.id().equals(floor.id()));
-        return superseded && (keeper || replaced) && !done ? Optional.of(step(f, Rule.RESTORE_KEEPS, "restore: keeping the previous data",
-                RestoreStep.Kind.KEEP, floor.id(), List.of())) : Optional.empty();
-    }
-
-    /** Checks whether the copy has been committed, and is not in the data directory yet. */
-    static boolean isToInstall(Facts f) {
-        return f.seen().restore().copy().filter(copy -> floor(f).map(Floor::id).equals(Optional.of(copy.id()))).isPresent();
+        if (!RestoreFloor.isToKeep(f, restore)) {
+            return Optional.empty();
+        }
+        return Optional.of(superseded && !f.paused()
+                ? step(f, Rule.RESTORE_KEEPS, "restore: keeping the previous data", RestoreStep.Kind.KEEP, RestoreFloor.of(f).orElseThrow().id(), List.of())
+                : f.decide(Rule.RESTORE_WAITS, "restore: waiting for " + (superseded ? "the end of the pause" : "the local timeline to be known")
+                        + " before keeping the previous data", Facts.CALM));
     }
 
     private static Optional<Decision> stopping(Facts f, RestoreOperation restore) {
         boolean recorded = restore.former().filter(former -> former.member().equals(f.me())).isPresent();
-        boolean due = restore.step() == Step.CONFIRMED || (restore.step() == Step.STOPPING && !recorded);
+        boolean due = (restore.step() == Step.CONFIRMED && f.member(restore.order().member()).isPresent())
+                || (restore.step() == Step.STOPPING && !recorded);
         if (due && f.holds() && f.postgres().isRunningPrimary()) {
             return Optional.of(f.decide(Rule.RESTORE_STOPS, "restore: confirmed, no member may be promoted from now on", Facts.SOON, write(f, restore.with(next -> {
                 next.step = Step.STOPPING;
@@ -124,13 +130,26 @@ final class RestoreRules {
         if (f.seen().lock().lock().isPresent()) {
             return Optional.of(giveUpLock(f));
         }
-        if (recorded && !restore.former().get().stopped() && !f.seen().mayWrite()) {
-            return Optional.of(f.decide(Rule.RESTORE_STOPS, "restore: the primary has stopped", Facts.SOON,
-                    write(f, restore.with(next -> next.former = next.former.map(former -> new Former(f.me(), former.timeline(), true))))));
+        return Optional.of(halted(f.note(m -> prepareForAbort(f, restore, recorded, m)), restore, recorded));
+    }
+
+    /** After an abort the former primary, which alone is sure to have every commit, starts again in place before others may take the lock. */
+    private static void prepareForAbort(Facts f, RestoreOperation restore, boolean recorded, HaMemory.Draft memory) {
+        if (recorded && f.leader().isEmpty()) {
+            memory.dropped = Optional.empty();
+        } else if (!recorded && restore.former().isPresent()) {
+            memory.noRaceUntil = Optional.of(f.now().plus(FORMER_FIRST));
         }
-        return Optional.of(isMine(f, restore) && nobodyWrites(f, restore) ? promoteAndCommit(f, restore)
+    }
+
+    private static Decision halted(Facts f, RestoreOperation restore, boolean recorded) {
+        if (recorded && !hasStopped(restore) && !f.seen().mayWrite()) {
+            return f.decide(Rule.RESTORE_STOPS, "restore: the primary has stopped", Facts.SOON,
+                    write(f, restore.with(next -> next.former = next.former.map(former -> new Former(f.me(), former.timeline(), true)))));
+        }
+        return isMine(f, restore) && nobodyWrites(f, restore) ? promoteAndCommit(f, restore)
                 : f.decide(Rule.RESTORE_WAITS, "restore: waiting for " + (isMine(f, restore) ? "the primary to stop"
-                        : restore.order().member() + " to open the restored data"), Facts.SOON));
+                        : restore.order().member() + " to open the restored data"), Facts.SOON);
     }
 
     private static Decision giveUpLock(Facts f) {
@@ -143,17 +162,22 @@ final class RestoreRules {
                 new Effect.Begin(new Operation.Stop(Operation.StopMode.FAST, true, f.primaryStopTimeout(), f.drain(DrainTime.USUAL), successors)));
     }
 
-    /** A primary that has not reported its stop may outlive its lock, and replicas that nobody has cut still confirm its commits. */
+    /**
+     * A primary that has not reported its stop may outlive its lock, and replicas that nobody has cut still confirm its commits. If it has not
+     * seen the end of a pause, no guard ends it.
+     */
     private static boolean nobodyWrites(Facts f, RestoreOperation restore) {
-        return isUnlockedFor(f, hasStopped(restore) ? Duration.ZERO : f.longestLife()) && f.seen().intent().promise().isEmpty();
+        boolean unguarded = lastLeader(f, restore).flatMap(f::member).filter(member -> member.record().pause()).isPresent();
+        return f.seen().intent().promise().isEmpty() && f.memory().upkeep().haltedSince()
+                .filter(since -> hasStopped(restore) || (!unguarded && f.now().since(since).compareTo(f.longestLife()) >= 0)).isPresent();
+    }
+
+    private static Optional<MemberName> lastLeader(Facts f, RestoreOperation restore) {
+        return restore.former().map(Former::member).or(() -> Election.key(f).flatMap(SyncState::leader)).or(() -> f.memory().formerLeader());
     }
 
     private static boolean hasStopped(RestoreOperation restore) {
         return restore.former().filter(Former::stopped).isPresent();
-    }
-
-    static boolean isUnlockedFor(Facts f, Duration time) {
-        return f.memory().unlockedSince().filter(since -> f.now().since(since).compareTo(time) >= 0).isPresent();
     }
 
     private static Decision promoteAndCommit(Facts f, RestoreOperation restore) {
@@ -193,14 +217,17 @@ final class RestoreRules {
         boolean undo = restore.order().target().kind() == RestoreOperation.TargetKind.KEPT;
         RestoreOperation committed = restore.with(next -> {
             next.step = Step.COMMITTED;
+            next.former = restore.former().or(() -> lastLeader(f, restore).map(member -> new Former(member, Timeline.UNKNOWN, false)));
             next.kept = keeper.map(member -> new Kept(member, restore.id())).or(() -> restore.kept().filter(earlier -> !undo));
             next.floor = Optional.of(new Floor(restore.id(), data.systemIdentifier(), data.timeline(),
-                    f.clusterIdentifier().filter(former -> !former.equals(data.systemIdentifier())).or(() -> floor(f).flatMap(Floor::replaced))));
+                    f.clusterIdentifier().filter(former -> !former.equals(data.systemIdentifier())).or(() -> RestoreFloor.of(f).flatMap(Floor::replaced))));
         });
         Optional<SyncState> sync = Optional.of(new SyncStep.Key(f.me(), 0, Set.of()).state()).filter(key -> f.settings().sync().isOn());
         return f.decide(Rule.RESTORE_COMMITS, "restore: the cluster continues with the restored data on timeline " + data.timeline(), Facts.SOON,
-                f.memory().with(m -> m.backoff = HaMemory.Backoff.NONE),
-                new Effect.CommitRestore(committed, f.view().orElseThrow().operation().modified(), data, sync));
+                f.memory().with(m -> {
+                    m.backoff = HaMemory.Backoff.NONE;
+                    m.noRaceUntil = Optional.empty();
+                }), new Effect.CommitRestore(committed, f.view().orElseThrow().operation().modified(), data, sync));
     }
 
     /** The data is given up only next to a running primary whose commits do not rest on it. Until then this member works as usual. */
@@ -225,10 +252,15 @@ final class RestoreRules {
             return Optional.of(f.decide(Rule.RESTORE_WAITS, "restore: this member restores over its own data", Facts.CALM));
         }
         Optional<KeptData> blocking = f.seen().restore().kept().stream().filter(KeptData::blocksClone).reduce((earlier, later) -> later);
-        if (blocking.isPresent() && restore.step() == Step.FINISHED && f.clusterIdentifier().equals(Optional.of(blocking.get().systemIdentifier()))) {
+        if (blocking.isPresent() && mayRemoveKept(f, restore) && f.clusterIdentifier().equals(Optional.of(blocking.get().systemIdentifier()))) {
             return Optional.of(step(f, Rule.RESTORE_RETURNS, "restore: finished, rewinding the kept data", RestoreStep.Kind.RETURN, blocking.get().id(), List.of()));
         }
         return blocking.map(kept -> f.decide(Rule.RESTORE_WAITS, "restore: keeping the previous data until 'matriarch restore finish'", Facts.CALM));
+    }
+
+    /** A member that was away at the finish may find a later restore in the key. */
+    static boolean mayRemoveKept(Facts f, RestoreOperation restore) {
+        return !restore.isOpen() && RestoreFloor.isServed(f);
     }
 
     private static Decision step(Facts f, Rule rule, String reason, RestoreStep.Kind kind, String id, List<Effect> more) {

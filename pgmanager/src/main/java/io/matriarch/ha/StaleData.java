@@ -94,7 +94,7 @@ final class StaleData {
 
     /** A cluster on its first timeline has no history key. */
     private static Timeline clusterTimeline(ClusterView view) {
-        return view.history().present() ? view.history().current() : new Timeline(1);
+        return view.history().present() ? RestoreFloor.clusterTimeline(view) : new Timeline(1);
     }
 
     private static Optional<String> byMembers(Facts f, Lsn end, Map<MemberName, PeerReport> answers) {

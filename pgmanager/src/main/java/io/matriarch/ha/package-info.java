@@ -35,7 +35,8 @@
  * <li>Operators (and the end of the agent): {@link OperatorIntent}, {@link OperatorRequests}, {@link DrainProgress}, {@link Drained}, {@link Switchover},
  * {@link Paused}, {@link Appointment}, {@link RestartSchedule}, {@link ScheduledRestart}, {@link RestartConditions},
  * {@link Shutdown}, {@link LeaveRunning}, {@link Forecast}, {@link CandidateReplay}, {@link ReplayWait}
- * <li>Backups, and restore of the whole cluster: {@link BackupPlanner}, {@link RestoreRules}, {@link RestoreDuties}, {@link RestoreFiles}
+ * <li>Backups, and restore of the whole cluster: {@link BackupPlanner},
+ * {@link RestoreRules}, {@link RestoreDuties}, {@link RestoreFloor}, {@link RestoreFiles}
  * <li>The user's callbacks: {@link Callbacks}, {@link CallbackAction}
  * </ul>
  */

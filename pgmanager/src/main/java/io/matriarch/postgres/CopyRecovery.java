@@ -118,7 +118,7 @@ final class CopyRecovery {
                 }
                 LOG.debug("the copy does not answer", e);
             }
-            pause();
+            pause(POLL);
         }
         String errors = server.errors();
         if (server.isOutgrown() || NOT_REACHED.stream().anyMatch(errors::contains)) {
@@ -129,7 +129,7 @@ final class CopyRecovery {
 
     private boolean watch(Connection connection, Route route) throws SQLException, OperationFailedException {
         Lsn before = Lsn.ZERO;
-        for (long moved = System.nanoTime(); true; pause()) {
+        for (long moved = System.nanoTime(); true; pause(POLL)) {
             try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(STATE)) {
                 row.next();
                 Lsn replayed = Lsn.parse(row.getString(2));
@@ -175,9 +175,9 @@ final class CopyRecovery {
         }
     }
 
-    private static void pause() throws OperationFailedException {
+    static void pause(Duration time) throws OperationFailedException {
         try {
-            Thread.sleep(POLL.toMillis());
+            Thread.sleep(time.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OperationFailedException("cancelled", e);

@@ -175,6 +175,7 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
         return new CopyDirectory(live(), live().sibling("restore-test"));
     }
 
+    /** The order is forced: nobody reads this copy, so it never leaves recovery. */
     @Override
     public void test(BackupState.TestOrder order, Consumer<Activity> progress) throws Failure {
         clearTest();
@@ -182,7 +183,7 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
         attempt(() -> {
             try {
                 RestoreOperation.Recovered recovered = copy.make(new RestoreOperation.Order(new RestoreOperation.Target(RestoreOperation.TargetKind.NAME,
-                        order.point()), order.timeline(), order.backup(), order.member(), true, false, false),
+                        order.point()), order.timeline(), order.backup(), order.member(), true, false, true),
                         (phase, percent) -> progress.accept(new Activity(phase, true, percent)));
                 if (!recovered.unusable().isEmpty()) {
                     throw new OperationFailedException("these databases of the copy do not answer: " + String.join(", ", recovered.unusable()));

@@ -256,7 +256,7 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
             work.show(PostgresState.STOPPED);
             return switch (step.kind()) {
                 case GIVE_UP -> giveUp(step.id());
-                case PROMOTE -> promote(work, step);
+                case PROMOTE -> promote(step);
                 case INSTALL -> install(step.id());
                 case KEEP -> {
                     parts.rewind().archiveRest(work, false);
@@ -286,10 +286,10 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
         return "the replica's data is now in " + move(live.realPath(), directory().data());
     }
 
-    private String promote(Work work, Operation.RestoreStep step) throws OperationFailedException, IOException {
+    private String promote(Operation.RestoreStep step) throws OperationFailedException, IOException {
         RestoredCopy ready = copy.orElseThrow(() -> new OperationFailedException("the copy is not running"));
         show(Copy.of(step.id(), files.copy().filter(Copy::overOwnData).isPresent(), State.WORKING));
-        ready.promote(work, step.highest());
+        ready.promote(step.highest());
         DurableFiles.write(promotedFile(), "", false);
         return "promoted the copy";
     }

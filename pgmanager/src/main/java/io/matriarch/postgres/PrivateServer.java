@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /**
  * A server on a copy of the data. It listens only on a socket that the owner of the data can reach, and neither archives nor replicates.
@@ -67,8 +66,8 @@ final class PrivateServer {
         Path config = Files.writeString(home.resolve("postgresql.conf"), "");
         Path hba = Files.writeString(home.resolve("pg_hba.conf"), "local all all trust\n");
         Map<String, String> options = new LinkedHashMap<>(settings.parameters().controlledFor(limits));
-        Stream.of("shared_preload_libraries", "dynamic_library_path").filter(settings.parameters().file()::containsKey)
-                .forEach(name -> options.put(name, settings.parameters().file().get(name)));
+        options.put("shared_preload_libraries", ""); // a scheduler such as pg_cron would run its jobs, possibly on the live server
+        options.put("default_transaction_read_only", "on");
         options.putAll(Map.of("config_file", config.toString(), "hba_file", hba.toString(), "ident_file", config.toString(), "listen_addresses", "",
                 "unix_socket_directories", "\"" + sockets.toString().replace("\"", "\"\"") + "\"", "ssl", "off", "external_pid_file", home.resolve("pid").toString(),
                 "logging_collector", "off", "log_destination", "stderr", "lc_messages", "C"));

@@ -67,6 +67,9 @@ final class RestoredCopy {
             if (!order.beside()) {
                 prepareForPromotion(order, repository, catalog);
             }
+            if (!order.force()) {
+                releaseLocks();
+            }
             return recovered;
         } catch (IOException | SQLException e) {
             throw new OperationFailedException("cannot make the copy in " + data + ": " + e, e);
@@ -131,30 +134,51 @@ final class RestoredCopy {
         }
     }
 
+    /**
+     * Recovery stops just before a commit, typically that of the {@code DROP TABLE} itself, whose lock then keeps everybody from reading
+     * the table. Only the end of recovery releases it. The copy still archives nothing, and its sessions are read-only by default.
+     */
+    private void releaseLocks() throws SQLException, OperationFailedException {
+        try (Connection connection = server.connect(server.target().database())) {
+            if (LocalSql.ask(connection, "SELECT 1 FROM pg_locks WHERE locktype = 'relation' AND mode = 'AccessExclusiveLock'").isPresent()) {
+                endRecovery(connection);
+            }
+        }
+    }
+
+    private static void endRecovery(Connection connection) throws SQLException, OperationFailedException {
+        LocalSql.ask(connection, "SELECT pg_promote(false) WHERE pg_is_in_recovery()");
+        while (LocalSql.ask(connection, "SELECT pg_is_in_recovery()").orElseThrow().equals("t")) {
+            CopyRecovery.pause(POLL);
+        }
+    }
+
     /** Promotes the ready copy to a timeline above {@code highest}, gives the agents' roles their present passwords, and shuts it down. */
-    void promote(Work work, Timeline highest) throws OperationFailedException, IOException {
+    void promote(Timeline highest) throws OperationFailedException, IOException {
         for (int timeline = 2; timeline <= highest.value(); timeline++) { // PostgreSQL takes the first number without a history file
             if (!Files.exists(historyFile(data, timeline))) {
                 DurableFiles.write(historyFile(data, timeline), Optional.ofNullable(DurableFiles.read(historyFile(directory.live().path(), timeline)))
                         .orElse("# This number is reserved for a timeline that a restore gave up.\n"), false);
             }
         }
-        try (Connection connection = server.connect(server.target().database()); Statement statement = connection.createStatement()) {
-            statement.execute("SELECT pg_promote(false) WHERE pg_is_in_recovery()");
-            while (LocalSql.ask(connection, "SELECT pg_is_in_recovery()").orElseThrow().equals("t")) {
-                work.pause(POLL);
-            }
+        try (Connection connection = server.connect(server.target().database())) {
+            endRecovery(connection);
         } catch (SQLException e) {
             throw new OperationFailedException("the copy was not promoted: " + e.getMessage() + "; " + server.errors(), e);
         }
         try (Connection connection = server.connect(server.target().database()); Statement statement = connection.createStatement()) {
+            statement.execute("SET default_transaction_read_only TO off");
             Founding.renewAgentRoles(statement, settings.authentication());
         } catch (SQLException e) {
             throw new OperationFailedException("cannot set the passwords of the agents' roles in the copy: " + e.getMessage(), e);
         }
         server.stop();
         server.kill();
-        Path history = historyFile(data, server.control().orElseThrow().data().checkpointTimeline().value());
+        Timeline taken = server.control().orElseThrow().data().checkpointTimeline();
+        if (taken.compareTo(highest) <= 0) {
+            throw new OperationFailedException("the copy has taken timeline " + taken + ", which the cluster may have used since; repeat the restore with --force");
+        }
+        Path history = historyFile(data, taken.value());
         DurableFiles.write(history, withoutUnreached(Files.readString(history)), false);
     }
 

@@ -63,8 +63,8 @@ final class BackedUpCluster implements AutoCloseable {
                 AgentLaunch.find(usual.account(), directory, text -> { }), LocalNetwork.loopback(), Replication.QUORUM, "")));
         try {
             for (LocalAgent agent : started.cluster.agents()) {
-                Path program = Files.writeString(agent.site().dir().resolve("pgbackrest"), "#!/bin/sh\ncase \"$*\" in *archive-push*) test ! -e '"
-                        + archiveBlock(agent) + "' || exit 1;; esac\nexec " + Program.PGBACKREST.command() + " \"$@\"\n");
+                Path program = Files.writeString(agent.site().dir().resolve("pgbackrest"), "#!/bin/sh\nfor word; do test ! -e '"
+                        + block(agent, "") + "'\"$word\" || exit 1; done\nexec " + Program.PGBACKREST.command() + " \"$@\"\n");
                 Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
                 Files.writeString(agent.site().configFile(), Files.readString(agent.site().configFile()).replace("  dcs:\n", "  dcs:\n    backup: " + backup + "\n")
                         + "backup:\n  passphrase: " + PASSPHRASE + "\n  program: " + program + "\n" + local);
@@ -78,9 +78,9 @@ final class BackedUpCluster implements AutoCloseable {
         }
     }
 
-    /** While this file exists, the node archives nothing. */
-    static Path archiveBlock(LocalAgent agent) {
-        return agent.site().dir().resolve("archive-blocked");
+    /** While this file exists, this command of pgBackRest fails on the node. */
+    static Path block(LocalAgent agent, String command) {
+        return agent.site().dir().resolve("blocked-" + command);
     }
 
     LocalCluster cluster() {

@@ -68,7 +68,7 @@ class BackupIT {
 
             String third = write(backedUp);
             moments.put(backedUp.sql("SELECT pg_current_wal_lsn()"), third);
-            Files.createFile(BackedUpCluster.archiveBlock(backedUp.primary()));
+            Files.createFile(BackedUpCluster.block(backedUp.primary(), "archive-push"));
             String unarchived = write(backedUp);
             moments.put(Instant.now().toString(), unarchived);
             backedUp.sql("SELECT pg_switch_wal()");
@@ -120,9 +120,12 @@ class BackupIT {
             String segment = backedUp.sql("CREATE TABLE orders AS SELECT 1 n", "SELECT pg_walfile_name(pg_switch_wal())");
             String next = backedUp.sql("INSERT INTO orders VALUES (2)", "SELECT pg_walfile_name(pg_switch_wal())");
             backedUp.await("both segments are archived", () -> !files(repository, next + "-.*\\.zst").isEmpty());
+            Path block = Files.createFile(BackedUpCluster.block(backedUp.primary(), "backup")); // a new backup would not need the segment
             Files.delete(files(repository, segment + "-.*\\.zst").get(0));
             backedUp.fail("lacks the WAL segment", "backup", "test");
             backedUp.await("the gap triggers a backup", () -> backedUp.logs().contains("backup: the archive has a gap"));
+            backedUp.await("that backup has failed", () -> backedUp.logs().contains("the backup failed"));
+            Files.delete(block);
             backedUp.succeed("backup", "now", "--full");
             backedUp.succeed("backup", "test");
 

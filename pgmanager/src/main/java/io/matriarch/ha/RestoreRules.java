@@ -255,7 +255,11 @@ final class RestoreRules {
         if (blocking.isPresent() && mayRemoveKept(f, restore) && f.clusterIdentifier().equals(Optional.of(blocking.get().systemIdentifier()))) {
             return Optional.of(step(f, Rule.RESTORE_RETURNS, "restore: finished, rewinding the kept data", RestoreStep.Kind.RETURN, blocking.get().id(), List.of()));
         }
-        return blocking.map(kept -> f.decide(Rule.RESTORE_WAITS, "restore: keeping the previous data until 'matriarch restore finish'", Facts.CALM));
+        if (blocking.isPresent()) {
+            return Optional.of(f.decide(Rule.RESTORE_WAITS, "restore: keeping the previous data until 'matriarch restore finish'", Facts.CALM));
+        }
+        boolean early = restore.step() == Step.COMMITTED && f.otherLeader().isPresent() && !RestoreFloor.isServed(f);
+        return early ? Optional.of(f.decide(Rule.RESTORE_WAITS, "restore: waiting for the new primary before the clone", Facts.CALM)) : Optional.empty();
     }
 
     /** A member that was away at the finish may find a later restore in the key. */

@@ -10,6 +10,7 @@ import io.matriarch.cluster.BackupState.Kind;
 import io.matriarch.cluster.BackupState.Outcome;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Order;
 import io.matriarch.cluster.RestoreOperation.Step;
@@ -166,6 +167,27 @@ class RestoreCommandTest {
         succeeds("y\n", "finish");
         assertEquals(Step.FINISHED, backups.restore().step());
         assertEquals(Optional.empty(), backups.restore().kept());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"latest", "05:00Z"})
+    void aCommittedRestoreIsReplacedOnceNoMemberHasData(String target) {
+        succeeds("", "--to", "latest", "--force");
+        String lost = backups.restore().id();
+        world.leader = Optional.empty();
+        world.empty.addAll(List.of("a", "b"));
+        fails("no primary runs with its data yet", "--to", "04:30Z");
+        world.empty.add("c");
+        world.leader = Optional.of("b"); // it is moving the committed copy into its empty data directory
+        world.leaderRole = PostgresRole.UNINITIALIZED;
+        fails("no primary runs with its data yet", "--to", "04:30Z");
+        world.leader = Optional.empty();
+        world.leaderRole = PostgresRole.PRIMARY;
+        succeeds("", "--to", target, "--plan");
+        assertTrue(world.out().contains("b restores backup I (2.0 GB) into its empty data directory"), world::out);
+        succeeds("", "--to", target, "--member", "a", "--force");
+        assertNotEquals(lost, backups.restore().id());
+        assertEquals(Step.COMMITTED, backups.restore().step());
     }
 
     @Test

@@ -58,6 +58,11 @@ record BackupView(ClusterView view) {
         return primary().filter(member -> floor.isEmpty() || member.record().timeline().orElse(Timeline.UNKNOWN).compareTo(floor.get().timeline()) >= 0);
     }
 
+    /** Checks whether no member has data. A member that has yet to install a committed copy holds the leader lock. */
+    boolean hasLostAllData() {
+        return view.isUnlocked() && view.members().values().stream().allMatch(member -> member.record().role() == PostgresRole.UNINITIALIZED);
+    }
+
     boolean owns(BackupCatalog catalog) {
         return view.initialize().equals(Optional.of(catalog.systemIdentifier()));
     }

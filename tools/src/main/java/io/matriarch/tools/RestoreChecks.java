@@ -47,7 +47,7 @@ final class RestoreChecks {
         if (restore.isUnderWay() && (restore.confirmed() || restore.step().compareTo(Step.READY) > 0)) {
             throw new CtlError("restore " + restore.id() + " is confirmed and under way. Watch it (matriarch restore show --watch) or abort it (matriarch restore abort)");
         }
-        if (restore.step() == Step.COMMITTED && !undo && cluster.restoredPrimary().isEmpty()) {
+        if (restore.step() == Step.COMMITTED && !undo && cluster.restoredPrimary().isEmpty() && !cluster.hasLostAllData()) {
             throw new CtlError("restore " + restore.id() + " is committed, but no primary runs with its data yet. Wait for it (matriarch restore show --watch)"
                     + " or undo it (matriarch restore undo)");
         }

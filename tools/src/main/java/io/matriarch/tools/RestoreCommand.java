@@ -98,7 +98,7 @@ final class RestoreCommand implements Callable<Integer> {
             }
             Target target = RestoreTargets.parse(typed, now);
             BackupView cluster = store.read();
-            Optional<RestoreOperation> repeated = cluster.restore().filter(restore -> isRepeated(restore, typed));
+            Optional<RestoreOperation> repeated = cluster.restore().filter(restore -> isRepeated(cluster, restore, typed));
             if (repeated.isPresent()) {
                 return attach(session, repeated.get(), force);
             }
@@ -112,10 +112,10 @@ final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    /** A relative time is read as of the start of the stored restore. A failed copy is not attached to, so that repeating the command retries. */
-    private boolean isRepeated(RestoreOperation restore, String typed) {
+    /** A relative time is read as of the start of the stored restore. After a failed copy or the loss of all data, repeating the command retries. */
+    private boolean isRepeated(BackupView cluster, RestoreOperation restore, String typed) {
         Order order = restore.order();
-        boolean open = restore.step() == Step.COMMITTED || (restore.isUnderWay() && restore.error().isEmpty());
+        boolean open = (restore.step() == Step.COMMITTED && !cluster.hasLostAllData()) || (restore.isUnderWay() && restore.error().isEmpty());
         if (!open || order.beside() != beside || !member.map(order.member().value()::equals).orElse(true)
                 || !timeline.map(Timeline::new).map(order.timeline()::equals).orElse(true)) {
             return false;

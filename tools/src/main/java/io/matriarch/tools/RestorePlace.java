@@ -46,7 +46,8 @@ record RestorePlace(MemberName member, boolean overOwnData, boolean hasData) {
             throw new CtlError("the cluster has no member '" + named.orElse("") + "'. See: matriarch list");
         }
         return candidates.stream().filter(candidate -> candidate.obstacle().isEmpty())
-                .min(Comparator.comparing(Candidate::rank).thenComparing(candidate -> candidate.place().overOwnData()).thenComparing(Candidate::synchronous))
+                .min(Comparator.comparing(Candidate::rank).thenComparing(candidate -> candidate.place().overOwnData())
+                        .thenComparing(candidate -> candidate.place().overOwnData() && isKeeper(cluster, candidate.place())).thenComparing(Candidate::synchronous))
                 .map(Candidate::place).orElseThrow(() -> new CtlError("the copy cannot be made: " + candidates.stream()
                         .map(candidate -> candidate.place().member() + " " + candidate.obstacle().orElseThrow()).collect(Collectors.joining("; "))));
     }
@@ -82,7 +83,8 @@ record RestorePlace(MemberName member, boolean overOwnData, boolean hasData) {
     }
 
     private static Optional<String> againstOwnData(BackupView cluster, RestorePlace place, boolean space, boolean tablespaces) {
-        boolean keeper = cluster.restore().flatMap(RestoreOperation::kept).filter(kept -> kept.member().equals(place.member())).isPresent();
+        // After the loss of all data the kept data may be lost too, and a finish is refused. The agent checks what is on its disk.
+        boolean keeper = isKeeper(cluster, place) && !cluster.hasLostAllData();
         // A keeper that has space and does not clone is held back by the tablespaces of its kept data.
         if (keeper && (tablespaces || !cluster.state().tablespaces().isEmpty() || (!place.hasData() && space))) {
             return Optional.of("keeps the data from before the last restore, whose tablespaces could be overwritten (remove it: matriarch restore finish)");
@@ -94,6 +96,10 @@ record RestorePlace(MemberName member, boolean overOwnData, boolean hasData) {
         boolean onlyStandby = ClusterMode.isInSync(cluster.view(), place.member()) && cluster.view().sync().orElseThrow().standbys().size() == 1;
         return when(cluster.view().isLockedBy(place.member()), need + "is the primary").or(() -> when(cluster.primary().isEmpty(), need + "no primary is running"))
                 .or(() -> when(cluster.isStrict() && onlyStandby, need + "is the only synchronous standby in strict mode"));
+    }
+
+    private static boolean isKeeper(BackupView cluster, RestorePlace place) {
+        return cluster.restore().flatMap(RestoreOperation::kept).filter(kept -> kept.member().equals(place.member())).isPresent();
     }
 
     private static Optional<String> when(boolean condition, String text) {

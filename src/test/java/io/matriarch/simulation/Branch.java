@@ -39,10 +39,15 @@ final class Branch {
 
     /** What a promotion of {@code writer} at {@code at} begins. */
     Branch fork(long at, MemberName by) {
+        return fork(at, by, timeline + 1);
+    }
+
+    /** A restore skips the numbers that are in use. */
+    Branch fork(long at, MemberName by, int number) {
         List<TimelineHistory.Entry> entries = new ArrayList<>(history);
         entries.add(new TimelineHistory.Entry(timeline, new Lsn(at), "no recovery target specified",
                 Optional.empty(), Optional.empty()));
-        return new Branch(timeline + 1, this, at, by, List.copyOf(entries));
+        return new Branch(number, this, at, by, List.copyOf(entries));
     }
 
     int timeline() {

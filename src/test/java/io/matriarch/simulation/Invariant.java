@@ -50,4 +50,8 @@ interface Invariant {
     /** A server that could write was ended. */
     default void ended(World world, Host host, boolean byAgent) {
     }
+
+    /** A restore of this data was committed; the commits that it gives up have not been dropped yet. */
+    default void restored(World world, ServerData data) {
+    }
 }

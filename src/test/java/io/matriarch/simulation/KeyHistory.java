@@ -38,6 +38,9 @@ final class KeyHistory {
         if (changes(applied, World.KEYS.sync())) {
             noteSync();
         }
+        if (changes(applied, World.KEYS.operation())) {
+            world.restores().written(view().operation().value());
+        }
     }
 
     private static boolean changes(Applied applied, String key) {
@@ -68,6 +71,11 @@ final class KeyHistory {
             syncSince = view().leader().map(lock -> lock.epoch().value()).orElse(0L);
         }
         syncKnown = key.filter(state -> state.isReadable() || syncKnown).isPresent();
+    }
+
+    /** The status key describes the restored data, which is not in the holder's data directory yet. */
+    void restored(ServerData data) {
+        published = Optional.of(new Branch.Point(data.branch(), view().status().optime().value()));
     }
 
     /** Every key is gone, and with them what was published. */

@@ -57,6 +57,11 @@ final class LastCopyKept implements Invariant {
         cluster = led;
     }
 
+    @Override
+    public void restored(World world, ServerData data) {
+        cluster = Optional.of(data.branch());
+    }
+
     private static boolean isOf(Optional<Branch> cluster, Branch branch) {
         return cluster.filter(c -> Branch.related(c, branch)).isPresent();
     }

@@ -278,6 +278,30 @@ final class PgServer {
         slots.clear();
     }
 
+    Optional<ServerData> data() {
+        return systemIdentifier.map(identifier -> new ServerData(identifier, branch, end, standbyFile, cleanlyStopped, broken));
+    }
+
+    /** Renames the data directory, if there is one. */
+    Optional<ServerData> moveOut() {
+        Optional<ServerData> data = data();
+        discard(true);
+        return data;
+    }
+
+    /** Renames a directory to the data directory. */
+    void moveIn(ServerData data) {
+        if (isPresent()) {
+            throw new IllegalStateException("the data directory of " + name() + " is not empty");
+        }
+        systemIdentifier = Optional.of(data.systemIdentifier());
+        branch = data.branch();
+        end = data.end();
+        standbyFile = data.standbyFile();
+        cleanlyStopped = data.cleanlyStopped();
+        broken = data.broken();
+    }
+
     boolean isHalfFounded() {
         return halfFounded;
     }

@@ -81,6 +81,7 @@ final class SimulatedAgent {
         Ticker ticker = machine::now;
         this.postgres = new SimulatedPostgres(host.server().orElseThrow(), world.operations(), chance.split());
         postgres.onCut(this::voted);
+        postgres.restoreIn(world, host);
         Postgres port = variation.postgres(postgres, host);
         LeaseFit fit = new LeaseFit(() -> Instant.ofEpochMilli(world.now() / Options.MILLI * HOURS_PASS));
         fit.remember(host.stalls(), host::stalls);

@@ -16,6 +16,7 @@ import io.matriarch.ha.SlotName;
 import io.matriarch.ha.SlotStep;
 import io.matriarch.ha.Tick;
 import io.matriarch.postgres.Postgres;
+import io.matriarch.postgres.RestoreSite;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ final class SimulatedPostgres implements Postgres {
     private final Machine machine;
     private final Chance chance;
     private final Operations operations;
+    private Optional<SimulatedRestoreSite> site = Optional.empty();
     private OperationRun run;
     private Optional<Told> told = Optional.empty();
     private Optional<Revision> intended = Optional.empty();
@@ -57,6 +59,15 @@ final class SimulatedPostgres implements Postgres {
         this.operations = operations;
         this.chance = chance;
         server.guard().ifPresent(guard -> guard.starters(this::firstWatch));
+    }
+
+    void restoreIn(World world, Host host) {
+        site = Optional.of(new SimulatedRestoreSite(world, host, this::exited));
+    }
+
+    @Override
+    public Optional<RestoreSite> restoreSite() {
+        return site.map(RestoreSite.class::cast);
     }
 
     /** Plants a defect: the operations ask another permit than they were given. */
@@ -86,6 +97,8 @@ final class SimulatedPostgres implements Postgres {
         if (server.life().stalls().hasStuckProcesses()) {
             OperationRun refused = run;
             refused.work(MILLI, () -> refused.fail("some processes of the data directory cannot be killed"));
+        } else if (operation instanceof Operation.RestoreStep step) {
+            site.orElseThrow().perform(step, run);
         } else {
             operations.perform(server, run);
         }

@@ -21,7 +21,11 @@ final class Story implements AutoCloseable {
     }
 
     Story(long seed, Options options) {
-        world = new World(options, seed, Variation.NONE, null);
+        this(seed, options, Variation.NONE);
+    }
+
+    Story(long seed, Options options, Variation variation) {
+        world = new World(options, seed, variation, null);
         nemesis = new Nemesis(world, world.chance().split(), new Chance(~seed));
         world.stopExactly();
         world.start();

@@ -277,7 +277,12 @@ final class Streaming {
             return;
         }
         if (replica.life().isFrozen() || replica.life().stalls().hangs()) {
-            arm(replica, link);
+            if (source.isPresent()) {
+                arm(replica, link);
+            } else { // a restore has moved the source's data directory away
+                link.drop();
+                tryIn(replica, OWN_RETRY);
+            }
             return;
         }
         replica.hotStandby().received(source.hotStandby());

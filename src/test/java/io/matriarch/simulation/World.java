@@ -41,6 +41,7 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
     private Optional<String> violation = Optional.empty();
     private Optional<Class<?>> foundBy = Optional.empty();
     private final Traps traps = new Traps();
+    private final Restores restores = new Restores(this);
     private long disturbedAt = NEVER;
     private Optional<Long> storeLostUntil = Optional.empty();
     private long lostCommits;
@@ -57,7 +58,8 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
         this.operatorDeeds = new OperatorDeeds(loop, locks);
         this.invariants = List.of(new OneValidHold(), new PrimaryUnderLock(), new OneWriter(), new SyncCommitsKept(),
                 new CommitsKept(), new CrashLosesNothing(), new NothingGoesBack(),
-                new LastCopyKept(), new HealthyPrimaryStays(), new TagsKept(), new SlotsKept(), new HoldsEnd(), new StallsProven());
+                new LastCopyKept(), new HealthyPrimaryStays(), new TagsKept(), new SlotsKept(), new HoldsEnd(), new StallsProven(),
+                new RestoredDataLeads(), new UndoStaysPossible());
         Streaming streaming = new Streaming(loop, network, options.settings().slots(), options.server().lag());
         streaming.onTwin((replica, source) -> {
             tally.count("twins of a timeline that no number and no position tells apart", 1);
@@ -286,6 +288,10 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
         return storeLostUntil;
     }
 
+    Restores restores() {
+        return restores;
+    }
+
     Traps traps() {
         return traps;
     }
@@ -332,9 +338,22 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
         tally.count("promotions", 1);
     }
 
+    /** A restore was committed. It gives up the commits that the restored data lacks. */
+    void restored(ServerData data) {
+        tally.count("restores committed", 1);
+        invariants.forEach(invariant -> invariant.restored(this, data));
+        dropWhatLacks(data.branch(), data.end());
+        branches.add(data.branch());
+        keyHistory.restored(data);
+        writers.restored(data);
+    }
+
     private int dropWhatLacks(PgServer server) {
-        return branches.stream().mapToInt(branch ->
-                branch.dropAfter(Math.max(0, server.branch().follows(branch, server.end())))).sum();
+        return dropWhatLacks(server.branch(), server.end());
+    }
+
+    private int dropWhatLacks(Branch kept, long end) {
+        return branches.stream().mapToInt(branch -> branch.dropAfter(Math.max(0, kept.follows(branch, end)))).sum();
     }
 
     @Override

@@ -58,6 +58,11 @@ final class Writers {
         return cluster.filter(branch -> Branch.related(branch, server.branch())).isPresent();
     }
 
+    /** The clients follow a restore, also to another cluster. */
+    void restored(ServerData data) {
+        cluster = Optional.of(data.branch());
+    }
+
     long acknowledged() {
         return acknowledged;
     }

@@ -245,9 +245,7 @@ public sealed interface Operation {
             /** Keeps the data directory, if there is one, and moves the promoted copy into its place. */
             INSTALL,
             /** Moves the data directory aside, as kept data. */
-            KEEP,
-            /** Moves kept data back into the empty data directory. */
-            RETURN
+            KEEP
         }
 
         @Override

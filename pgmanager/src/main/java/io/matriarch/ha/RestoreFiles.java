@@ -49,6 +49,6 @@ public record RestoreFiles(Optional<Copy> copy, List<KeptData> kept) {
      *
      * @param blocksClone whether it occupies the tablespaces or the space that a clone needs
      */
-    public record KeptData(String id, String systemIdentifier, boolean blocksClone) {
+    public record KeptData(String id, boolean blocksClone) {
     }
 }

@@ -243,7 +243,10 @@ final class RestoreRules {
         return member.record().role() == PostgresRole.PRIMARY && member.record().state().equals("running");
     }
 
-    /** Keeps a member without data from cloning into the place of a copy or of kept data. */
+    /**
+     * Keeps a member without data from cloning into the place of a copy or of kept data. Kept data is not taken back for a rewind: an aborted undo
+     * may have promoted it to a timeline above the floor, and it could then win a leader race.
+     */
     private static Optional<Decision> withoutData(Facts f, RestoreOperation restore) {
         if (f.postgres().dataDirectory() != PostgresStatus.DataDirectory.EMPTY || f.seen().lock().lock().isPresent()) {
             return Optional.empty();
@@ -251,12 +254,9 @@ final class RestoreRules {
         if (withdraws(f, f.me()) || f.seen().restore().copy().filter(Copy::overOwnData).isPresent()) {
             return Optional.of(f.decide(Rule.RESTORE_WAITS, "restore: this member restores over its own data", Facts.CALM));
         }
-        Optional<KeptData> blocking = f.seen().restore().kept().stream().filter(KeptData::blocksClone).reduce((earlier, later) -> later);
-        if (blocking.isPresent() && mayRemoveKept(f, restore) && f.clusterIdentifier().equals(Optional.of(blocking.get().systemIdentifier()))) {
-            return Optional.of(step(f, Rule.RESTORE_RETURNS, "restore: finished, rewinding the kept data", RestoreStep.Kind.RETURN, blocking.get().id(), List.of()));
-        }
-        if (blocking.isPresent()) {
-            return Optional.of(f.decide(Rule.RESTORE_WAITS, "restore: keeping the previous data until 'matriarch restore finish'", Facts.CALM));
+        if (f.seen().restore().kept().stream().anyMatch(KeptData::blocksClone)) {
+            return Optional.of(f.decide(Rule.RESTORE_WAITS, mayRemoveKept(f, restore) ? "restore: removing the previous data before the clone"
+                    : "restore: keeping the previous data until 'matriarch restore finish'", Facts.CALM));
         }
         boolean early = restore.step() == Step.COMMITTED && f.otherLeader().isPresent() && !RestoreFloor.isServed(f);
         return early ? Optional.of(f.decide(Rule.RESTORE_WAITS, "restore: waiting for the new primary before the clone", Facts.CALM)) : Optional.empty();

@@ -198,8 +198,8 @@ public enum Rule {
     RESTORE_PROMOTES, RESTORE_COMMITS, RESTORE_INSTALLS,
     /** The copy could not be promoted: the cluster continues with its data. */
     RESTORE_ABORTS,
-    /** The former primary sets its data aside for an undo, and takes it back at the finish if it had no space for a clone. */
-    RESTORE_KEEPS, RESTORE_RETURNS,
+    /** The former primary sets its data aside for an undo. */
+    RESTORE_KEEPS,
     /** The local data is from before the last restore, and may not lead. */
     RESTORE_SUPERSEDED,
     RESTORE_WAITS,

@@ -110,7 +110,7 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
             }
             List<KeptData> kept = new ArrayList<>();
             for (Path data : keptDirectories()) {
-                kept.add(new KeptData(live.endingOf(data).substring(KEPT.length()), control(data).map(ControlData::systemIdentifier).orElse(""),
+                kept.add(new KeptData(live.endingOf(data).substring(KEPT.length()),
                         CopyDirectory.isLinked(data) || CopyRoom.obstacle(new DataDirectory(data)).isPresent()));
             }
             files = new RestoreFiles(marker.map(this::describe), kept);
@@ -220,7 +220,7 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
         if (!worker.isAlive()) {
             start(Optional.empty(), () -> {
                 for (Path kept : keptDirectories()) {
-                    Files.deleteIfExists(kept.resolve("global/pg_control")); // what is half removed is never taken back
+                    Files.deleteIfExists(kept.resolve("global/pg_control")); // what is half removed cannot be started
                     directory().removeData(kept);
                     LOG.info("removed {}, the data from before a finished restore", kept);
                 }
@@ -262,7 +262,6 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
                     parts.rewind().archiveRest(work, false);
                     yield "kept the previous data in " + move(live.realPath(), live.sibling(KEPT + step.id()));
                 }
-                case RETURN -> "moved the kept data back to " + move(live.sibling(KEPT + step.id()), live.realPath());
             };
         } catch (IOException e) {
             throw new OperationFailedException("cannot move the data directories of the restore: " + e, e);

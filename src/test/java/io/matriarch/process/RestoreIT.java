@@ -76,7 +76,7 @@ class RestoreIT {
             member.start();
             backedUp.awaitReplicas(2);
 
-            backedUp.attempt("restore", "--to", target, "--member", member.name());
+            backedUp.fail("Not confirmed", "restore", "--to", target, "--member", member.name());
             assertFalse(Files.exists(member.site().dataDir()), "the member has given up its data");
             assertFalse(backedUp.cluster().synchronousReplicas(backedUp.primary()).contains(member.name()));
             member.kill9();

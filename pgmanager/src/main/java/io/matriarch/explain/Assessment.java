@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param pause      present while management is paused
  * @param outlook    who leads after the loss of the primary or, if there is no primary, who can lead now
  * @param lastChange the end of the last outage, if it was within a day
- * @param backups    what can be restored; empty if the dynamic configuration has no section {@code backup}
+ * @param backups    what can be restored; empty if the dynamic configuration has no section "backup"
  * @param restore    a restore that is open
  */
 @Internal

@@ -10,6 +10,7 @@ import io.matriarch.cluster.Timeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -152,8 +153,12 @@ final class PgBackRest implements Repository {
         List<String> arguments = new ArrayList<>(List.of("--pg1-path=" + place.data(), "--set=" + label, "--type=standby", "--target-timeline=current", "--delta"));
         place.tablespaces().ifPresent(directory -> arguments.add("--tablespace-map-all=" + directory));
         try {
-            if (Files.isSymbolicLink(place.data().resolve("pg_wal"))) {
-                arguments.add("--link-map=pg_wal=" + OuterDirectories.end(place.data().resolve("pg_wal")));
+            Path wal = place.data().resolve("pg_wal");
+            if (Files.isSymbolicLink(wal)) {
+                Path own = wal.resolveSibling("pg_wal.new"); // pgBackRest fails on a link that root has made
+                Files.deleteIfExists(own);
+                Files.move(Files.createSymbolicLink(own, OuterDirectories.end(wal)), wal, StandardCopyOption.ATOMIC_MOVE);
+                arguments.add("--link-map=pg_wal=" + OuterDirectories.end(wal));
             }
             arguments.add("restore");
             run("detail", arguments, Map.of(), Programs.UNLIMITED, percent);

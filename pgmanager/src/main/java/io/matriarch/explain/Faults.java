@@ -38,16 +38,16 @@ final class Faults {
         }
         faults.addAll(brokenLinks(seen));
         for (MemberState member : members) {
+            // the restore stops the primary, so no replica streams
+            boolean halted = restore.filter(RestoreStatus::stopsWrites).isPresent() && member.status().flatMap(MemberStatus::problem).isEmpty();
             if (!member.answers()) {
                 faults.add(Fault.of(member.up().value() == Truth.YES ? Kind.UNREACHABLE_FROM_HERE : Kind.UNREACHABLE, member.name(),
                         seen.survey().errors().getOrDefault(member.name(), "")));
-            } else if (restore.filter(RestoreStatus::stopsWrites).isPresent() && member.status().flatMap(MemberStatus::problem).isEmpty()) {
-                continue; // the restore stops the primary, so no replica streams
-            } else if (restore.filter(open -> open.excluded().contains(member.name())).isPresent() && !member.running()) {
+            } else if (!halted && restore.filter(open -> open.excluded().contains(member.name())).isPresent() && !member.running()) {
                 boolean overwrites = seen.view().operation().value().filter(open -> open.isUnderWay() && open.order().overOwnData()
                         && open.order().member().equals(member.name())).isPresent();
                 faults.add(Fault.of(overwrites ? Kind.RESTORES_IN_PLACE : Kind.KEEPS_DATA, member.name(), ""));
-            } else if (!seen.holder().equals(Optional.of(member.name())) || situation == Situation.RESTORING) {
+            } else if (!halted && (!seen.holder().equals(Optional.of(member.name())) || situation == Situation.RESTORING)) {
                 ofReplica(seen, member, outlook).ifPresent(faults::add);
             }
         }

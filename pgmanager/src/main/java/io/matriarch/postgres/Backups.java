@@ -49,7 +49,7 @@ public interface Backups {
     record Local(boolean space, boolean linked, List<Long> tablespaces, boolean backlog) {
     }
 
-    /** @param bytes the size of a copy */
+    /** Returns the state of the local data. {@code bytes} is the size of a copy. */
     Local local(long bytes) throws Failure;
 
     /** Returns the progress of the copy of a restore. Does not block. */

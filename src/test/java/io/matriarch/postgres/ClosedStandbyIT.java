@@ -77,7 +77,8 @@ class ClosedStandbyIT extends TwoMembers {
         assertTrue(b.postgres.begin(new Operation.Restart(Duration.ofMinutes(10), Optional.empty()), TestMember.now(), () -> true));
         b.awaitStatus("closed after a restart", status -> status.closed() != Closed.NO && ProcessTable.look(before).isEmpty());
         b.postgres.cancel(START);
-        assertEquals(Optional.of(new LongTaskStatus.Outcome(true, Operation.Restart.STILL_STARTING)), b.postgres.task().orElseThrow().outcome());
+        assertEquals(Optional.of(new LongTaskStatus.Outcome(true, Operation.Restart.STILL_STARTING, LongTaskStatus.Outcome.Kind.STILL_STARTING)),
+                b.postgres.task().orElseThrow().outcome());
         b.postgres.acknowledge();
         assertEquals(kept, b.postgres.cut(new Revision(7), START).orElseThrow().position());
 

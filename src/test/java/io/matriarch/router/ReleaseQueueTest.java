@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.ha.Tick;
 import java.time.Duration;
 import java.util.PriorityQueue;
+import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,11 @@ class ReleaseQueueTest {
     }
 
     private Outcome release(int clients, int arrivalMillis, int sessionMillis) {
+        return release(clients, arrivalMillis, millis -> millis + sessionMillis);
+    }
+
+    /** {@code end} returns when a session ends that begins at a time. */
+    private Outcome release(int clients, int arrivalMillis, IntUnaryOperator end) {
         for (int client = 0; client < clients; client++) {
             queue.add(client, at((long) client * arrivalMillis / clients), at(HOLD_MILLIS));
         }
@@ -37,7 +43,7 @@ class ReleaseQueueTest {
                 queue.countActive(-1);
             }
             while (queue.next(at(HOLD_MILLIS + millis)).isPresent()) {
-                ends.add(millis + sessionMillis);
+                ends.add(end.applyAsInt(millis));
                 queue.countActive(1);
             }
             peak = Math.max(peak, ends.size());
@@ -52,6 +58,15 @@ class ReleaseQueueTest {
     void clientsNeedHardlyMoreConnectionsOrTimeThanWithoutAHold(int sessionMillis) {
         Outcome outcome = release(200, HOLD_MILLIS, sessionMillis);
         assertTrue(outcome.peak <= 10 + 200 * sessionMillis / HOLD_MILLIS, outcome::toString);
+        assertTrue(outcome.millis <= HOLD_MILLIS, outcome::toString);
+    }
+
+    /** A busy server finishes its sessions in batches. */
+    @ParameterizedTest
+    @ValueSource(ints = {50, 100, 250, 500})
+    void sessionsThatEndIrregularlyDoNotRaiseThePace(int batchMillis) {
+        Outcome outcome = release(200, HOLD_MILLIS, millis -> (millis + 1000) / batchMillis * batchMillis + batchMillis);
+        assertTrue(outcome.peak <= 10 + 200 * (1000 + batchMillis) / HOLD_MILLIS, outcome::toString);
         assertTrue(outcome.millis <= HOLD_MILLIS, outcome::toString);
     }
 

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -13,7 +14,7 @@ import java.util.Optional;
  * Paces the clients that have waited for a server, so that they do not exceed {@code max_connections} merely because they waited together.
  *
  * <p>As many clients as were recently connected are released at once, which covers connection pools. Beyond that number, a client is released
- * when a session ends, or when no session has ended for the average interval at which the queued clients arrived.
+ * when a session ends, or when releases have fallen behind the pace at which the queued clients arrived.
  *
  * <p>Pure; one thread.
  */
@@ -21,6 +22,8 @@ final class ReleaseQueue<T> {
 
     private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(20);
     private static final Duration LONGEST_INTERVAL = Duration.ofMillis(100);
+    /** How far ahead of the pace releases are counted. A server that ends its sessions in batches must not get more of them for the gaps. */
+    private static final Duration LONGEST_LEAD = Duration.ofSeconds(2);
     private static final int SAMPLES = 12;
 
     private final int spare;
@@ -29,7 +32,8 @@ final class ReleaseQueue<T> {
     private final Deque<Integer> samples = new ArrayDeque<>();
     private int active;
     private int raisedLimit;
-    private Tick lastRelease = new Tick(0);
+    /** When the last client would have been released at the pace of the arrivals. */
+    private Tick paced = new Tick(0);
 
     /** @param spare how many clients more than the recent peak are released at once */
     ReleaseQueue(int spare) {
@@ -52,7 +56,7 @@ final class ReleaseQueue<T> {
     void add(T client, Tick arrived, Tick now) {
         if (queued.isEmpty()) {
             raisedLimit = 0;
-            lastRelease = now;
+            paced = now;
         }
         queued.putIfAbsent(client, arrived);
     }
@@ -76,7 +80,7 @@ final class ReleaseQueue<T> {
             }
             raisedLimit = active + 1;
         }
-        lastRelease = now;
+        paced = raisedLimit == 0 ? now : Collections.min(List.of(Collections.max(List.of(now, due())), now.plus(LONGEST_LEAD)));
         T first = queued.keySet().iterator().next();
         queued.remove(first);
         return Optional.of(first);
@@ -85,6 +89,6 @@ final class ReleaseQueue<T> {
     /** Returns when the next client is released if no session ends. The queue must not be empty. */
     Tick due() {
         Duration average = Collections.max(queued.values()).since(Collections.min(queued.values())).dividedBy(Math.max(1, queued.size() - 1));
-        return lastRelease.plus(Duration.ofNanos(Math.max(SHORTEST_INTERVAL.toNanos(), Math.min(LONGEST_INTERVAL.toNanos(), average.toNanos()))));
+        return paced.plus(Duration.ofNanos(Math.max(SHORTEST_INTERVAL.toNanos(), Math.min(LONGEST_INTERVAL.toNanos(), average.toNanos()))));
     }
 }

@@ -67,7 +67,8 @@ final class HoldKeeper {
         written = Optional.of(new Written(since, seen.now().plus(RENEWAL)));
         WriteResult result = ports.dcs().writeHold(mine, since, ports.leases().get(), LEASE, deadline.of(WRITE, seen.mayWrite()));
         if (!result.isApplied()) {
-            LOG.warn("routers may not hold new connections, the store has not confirmed the hold key: {}", result);
+            LOG.warn("routers may not hold new connections, the store has not confirmed the hold key: {}",
+                    result instanceof WriteResult.Rejected rejected ? rejected.why() : ((WriteResult.Unknown) result).why());
         }
         return result.isApplied();
     }

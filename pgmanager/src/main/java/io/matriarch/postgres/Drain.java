@@ -24,31 +24,43 @@ final class Drain {
     private static final Duration POLL = Duration.ofMillis(10);
     /** How long one statement watches busy sessions. The HA loop shares the connection, and waits meanwhile. */
     private static final Duration WATCH = Duration.ofMillis(40);
+    /** What a clean stop is left before the guard's deadline. */
+    private static final Duration TO_STOP = Duration.ofSeconds(1);
 
     private final ClientSessions clients;
+    private final Guard guard;
     private final Runnable wake;
     private final AtomicReference<Drained> ended = new AtomicReference<>();
 
-    Drain(ClientSessions clients, Runnable wake) {
+    Drain(ClientSessions clients, Guard guard, Runnable wake) {
         this.clients = clients;
+        this.guard = guard;
         this.wake = wake;
     }
 
     /**
-     * Returns when the server may be told to stop. A server that does not answer is not waited for.
+     * Returns when the server may be told to stop. A server that does not answer is not waited for. Nor is anything else when the lock is
+     * about to expire, as when all agents stop together: a kill by the guard would empty the unlogged tables.
      *
      * @param flag is left raised, for the caller to close after the stop
      */
     void drain(Work work, Duration limit, DrainFlagSession flag) throws OperationFailedException {
-        flag.connect();
-        hold(work);
+        if (!isExpiring()) {
+            flag.connect();
+            hold(work);
+        }
+        if (isExpiring()) {
+            LOG.warn("sessions are not drained, because the leader lock is about to expire");
+            return;
+        }
         flag.raise();
         try {
             long began = System.nanoTime();
             boolean complete = awaitSessions(work, limit, flag);
             List<OpenTransaction> open = clients.transactions();
-            String outcome = (complete ? "sessions drained in " + HumanUnits.duration(since(began)) : "the drain reached its limit of "
-                    + HumanUnits.duration(limit))
+            String outcome = (complete ? "sessions drained in " + HumanUnits.duration(since(began))
+                    : since(began).compareTo(limit) < 0 ? "the drain ended early, because the leader lock is about to expire"
+                    : "the drain reached its limit of " + HumanUnits.duration(limit))
                     + (open.isEmpty() ? "" : "; open transactions that fail: " + open.size() + ": " + OpenTransaction.describe(open));
             ended.set(new Drained(new Tick(System.nanoTime()), outcome, open.size()));
             LOG.info(outcome);
@@ -68,12 +80,19 @@ final class Drain {
         wake.run();
         long asked = System.nanoTime();
         while (!work.isHoldAnnounced() && since(asked).compareTo(TO_ANNOUNCE) < 0) {
+            if (isExpiring()) {
+                return;
+            }
             work.pause(POLL);
         }
         work.pause(TO_HOLD);
     }
 
-    /** Returns false if the limit was reached. */
+    private boolean isExpiring() {
+        return guard.killsWithin(TO_STOP);
+    }
+
+    /** Returns false if the time ran out. */
     private boolean awaitSessions(Work work, Duration limit, DrainFlagSession flag) throws SQLException, OperationFailedException {
         DrainProgress progress = new DrainProgress(limit);
         long began = System.nanoTime();
@@ -82,7 +101,7 @@ final class Drain {
             List<Session> sessions = clients.list();
             Duration now = since(began);
             DrainProgress.Step step = progress.next(sessions, now);
-            if (step.over() || now.compareTo(limit) >= 0) {
+            if (step.over() || now.compareTo(limit) >= 0 || isExpiring()) {
                 // the shutdown would interrupt the remaining sessions anywhere, even in a commit
                 clients.terminateWhenIdle(sessions.stream().filter(session -> session.age().isPresent()).map(Session::pid).toList(), POLL);
                 return step.over();

@@ -7,6 +7,7 @@ import io.matriarch.config.WatchdogConfig;
 import io.matriarch.ha.GuardState;
 import io.matriarch.ha.Tick;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +45,7 @@ final class Guard implements AutoCloseable {
     private final ServerLog log;
     private final Consumer<GuardKill> kills;
     private final Object ordering = new Object();
-    private volatile Told told = new Told(0, 0);
+    private volatile Told told = new Told(0, 0, 0);
     private volatile Standing standing;
     private volatile Optional<Long> intended = Optional.empty();
     private volatile ProcessTable.Identity guard;
@@ -76,7 +77,7 @@ final class Guard implements AutoCloseable {
         return new Guard(program.map(p -> new GuardLaunch(dataDirectory, place, programs, p, watchdog, log)), missing, ended, log, setup.kills());
     }
 
-    private record Told(long epoch, long deadline) {
+    private record Told(long epoch, long deadline, long at) {
     }
 
     /** An order that the guard has acknowledged. */
@@ -102,12 +103,19 @@ final class Guard implements AutoCloseable {
     }
 
     void feed(LeaderLock lock, Tick deadline) {
-        Told now = new Told(lock.epoch().value(), TimeUnit.NANOSECONDS.toMillis(deadline.nanos()));
+        Told now = new Told(lock.epoch().value(), TimeUnit.NANOSECONDS.toMillis(deadline.nanos()), Uptime.millis());
         told = now;
         Standing current = standing;
         if (current != null) {
             current.feed(now);
         }
+    }
+
+    /** Checks whether the guard kills the server within this time unless the lock is renewed, and half of the last renewal is used up. */
+    boolean killsWithin(Duration time) {
+        Standing current = standing;
+        Told latest = told;
+        return current != null && latest.epoch == current.epoch && latest.deadline - Uptime.millis() < Math.min(time.toMillis(), (latest.deadline - latest.at) / 2);
     }
 
     GuardState state(boolean serverAlive) {

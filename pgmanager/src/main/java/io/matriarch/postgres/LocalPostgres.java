@@ -102,7 +102,7 @@ public final class LocalPostgres implements Postgres {
         Founding founding = new Founding(dataDirectory, programs, files, starter, bootstrap,
                 new Founding.Tools(settings::get, address, sql, pgpass));
         hooks = new Hooks(settings::get, programs);
-        drain = new Drain(new ClientSessions(sql, server), exits::tell);
+        drain = new Drain(new ClientSessions(sql, server), guard, exits::tell);
         Operations.Parts parts = new Operations.Parts(dataDirectory, files, control, server, sql, starter,
                 new ReplicaCreation(dataDirectory, programs, new BaseBackup(dataDirectory, programs), ports), new Rewind(dataDirectory, control, files, programs), founding, hooks);
         Operations operations = new Operations(parts, settings::get, pgpass, drain);

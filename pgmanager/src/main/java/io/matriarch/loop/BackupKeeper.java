@@ -42,11 +42,9 @@ public final class BackupKeeper implements AutoCloseable {
     private static final Duration ROUND = Duration.ofSeconds(2);
     private static final Duration LISTING = Duration.ofMinutes(1);
     private static final Duration LISTING_IN_TROUBLE = Duration.ofSeconds(10);
-    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(3);
-    private static final int WRITE_ATTEMPTS = 10;
 
     private final StatusBoard board;
-    private final Dcs dcs;
+    private final BackupKey key;
     private final Backups.Source source;
     private final Ticker ticker;
     private final InstantSource wall;
@@ -85,7 +83,7 @@ public final class BackupKeeper implements AutoCloseable {
 
     public BackupKeeper(StatusBoard board, Dcs dcs, Backups.Source source, Ticker ticker, InstantSource wall) {
         this.board = board;
-        this.dcs = dcs;
+        this.key = new BackupKey(dcs, () -> board.read().flatMap(status -> status.lock().lock()), ROUND);
         this.source = source;
         this.ticker = ticker;
         this.wall = wall;
@@ -183,7 +181,7 @@ public final class BackupKeeper implements AutoCloseable {
                 own.backlog(), busy, round.state().open(Kind.FULL, Kind.INCREMENTAL, Kind.TEST, Kind.CREATE));
         boolean changed = !grounds.equals(listedFor);
         if (isListingDue(grounds)) {
-            list(round, changed ? Optional.empty() : catalog);
+            list(round, changed ? catalog.map(BackupCatalog::withoutWal) : catalog);
             publish(round, UnaryOperator.identity());
         }
         if (!asked.isEmpty()) {
@@ -196,7 +194,7 @@ public final class BackupKeeper implements AutoCloseable {
         }
         report(planner(round, own, busy).obstacle());
         if (planner(round, own, busy).next().isPresent()) { // the view on the board may lack this member's last write
-            dcs.view(Duration.ZERO, STORE_TIMEOUT).map(view -> new Round(round.status, view, round.settings, round.backups, round.lock))
+            key.read().map(view -> new Round(round.status, view, round.settings, round.backups, round.lock))
                     .ifPresent(fresh -> planner(fresh, own, busy).next().ifPresent(task -> begin(fresh, task)));
         }
     }
@@ -217,7 +215,7 @@ public final class BackupKeeper implements AutoCloseable {
     }
 
     private void answer(Round round, List<String> requests, Optional<String> error) {
-        list(round, Optional.empty());
+        list(round, catalog.map(BackupCatalog::withoutWal));
         Outcome outcome = new Outcome(round.me(), wall.instant(), Duration.ZERO, Optional.empty(),
                 error.or(() -> listingProblem.filter(found -> catalog.isEmpty()).map(Problem::detail)));
         publish(round, state -> state.answering(requests, outcome));
@@ -226,7 +224,7 @@ public final class BackupKeeper implements AutoCloseable {
     /** Publishes the catalog with a change. The last catalog stays if the repository cannot be listed. */
     private void publish(Round round, UnaryOperator<BackupState> change) {
         Optional<BackupCatalog> listed = catalog;
-        update(round.lock, state -> change.apply(state.with(next -> {
+        key.update(round.lock, state -> change.apply(state.with(next -> {
             next.catalog = listed.or(state::catalog);
             next.tablespaces = round.lock.flatMap(lock -> local).map(Backups.Local::tablespaces).orElse(state.tablespaces());
         })));
@@ -241,9 +239,9 @@ public final class BackupKeeper implements AutoCloseable {
             orderTest(round, test);
         } else if (task instanceof BackupPlanner.Refuse refuse) {
             Outcome outcome = new Outcome(round.me(), wall.instant(), Duration.ZERO, Optional.empty(), Optional.of(refuse.reason()));
-            update(round.lock, state -> state.answering(refuse.requests(), outcome));
+            key.update(round.lock, state -> state.answering(refuse.requests(), outcome));
         } else {
-            update(round.lock, state -> state.with(next -> next.test = Optional.empty()));
+            key.update(round.lock, state -> state.with(next -> next.test = Optional.empty()));
         }
     }
 
@@ -276,22 +274,22 @@ public final class BackupKeeper implements AutoCloseable {
         }
         outcome.error().ifPresentOrElse(error -> LOG.error("the backup failed: {}", error),
                 () -> LOG.info("backup {} is complete after {}", outcome.backup().orElse(""), HumanUnits.duration(outcome.took())));
-        update(round.lock, state -> state.answering(task.requests(), outcome).with(next -> next.lastBackup = Optional.of(outcome)));
+        key.update(round.lock, state -> state.answering(task.requests(), outcome).with(next -> next.lastBackup = Optional.of(outcome)));
     }
 
     private void orderTest(Round round, BackupPlanner.OrderTest task) {
         try {
             TestOrder order = new TestOrder(round.backups.archivePoint(Long.toString(wall.millis())), task.member(), task.backup(),
                     round.status.postgres().timeline(), task.requests());
-            update(round.lock, state -> state.with(next -> next.test = Optional.of(order)));
+            key.update(round.lock, state -> state.with(next -> next.test = Optional.of(order)));
         } catch (Backups.Failure e) {
             Outcome outcome = new Outcome(round.me(), wall.instant(), Duration.ZERO, Optional.of(task.backup()), Optional.of(e.getMessage()));
-            update(round.lock, state -> state.answering(task.requests(), outcome).with(next -> next.lastTest = Optional.of(outcome)));
+            key.update(round.lock, state -> state.answering(task.requests(), outcome).with(next -> next.lastTest = Optional.of(outcome)));
         }
     }
 
     private void test(Round round, TestOrder order) {
-        if (dcs.view(Duration.ZERO, STORE_TIMEOUT).flatMap(view -> view.backup().value()).flatMap(BackupState::test).filter(order::equals).isEmpty()) {
+        if (key.read().flatMap(view -> view.backup().value()).flatMap(BackupState::test).filter(order::equals).isEmpty()) {
             return;
         }
         start(Optional.empty(), () -> {
@@ -305,7 +303,7 @@ public final class BackupKeeper implements AutoCloseable {
             Outcome outcome = new Outcome(result.member(), result.ended(), result.took(), Optional.of(order.backup()), result.error());
             outcome.error().ifPresentOrElse(error -> LOG.error("the restore test of backup {} failed: {}", order.backup(), error),
                     () -> LOG.info("the restore test of backup {} passed after {}", order.backup(), HumanUnits.duration(outcome.took())));
-            update(Optional.empty(), state -> state.test().filter(order::equals).isEmpty() ? state : state.answering(order.requests(), outcome).with(next -> {
+            key.update(Optional.empty(), state -> state.test().filter(order::equals).isEmpty() ? state : state.answering(order.requests(), outcome).with(next -> {
                 next.test = Optional.empty();
                 next.lastTest = Optional.of(outcome);
                 next.proof = outcome.error().isEmpty() ? next.lastTest : state.proof();
@@ -340,22 +338,6 @@ public final class BackupKeeper implements AutoCloseable {
         }, "backup-job");
         jobLock = lock;
         job.start();
-    }
-
-    /** Changes the backup key by compare-and-swap. A change that is lost is made up for: every round decides from the key and the repository. */
-    private void update(Optional<LeaderLock> lock, UnaryOperator<BackupState> change) {
-        for (int attempt = 0; attempt < WRITE_ATTEMPTS && !Thread.currentThread().isInterrupted(); attempt++) {
-            Optional<ClusterView> view = dcs.view(Duration.ZERO, STORE_TIMEOUT).filter(read -> !read.backup().isUnreadable());
-            if (view.isPresent()) {
-                BackupState state = view.get().backup().value().orElse(BackupState.EMPTY);
-                BackupState next = change.apply(state);
-                Optional<LeaderLock> held = lock.flatMap(was -> board.read().flatMap(status -> status.lock().lock())).or(() -> lock);
-                if (next.equals(state) || dcs.writeBackup(next, view.get().backup().modified(), held, STORE_TIMEOUT).isApplied()) {
-                    return;
-                }
-            }
-        }
-        LOG.warn("backups: the store has not taken a change of the backup key");
     }
 
     private static Thread daemon(Runnable task, String name) {

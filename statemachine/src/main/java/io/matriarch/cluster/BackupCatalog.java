@@ -72,6 +72,11 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
     public record Window(Instant from, Instant to, Lsn end, boolean gap) {
     }
 
+    /** Returns the parts that cannot change in the repository, so that a listing reads all WAL again and no manifest. */
+    public BackupCatalog withoutWal() {
+        return new BackupCatalog(systemIdentifier, segmentBytes, backups, branches, List.of());
+    }
+
     public Timeline newestTimeline() {
         return Stream.concat(backups.stream().map(Backup::timeline), branches.stream().map(Branch::timeline)).max(Comparator.naturalOrder())
                 .orElse(new Timeline(1));

@@ -66,7 +66,10 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
     @Override
     public RestoreFiles files() {
         if (files == null) {
-            scan();
+            scan(false);
+            if (!files.kept().isEmpty()) {
+                start(Optional.empty(), this::scan);
+            }
         }
         if (files.copy().filter(found -> found.state() == State.READY).isPresent() && copy.filter(made -> !made.server().isAlive()).isPresent()) {
             show(Copy.of(files.copy().get().id(), files.copy().get().overOwnData(), State.IDLE));
@@ -102,6 +105,11 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
     }
 
     private void scan() {
+        scan(true);
+    }
+
+    /** @param sizes whether to measure kept data, which takes too long for the HA loop. Until then it blocks a clone */
+    private void scan(boolean sizes) {
         try {
             Optional<Marker> marker = marker();
             if (marker.isPresent() && Files.exists(promotedFile()) && !Files.exists(data(marker.get()))) {
@@ -111,7 +119,7 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
             List<KeptData> kept = new ArrayList<>();
             for (Path data : keptDirectories()) {
                 kept.add(new KeptData(live.endingOf(data).substring(KEPT.length()),
-                        CopyDirectory.isLinked(data) || CopyRoom.obstacle(new DataDirectory(data)).isPresent()));
+                        !sizes || CopyDirectory.isLinked(data) || CopyRoom.obstacle(new DataDirectory(data)).isPresent()));
             }
             files = new RestoreFiles(marker.map(this::describe), kept);
         } catch (IOException e) {

@@ -47,6 +47,12 @@ final class RestoreFloor {
         return f.seen().restore().copy().filter(copy -> of(f).map(Floor::id).equals(Optional.of(copy.id()))).isPresent();
     }
 
+    /** Checks whether this member has restored the data, and no primary has run with it yet. */
+    static boolean isToOpen(Facts f) {
+        return RestoreRules.operation(f).filter(restore -> restore.step() == Step.COMMITTED && restore.order().member().equals(f.me())).isPresent()
+                && f.shutdownPosition().equals(f.view().map(view -> view.status().optime()));
+    }
+
     /** Checks whether the local data must not be rewound, because it is to be set aside or may turn out to be. */
     static boolean isToKeep(Facts f, RestoreOperation restore) {
         return of(f).filter(floor -> f.hasData() && !hasKept(f, floor.id())).filter(floor -> isReplaced(f) || (isBelow(f, f.postgres().timeline())

@@ -33,12 +33,24 @@ final class CopyRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(CopyRecovery.class);
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration FOR_NEXT_SEGMENT = Duration.ofSeconds(15);
+    /** How long a standby may stay closed before it is asked to promote itself at the end of the archive. */
+    private static final Duration TO_OPEN = Duration.ofSeconds(10);
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS'+00'").withZone(ZoneOffset.UTC);
     private static final List<String> NOT_REACHED = List.of("recovery ended before configured recovery target was reached",
             "requested recovery stop point is before consistent recovery point");
     private static final String STATE = """
-            SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE true END, coalesce(pg_last_wal_replay_lsn(), '0/0'),
+            SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END, coalesce(pg_last_wal_replay_lsn(), '0/0'),
               EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup' AND wait_event = 'RecoveryRetrieveRetryInterval')""";
+
+    /** What a copy is for. PostgreSQL pauses at the target only if hot standby is open, and otherwise promotes itself. */
+    enum Purpose {
+        /** It is never promoted. If it cannot open, it is shut down at the target. */
+        TEST,
+        /** It is read, and archives nothing. */
+        READ,
+        /** It may become the primary, so it marks its WAL for the archive after a promotion. */
+        LEAD
+    }
 
     /**
      * Where recovery goes.
@@ -58,24 +70,27 @@ final class CopyRecovery {
         boolean isOpenEnded() {
             return target.kind() == TargetKind.LATEST || target.kind() == TargetKind.KEPT;
         }
+
+        /** Returns the first file that a promotion asks the archive for. */
+        String nextHistory() {
+            return String.format("%08X.history", timeline.value() + 1);
+        }
     }
 
     private final PrivateServer server;
     private final Path data;
+    private final Purpose purpose;
     private final BiConsumer<Phase, Optional<Integer>> progress;
 
-    CopyRecovery(PrivateServer server, Path data, BiConsumer<Phase, Optional<Integer>> progress) {
+    CopyRecovery(PrivateServer server, Path data, Purpose purpose, BiConsumer<Phase, Optional<Integer>> progress) {
         this.server = server;
         this.data = data;
+        this.purpose = purpose;
         this.progress = progress;
     }
 
-    /**
-     * Returns true with the server at the target, or false if the WAL does not have the target.
-     *
-     * @param promotable whether the copy marks its WAL for the archive after a promotion
-     */
-    boolean run(Route route, boolean promotable) throws OperationFailedException, IOException {
+    /** Returns true with the server at the target, or false if the WAL does not have the target. */
+    boolean run(Route route) throws OperationFailedException, IOException {
         progress.accept(Phase.RECOVERING, Optional.empty());
         if (route.isOpenEnded()) {
             new DataDirectory(data).markStandby();
@@ -83,7 +98,7 @@ final class CopyRecovery {
             new DataDirectory(data).markRecovery();
         }
         while (true) {
-            server.start(options(route, promotable));
+            server.start(options(route));
             boolean reached = await(route);
             if (!server.isOutgrown()) {
                 return reached;
@@ -92,8 +107,10 @@ final class CopyRecovery {
         }
     }
 
-    private static Map<String, String> options(Route route, boolean promotable) {
-        Map<String, String> options = new LinkedHashMap<>(Map.of("archive_mode", promotable ? "on" : "off", "restore_command", route.restoreCommand(),
+    private Map<String, String> options(Route route) {
+        // an exit code above 125 is fatal, so the server ends before it has a new timeline
+        String command = (purpose == Purpose.TEST ? "test %f != " + route.nextHistory() + " || exit 126; " : "") + route.restoreCommand();
+        Map<String, String> options = new LinkedHashMap<>(Map.of("archive_mode", purpose == Purpose.LEAD ? "on" : "off", "restore_command", command,
                 "recovery_target_timeline", route.timeline().isKnown() ? route.timeline().toString() : "current", "recovery_target_action", "pause",
                 "primary_conninfo", "", "recovery_min_apply_delay", "0", "archive_cleanup_command", "", "recovery_end_command", ""));
         String value = route.target().value();
@@ -107,9 +124,15 @@ final class CopyRecovery {
     }
 
     private boolean await(Route route) throws OperationFailedException, IOException {
+        long began = System.nanoTime();
+        boolean asked = false;
         while (server.isAlive()) {
+            if (!asked && route.target().kind() == TargetKind.LATEST && System.nanoTime() - began > TO_OPEN.toNanos()) {
+                asked = server.promoteAtEndOfWal();
+            }
             try (Connection connection = server.connect().orElse(null)) {
                 if (connection != null) {
+                    server.cancelPromotion();
                     return watch(connection, route);
                 }
             } catch (SQLException e) {
@@ -124,7 +147,19 @@ final class CopyRecovery {
         if (server.isOutgrown() || NOT_REACHED.stream().anyMatch(errors::contains)) {
             return false;
         }
+        if (purpose == Purpose.TEST && errors.contains(route.nextHistory())) {
+            return shutDownAtTarget(route);
+        }
         throw new OperationFailedException("recovery failed: " + errors);
+    }
+
+    private boolean shutDownAtTarget(Route route) throws OperationFailedException, IOException {
+        LOG.info("the copy cannot open, because a transaction with many subtransactions was running; its databases are not queried");
+        Map<String, String> options = options(route);
+        options.put("recovery_target_action", "shutdown");
+        server.start(options);
+        server.awaitShutdown();
+        return true;
     }
 
     private boolean watch(Connection connection, Route route) throws SQLException, OperationFailedException {
@@ -136,6 +171,9 @@ final class CopyRecovery {
                 boolean lacksWal = route.isOpenEnded() && row.getBoolean(3);
                 moved = replayed.equals(before) ? moved : System.nanoTime();
                 before = replayed;
+                if (row.getObject(1) == null) { // promoted
+                    return !route.isOpenEnded() || replayed.compareTo(route.end()) >= 0;
+                }
                 if (row.getBoolean(1)) {
                     return true;
                 }

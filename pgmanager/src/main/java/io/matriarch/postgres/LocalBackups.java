@@ -31,7 +31,7 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
     private static final Duration POLL = Duration.ofMillis(50);
 
     private interface Step<T> {
-        T run() throws OperationFailedException, IOException, SQLException, Repository.Unusable, InterruptedException;
+        T run() throws OperationFailedException, IOException, SQLException, Failure, InterruptedException;
     }
 
     /** Returns empty unless the agents manage backups. */
@@ -42,8 +42,6 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
     private static <T> T attempt(Step<T> step) throws Failure {
         try {
             return step.run();
-        } catch (Repository.Unusable e) {
-            throw new Failure(e.fault(), e.getMessage());
         } catch (OperationFailedException | SQLException e) {
             throw new Failure(Fault.UNREACHABLE, e.getMessage());
         } catch (IOException e) {
@@ -80,12 +78,12 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
 
     @Override
     public Optional<List<String>> labels() throws Failure {
-        return attempt(repository::labels);
+        return repository.labels();
     }
 
     @Override
     public Optional<BackupCatalog> catalog(Optional<BackupCatalog> known) throws Failure {
-        return attempt(() -> repository.catalog(known));
+        return repository.catalog(known);
     }
 
     @Override
@@ -175,20 +173,14 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
         return new CopyDirectory(live(), live().sibling("restore-test"));
     }
 
-    /** The order is forced: nobody reads this copy, so it never leaves recovery. */
     @Override
     public void test(BackupState.TestOrder order, Consumer<Activity> progress) throws Failure {
         clearTest();
         RestoredCopy copy = new RestoredCopy(scratch(), scratch().data(), programs, settings);
         attempt(() -> {
             try {
-                RestoreOperation.Recovered recovered = copy.make(new RestoreOperation.Order(new RestoreOperation.Target(RestoreOperation.TargetKind.NAME,
-                        order.point()), order.timeline(), order.backup(), order.member(), true, false, true),
-                        (phase, percent) -> progress.accept(new Activity(phase, true, percent)));
-                if (!recovered.unusable().isEmpty()) {
-                    throw new OperationFailedException("these databases of the copy do not answer: " + String.join(", ", recovered.unusable()));
-                }
-                copy.server().stop();
+                copy.test(new RestoreOperation.Order(new RestoreOperation.Target(RestoreOperation.TargetKind.NAME, order.point()), order.timeline(),
+                        order.backup(), order.member(), true, false, false), repository, (phase, percent) -> progress.accept(new Activity(phase, true, percent)));
                 verifyChecksums(copy.server());
                 return null;
             } finally {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.postgres.Backups.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,24 +63,24 @@ final class PgBackRest implements Repository {
     }
 
     @Override
-    public Optional<List<String>> labels() throws Unusable {
+    public Optional<List<String>> labels() throws Failure {
         return info().map(info -> info.path("backup").findValuesAsText("label"));
     }
 
     @Override
-    public Optional<BackupCatalog> catalog(Optional<BackupCatalog> known) throws Unusable {
+    public Optional<BackupCatalog> catalog(Optional<BackupCatalog> known) throws Failure {
         Optional<JsonNode> info = info();
         return info.isEmpty() ? Optional.empty() : Optional.of(new PgBackRestListing(this, info.get(), known).catalog());
     }
 
     @Override
-    public String history(Timeline timeline) throws Unusable {
-        JsonNode info = info().orElseThrow(() -> new Unusable(Fault.OTHER_REPOSITORY, config.settings().location() + " has no stanza " + config.stanza()));
+    public String history(Timeline timeline) throws Failure {
+        JsonNode info = info().orElseThrow(() -> new Failure(Fault.OTHER_REPOSITORY, config.settings().location() + " has no stanza " + config.stanza()));
         return file(PgBackRestListing.archiveId(info) + String.format("/%08X.history", timeline.value()));
     }
 
     /** {@code info} exits with 0 whatever it finds. */
-    Optional<JsonNode> info(String... options) throws Unusable {
+    Optional<JsonNode> info(String... options) throws Failure {
         List<String> arguments = new ArrayList<>(List.of(options));
         arguments.addAll(List.of("--output=json", "info"));
         JsonNode stanza = json(query(arguments)).path(0);
@@ -88,34 +90,36 @@ final class PgBackRest implements Repository {
             return Optional.of(stanza).filter(found -> READABLE.contains(code));
         }
         String message = status.path("message").asText();
-        throw CANNOT_DECRYPT.matcher(message).matches() ? new Unusable(Fault.UNREADABLE, "the files in " + config.settings().location()
-                + " cannot be decrypted, or are damaged; check backup.passphrase in this node's file") : new Unusable(Fault.UNREACHABLE, printable(message));
+        throw CANNOT_DECRYPT.matcher(message).matches() ? new Failure(Fault.UNREADABLE, "the files in " + config.settings().location()
+                + " cannot be decrypted, or are damaged; check backup.passphrase in this node's file") : new Failure(Fault.UNREACHABLE, printable(message));
     }
 
     /** Lists a directory of the stanza's archive. */
-    JsonNode list(String directory) throws Unusable {
+    JsonNode list(String directory) throws Failure {
         return json(query(List.of("--output=json", "repo-ls", "archive/" + config.stanza() + "/" + directory)));
     }
 
     /** Reads a file of the stanza's archive. */
-    String file(String name) throws Unusable {
+    String file(String name) throws Failure {
         return query(List.of("repo-get", "archive/" + config.stanza() + "/" + name));
     }
 
-    private static JsonNode json(String text) throws Unusable {
+    private static JsonNode json(String text) throws Failure {
         try {
             return JSON.readTree(text);
         } catch (JsonProcessingException e) {
-            throw new Unusable(Fault.UNREADABLE, "the output of pgBackRest is not valid JSON: " + printable(e.getOriginalMessage()));
+            throw new Failure(Fault.UNREADABLE, "the output of pgBackRest is not valid JSON: " + printable(e.getOriginalMessage()));
         }
     }
 
-    private String query(List<String> arguments) throws Unusable {
+    private String query(List<String> arguments) throws Failure {
         try {
-            return run("off", arguments, Map.of(), QUERY_TIMEOUT, percent -> { });
+            StringBuffer output = new StringBuffer(); // the result keeps only the end of a long listing
+            run("off", arguments, Map.of(), QUERY_TIMEOUT, output::append);
+            return output.toString();
         } catch (OperationFailedException e) {
-            throw e.getCause() instanceof IOException ? new Unusable(Fault.NOT_INSTALLED, e.getMessage() + "; install pgBackRest, or set backup.program")
-                    : new Unusable(Fault.UNREACHABLE, e.getMessage());
+            throw e.getCause() instanceof IOException ? new Failure(Fault.NOT_INSTALLED, e.getMessage() + "; install pgBackRest, or set backup.program")
+                    : new Failure(Fault.UNREACHABLE, e.getMessage());
         }
     }
 
@@ -145,7 +149,7 @@ final class PgBackRest implements Repository {
         List<String> arguments = new ArrayList<>(List.of("--pg1-port=" + primary.port(), "--pg1-user=" + primary.login().username(),
                 "--pg1-database=" + primary.database()));
         arguments.addAll(command);
-        run("detail", arguments, environment, Programs.UNLIMITED, percent);
+        run("detail", arguments, environment, Programs.UNLIMITED, progress(percent));
     }
 
     @Override
@@ -161,7 +165,7 @@ final class PgBackRest implements Repository {
                 arguments.add("--link-map=pg_wal=" + OuterDirectories.end(wal));
             }
             arguments.add("restore");
-            run("detail", arguments, Map.of(), Programs.UNLIMITED, percent);
+            run("detail", arguments, Map.of(), Programs.UNLIMITED, progress(percent));
             Path auto = place.data().resolve("postgresql.auto.conf");
             DurableFiles.write(auto, ConfigurationFiles.strip(Files.readString(auto)).replaceAll("\n*# Recovery settings generated by pgBackRest.*", ""),
                     new DataDirectory(place.data()).groupMayRead());
@@ -170,7 +174,11 @@ final class PgBackRest implements Repository {
         }
     }
 
-    private String run(String logLevel, List<String> arguments, Map<String, String> environment, Duration timeout, IntConsumer percent)
+    private static Consumer<String> progress(IntConsumer percent) {
+        return output -> PERCENT.matcher(output).results().reduce((earlier, later) -> later).ifPresent(last -> percent.accept(Integer.parseInt(last.group(1))));
+    }
+
+    private void run(String logLevel, List<String> arguments, Map<String, String> environment, Duration timeout, Consumer<String> output)
             throws OperationFailedException {
         try {
             config.write();
@@ -181,13 +189,11 @@ final class PgBackRest implements Repository {
         words.addAll(config.words());
         words.addAll(List.of("--log-level-console=" + logLevel, "--log-level-stderr=error"));
         words.addAll(arguments);
-        Programs.Result result = programs.watch(words, environment, timeout, output -> PERCENT.matcher(output).results().reduce((earlier, later) -> later)
-                .ifPresent(last -> percent.accept(Integer.parseInt(last.group(1)))));
-        if (result.ok()) {
-            return result.output();
+        Programs.Result result = programs.watch(words, environment, timeout, output);
+        if (!result.ok()) {
+            Matcher error = ERROR.matcher(result.errors() + "\n" + result.output());
+            throw new OperationFailedException("pgBackRest failed: " + printable(error.find() ? error.group(1) : result.complaint()));
         }
-        Matcher error = ERROR.matcher(result.errors() + "\n" + result.output());
-        throw new OperationFailedException("pgBackRest failed: " + printable(error.find() ? error.group(1) : result.complaint()));
     }
 
     private static String printable(String message) {

@@ -9,7 +9,7 @@ import io.matriarch.cluster.BackupCatalog.WalRun;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
-import io.matriarch.postgres.Repository.Unusable;
+import io.matriarch.postgres.Backups.Failure;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +48,7 @@ final class PgBackRestListing {
         return current(info).path("version").asText() + "-" + current(info).path("id").asText();
     }
 
-    BackupCatalog catalog() throws Unusable {
+    BackupCatalog catalog() throws Failure {
         List<Backup> backups = new ArrayList<>();
         long segmentBytes = USUAL_SEGMENT;
         for (JsonNode backup : info.path("backup")) {
@@ -69,7 +69,7 @@ final class PgBackRestListing {
         return new BackupCatalog(database.path("system-id").asText(), segmentBytes, backups, branches, wal);
     }
 
-    private Backup backup(JsonNode backup) throws Unusable {
+    private Backup backup(JsonNode backup) throws Failure {
         String label = backup.path("label").asText();
         Optional<Backup> listed = known.stream().flatMap(earlier -> earlier.backups().stream()).filter(earlier -> earlier.label().equals(label)).findFirst();
         if (listed.isPresent()) {
@@ -90,7 +90,7 @@ final class PgBackRestListing {
         return number == 0 ? otherwise : Long.highestOneBit(offset / number);
     }
 
-    private Branch branch(String file, Instant archived) throws Unusable {
+    private Branch branch(String file, Instant archived) throws Failure {
         Optional<Branch> listed = known.stream().flatMap(earlier -> earlier.branches().stream())
                 .filter(earlier -> earlier.timeline().equals(timeline(file)) && earlier.began().equals(archived)).findFirst();
         if (listed.isPresent()) {
@@ -102,7 +102,7 @@ final class PgBackRestListing {
     }
 
     /** A directory holds 4 GB of one timeline. It is not listed again if a known run covers it and continues after it. */
-    private void addDirectory(String name, long segmentBytes, List<WalRun> wal) throws Unusable {
+    private void addDirectory(String name, long segmentBytes, List<WalRun> wal) throws Failure {
         long from = Long.parseLong(name.substring(8), 16) * DIRECTORY_BYTES;
         Optional<WalRun> covering = known.stream().flatMap(earlier -> earlier.wal().stream()).filter(run -> run.timeline().equals(timeline(name))
                 && run.from().value() <= from && from + DIRECTORY_BYTES < run.to().value()).findFirst();

@@ -109,11 +109,28 @@ final class PrivateServer {
         return errors.isEmpty() ? "see " + log() : String.join("; ", errors.subList(Math.max(0, errors.size() - 2), errors.size()));
     }
 
+    /** Asks a standby to end its recovery once it finds no more WAL. Returns false if it cannot be asked yet. */
+    boolean promoteAtEndOfWal() throws OperationFailedException {
+        return programs.run("pg_ctl", List.of("promote", "-W", "-D", data.toString()), Map.of(), TO_KILL).ok();
+    }
+
+    /** Withdraws {@link #promoteAtEndOfWal}, unless the server has acted on it. */
+    void cancelPromotion() throws IOException {
+        Files.deleteIfExists(data.resolve("promote"));
+    }
+
     /** Shuts the server down in order, however long that takes. */
     void stop() throws OperationFailedException {
         Programs.Result result = programs.run("pg_ctl", List.of("stop", "-W", "-m", "fast", "-D", data.toString()), Map.of(), TO_KILL);
+        if (!result.ok()) {
+            throw new OperationFailedException("cannot stop the server on " + data + ": " + result.complaint());
+        }
+        awaitShutdown();
+    }
+
+    void awaitShutdown() throws OperationFailedException {
         try {
-            if (!result.ok() || postmaster.waitFor() != 0) {
+            if (postmaster.waitFor() != 0) {
                 throw new OperationFailedException("the server on " + data + " did not shut down cleanly; see " + log());
             }
         } catch (InterruptedException e) {

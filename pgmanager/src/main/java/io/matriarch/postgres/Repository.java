@@ -1,8 +1,8 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.BackupCatalog;
-import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.postgres.Backups.Failure;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -10,23 +10,6 @@ import java.util.function.IntConsumer;
 
 /** Port: the backup tool and its repository. Any thread. An interrupt kills the tool. */
 interface Repository {
-
-    /** The repository cannot be read. */
-    final class Unusable extends Exception {
-
-        private static final long serialVersionUID = 1;
-
-        private final Fault fault;
-
-        Unusable(Fault fault, String message) {
-            super(message);
-            this.fault = fault;
-        }
-
-        Fault fault() {
-            return fault;
-        }
-    }
 
     /**
      * Where a backup is restored to.
@@ -43,17 +26,17 @@ interface Repository {
     String restoreCommand(Path data);
 
     /** Returns the labels of the backups with one request; empty if there is no stanza. */
-    Optional<List<String>> labels() throws Unusable;
+    Optional<List<String>> labels() throws Failure;
 
     /**
      * Lists the backups and the archive; empty if there is no stanza.
      *
      * @param known an earlier result, whose older parts are not listed again
      */
-    Optional<BackupCatalog> catalog(Optional<BackupCatalog> known) throws Unusable;
+    Optional<BackupCatalog> catalog(Optional<BackupCatalog> known) throws Failure;
 
     /** Returns the content of an archived timeline history file. */
-    String history(Timeline timeline) throws Unusable;
+    String history(Timeline timeline) throws Failure;
 
     /** Creates the stanza of the running primary. May be repeated. */
     void create(Connections.Target primary) throws OperationFailedException;

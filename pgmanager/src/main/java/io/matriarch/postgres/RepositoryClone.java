@@ -28,7 +28,7 @@ record RepositoryClone(DataDirectory dataDirectory, Programs programs) {
                 restore(work, repository.get(), backup.get());
             }
             return backup.isPresent();
-        } catch (Repository.Unusable | OperationFailedException | IOException e) {
+        } catch (Backups.Failure | OperationFailedException | IOException e) {
             work.goOn();
             LOG.warn("cannot clone from the backup repository; taking a base backup instead: {}", e.getMessage());
             return false;

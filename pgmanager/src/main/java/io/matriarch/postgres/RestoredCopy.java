@@ -9,6 +9,7 @@ import io.matriarch.cluster.RestoreOperation.Recovered;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.postgres.CopyRecovery.Purpose;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import java.util.stream.Collectors;
 final class RestoredCopy {
 
     private static final Duration POLL = Duration.ofMillis(10);
+    private static final String NOT_IN_RECOVERY = "55000";
 
     private final CopyDirectory directory;
     private final Path data;
@@ -48,7 +50,7 @@ final class RestoredCopy {
 
     /** Returns with the server paused at the target. An earlier attempt is restored over, which copies only the files that differ. */
     Recovered make(Order order, BiConsumer<Phase, Optional<Integer>> progress) throws OperationFailedException {
-        CopyRecovery recovery = new CopyRecovery(server, data, progress);
+        CopyRecovery recovery = new CopyRecovery(server, data, order.beside() ? Purpose.READ : Purpose.LEAD, progress);
         try {
             server.kill();
             Optional<String> obstacle = order.beside() ? Optional.empty() : directory.live().stagingObstacle();
@@ -56,13 +58,12 @@ final class RestoredCopy {
                 throw new OperationFailedException("the data directory cannot be replaced: " + obstacle.get());
             }
             if (order.target().kind() == TargetKind.KEPT) {
-                recovery.run(new CopyRecovery.Route(order.target(), Timeline.UNKNOWN, "", Lsn.ZERO, Lsn.ZERO, Optional.empty()), true);
+                recovery.run(new CopyRecovery.Route(order.target(), Timeline.UNKNOWN, "", Lsn.ZERO, Lsn.ZERO, Optional.empty()));
                 return recovery.inspect("");
             }
             Repository repository = PgBackRest.of(settings, programs)
                     .orElseThrow(() -> new OperationFailedException("the dynamic configuration has no valid section backup"));
-            BackupCatalog catalog = repository.catalog(Optional.empty())
-                    .orElseThrow(() -> new OperationFailedException("this member finds no backups in the repository; check that it is mounted"));
+            BackupCatalog catalog = catalog(repository);
             Recovered recovered = recovery.inspect(restore(order, repository, catalog, recovery, progress));
             if (!order.beside()) {
                 prepareForPromotion(order, repository, catalog);
@@ -73,9 +74,28 @@ final class RestoredCopy {
             return recovered;
         } catch (IOException | SQLException e) {
             throw new OperationFailedException("cannot make the copy in " + data + ": " + e, e);
-        } catch (Repository.Unusable e) {
+        } catch (Backups.Failure e) {
             throw new OperationFailedException(e.getMessage(), e);
         }
+    }
+
+    /** Recovers the copy to the target, queries its databases if it opens, and shuts it down. */
+    void test(Order order, Repository repository, BiConsumer<Phase, Optional<Integer>> progress)
+            throws OperationFailedException, IOException, SQLException, Backups.Failure {
+        CopyRecovery recovery = new CopyRecovery(server, data, Purpose.TEST, progress);
+        String label = restore(order, repository, catalog(repository), recovery, progress);
+        if (server.isAlive()) {
+            List<String> unusable = recovery.inspect(label).unusable();
+            if (!unusable.isEmpty()) {
+                throw new OperationFailedException("these databases of the copy do not answer: " + String.join(", ", unusable));
+            }
+            server.stop();
+        }
+    }
+
+    private static BackupCatalog catalog(Repository repository) throws OperationFailedException, Backups.Failure {
+        return repository.catalog(Optional.empty())
+                .orElseThrow(() -> new OperationFailedException("this member finds no backups in the repository; check that it is mounted"));
     }
 
     /** The position of a restore point is unknown, so older backups are tried, each up to the end of the next one. Returns the label. */
@@ -97,7 +117,7 @@ final class RestoredCopy {
             repository.restore(backup.label(), directory.place(backup.tablespaces(), order.overOwnData()),
                     percent -> progress.accept(Phase.RESTORING, Optional.of(percent)));
             Optional<Lsn> limit = i == newest ? Optional.empty() : Optional.of(backups.get(i + 1).stopLsn());
-            if (recovery.run(CopyRecovery.Route.of(order.target(), order.timeline(), repository.restoreCommand(data), catalog, backup, limit), !order.beside())) {
+            if (recovery.run(CopyRecovery.Route.of(order.target(), order.timeline(), repository.restoreCommand(data), catalog, backup, limit))) {
                 return backup.label();
             }
         }
@@ -118,7 +138,7 @@ final class RestoredCopy {
     }
 
     /** Does now what would otherwise lengthen the stop. */
-    private void prepareForPromotion(Order order, Repository repository, BackupCatalog catalog) throws IOException, OperationFailedException, Repository.Unusable {
+    private void prepareForPromotion(Order order, Repository repository, BackupCatalog catalog) throws IOException, OperationFailedException, Backups.Failure {
         if (!order.overOwnData() && CopyDirectory.isLinked(data)) {
             throw new OperationFailedException("the restored data has tablespaces, which need their real locations; choose a target after the next backup,"
                     + " or a member without data");
@@ -147,7 +167,14 @@ final class RestoredCopy {
     }
 
     private static void endRecovery(Connection connection) throws SQLException, OperationFailedException {
-        LocalSql.ask(connection, "SELECT pg_promote(false) WHERE pg_is_in_recovery()");
+        try {
+            LocalSql.ask(connection, "SELECT pg_wal_replay_resume()"); // a paused server notices a promotion only once a second
+            LocalSql.ask(connection, "SELECT pg_promote(false)");
+        } catch (SQLException e) {
+            if (!NOT_IN_RECOVERY.equals(e.getSQLState())) {
+                throw e;
+            }
+        }
         while (LocalSql.ask(connection, "SELECT pg_is_in_recovery()").orElseThrow().equals("t")) {
             CopyRecovery.pause(POLL);
         }

@@ -40,8 +40,8 @@ final class StandIn {
     static final String VERB = "stand-in";
 
     private static final Logger LOG = LoggerFactory.getLogger(StandIn.class);
-    /** Of a process on a busy machine; the agent goes on meanwhile. */
-    private static final Duration TO_START = Duration.ofSeconds(6);
+    /** Of a process on a busy machine; the agent goes on meanwhile. With the rest of the stop it is within the unit's TimeoutStopSec. */
+    private static final Duration TO_START = Duration.ofSeconds(20);
     private static final Duration TO_LISTEN = Duration.ofSeconds(2);
     private static final Duration LONGEST = Duration.ofSeconds(10);
     /** After it the loop of the next agent has looked at its replica, or something is wrong. */

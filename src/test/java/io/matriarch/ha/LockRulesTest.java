@@ -97,6 +97,15 @@ class LockRulesTest {
         assertEquals(Rule.WAIT_FOR_FOUNDER, slipped.decision().rule(), "somebody is founding the cluster");
     }
 
+    @Test
+    void aNewClusterDoesNotInheritThePauseOfARemovedOne() {
+        Situation founder = Situation.nothingYet().postgres(Situation.primary()).ended(new Operation.Bootstrap(), true);
+        founder.initialize = Optional.of("");
+        founder.memory = founder.memory.with(m -> m.upkeep.config = Map.of("pause", true, "ttl", 30));
+        assertEquals(List.of(Map.of("ttl", 30)), founder.decision().effects().stream().filter(Effect.RestoreConfig.class::isInstance)
+                .map(effect -> ((Effect.RestoreConfig) effect).document()).toList());
+    }
+
     /** The store may have given it the lock, and others may have taken its data over since. */
     @Test
     void aFounderWhoseFirstLockIsInDoubtEndsInTime() {

@@ -6,6 +6,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,7 +78,10 @@ final class Founding {
      */
     static void restoreConfig(Facts f, ClusterView view, List<Effect> effects) {
         Map<String, Object> seen = f.memory().upkeep().config();
-        Map<String, Object> document = seen.isEmpty() ? f.settings().initialConfig() : seen;
+        Map<String, Object> document = new LinkedHashMap<>(seen.isEmpty() ? f.settings().initialConfig() : seen);
+        if (f.memory().founding() && !seen.isEmpty()) {
+            document.remove("pause"); // that of a removed cluster would keep the new one from cloning its replicas
+        }
         if (!view.config().isPresent() && (f.memory().founder() || !document.isEmpty())) {
             effects.add(new Effect.RestoreConfig(document, view.config().written()));
         }

@@ -1,6 +1,7 @@
 package io.matriarch.tools;
 
 import io.matriarch.cluster.BackupReport.Activity;
+import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.BackupReport.Problem;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.MemberName;
@@ -53,7 +54,8 @@ final class BackupText {
             case OWN_ARCHIVE_COMMAND -> "another archive_command or archive_library is in effect";
             case ARCHIVE_MODE -> "archive_mode is not on";
         };
-        return problem.detail().isBlank() ? fault : fault + " (" + problem.detail() + ")";
+        boolean namesFault = problem.fault() == Fault.ARCHIVE_MODE || problem.fault() == Fault.OWN_ARCHIVE_COMMAND;
+        return problem.detail().isBlank() ? fault : namesFault ? problem.detail() : fault + " (" + problem.detail() + ")";
     }
 
     /** Returns the line below the table of members; empty unless a restore is open. */

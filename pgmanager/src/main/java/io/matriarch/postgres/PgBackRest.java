@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
@@ -114,9 +116,9 @@ final class PgBackRest implements Repository {
 
     private String query(List<String> arguments) throws Failure {
         try {
-            StringBuffer output = new StringBuffer(); // the result keeps only the end of a long listing
-            run("off", arguments, Map.of(), QUERY_TIMEOUT, output::append);
-            return output.toString();
+            Queue<String> output = new ConcurrentLinkedQueue<>(); // the result keeps only the end of a long listing
+            run("off", arguments, Map.of(), QUERY_TIMEOUT, output::add);
+            return String.join("", output);
         } catch (OperationFailedException e) {
             throw e.getCause() instanceof IOException ? new Failure(Fault.NOT_INSTALLED, e.getMessage() + "; install pgBackRest, or set backup.program")
                     : new Failure(Fault.UNREACHABLE, e.getMessage());

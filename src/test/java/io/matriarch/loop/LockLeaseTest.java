@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The lock of a healthy primary goes to another lease when its store does not change the duration of one. */
 class LockLeaseTest {
@@ -47,6 +49,16 @@ class LockLeaseTest {
         loops.clock.pass(3000);
         loops.keeper.poll(loops.clock.now());
         assertEquals(0, loops.dcs.renewals.size());
+    }
+
+    @ParameterizedTest(name = "a startup of {0} s keeps the lock for {1} ms")
+    @CsvSource({"1, 10000", "4, 16000", "13, 30000", "100, 30000"})
+    void aSlowMachineKeepsTheLockLongerForTheNextAgent(int startup, int millis) {
+        loops.dcs.stubborn = LeaseId.NONE;
+        loops.postgres.status = loops.postgres.status.withGuard(GuardState.armed(before.epoch()));
+        loop.leave(Duration.ofSeconds(startup));
+        loop.tick();
+        assertTrue(changes().get(0).endsWith(" " + millis), changes()::toString);
     }
 
     @Test

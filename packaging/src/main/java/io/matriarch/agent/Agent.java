@@ -15,6 +15,7 @@ import io.matriarch.doctor.Finding;
 import io.matriarch.ha.Decider;
 import io.matriarch.ha.Effect;
 import io.matriarch.ha.Operation;
+import io.matriarch.ha.RestartGrace;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.BackupKeeper;
 import io.matriarch.loop.EventJournal;
@@ -293,18 +294,20 @@ final class Agent {
         systemd.stopping();
         QuietEnd.begin();
         routing.retire();
-        Optional<StandIn> standIn = leaves ? StandIn.launch(dataDirectory) : Optional.empty();
+        long launched = System.nanoTime();
+        Optional<StandIn> standIn = leaves ? StandIn.launch(dataDirectory, () -> systemd.stillStopping(STOPPING.multipliedBy(2))) : Optional.empty();
+        Duration startup = Duration.ofNanos(System.nanoTime() - launched);
         try {
             if (!admitted) {
                 ended.complete(new Effect.Exit(0, "stopped during startup"));
             }
             if (leaves) {
-                loop.leave();
+                loop.leave(startup);
             } else {
                 loop.shutdown();
             }
             code = awaitEnd().code();
-            standIn.ifPresent(this::leaveTo);
+            standIn.ifPresent(ready -> leaveTo(ready, RestartGrace.after(startup)));
         } catch (TimeoutException e) {
             LOG.error("the agent could not shut down cleanly within {} s, and leaves PostgreSQL as it is", STOPPING.toSeconds());
             code = 1;
@@ -324,11 +327,11 @@ final class Agent {
     }
 
     /** What answers for the agent says for how long the lock is proven, or that a replica goes on. */
-    private void leaveTo(StandIn standIn) {
+    private void leaveTo(StandIn standIn, Duration grace) {
         Tick now = Ticker.system().now();
         Optional<Tick> until = firstRenewal.keeper().hold().validUntil();
         if (postgres.server().filter(LocalPostgres::isRunning).isPresent() && until.filter(end -> !now.isBefore(end)).isEmpty()) {
-            standIn.takeOver(rest, until.map(end -> end.since(now)).orElse(STOPPING));
+            standIn.takeOver(rest, until.map(end -> end.since(now)).filter(proven -> proven.compareTo(grace) < 0).orElse(grace));
         } else {
             standIn.cancel();
         }

@@ -4,13 +4,13 @@ import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Lsn;
-import io.matriarch.cluster.MemberName;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.RaftConfig;
 import io.matriarch.dcs.LeaseRenewals;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
+import io.matriarch.ha.RestartGrace;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.LeaderLockKeeper;
 import io.matriarch.loop.PrimaryDeadline;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The lock is this member's if the store says so and the guard of the running PostgreSQL watches it under the epoch of
  * that very lock. A thread of its own works from {@link #begin} until the loop takes over or the start fails; renewals end
- * with it, or after ten seconds, and then the guard does its work.
+ * with it, or after {@link RestartGrace#LONGEST}, and then the guard does its work.
  */
 final class FirstRenewal implements LeaseRenewals, AutoCloseable {
 
@@ -66,7 +66,7 @@ final class FirstRenewal implements LeaseRenewals, AutoCloseable {
     private FirstRenewal(BootClock suspendAware) {
         this.suspendAware = suspendAware;
         keeper = new LeaderLockKeeper(this, ticker, suspendAware);
-        keeper.endsNotBefore(suspendAware.now().plus(START)); // until the guard has said on what it relies
+        keeper.endsNotBefore(suspendAware.now().plus(RestartGrace.LONGEST)); // until the guard has said on what it relies
     }
 
     /** Looks for a lock to keep, in the background; returns at once. Nothing is touched before {@link #admit}. */
@@ -88,7 +88,7 @@ final class FirstRenewal implements LeaseRenewals, AutoCloseable {
                 Path data = config.postgresql().dataDir();
                 Optional<SurvivingPrimary> found = SurvivingPrimary.find(data);
                 if (found.isPresent()) {
-                    keeper.endsNotBefore(found.get().deadline().plus(LeaderLockKeeper.margin(START)));
+                    keeper.endsNotBefore(found.get().deadline().plus(LeaderLockKeeper.margin(RestartGrace.LONGEST)));
                     survives(found.get());
                     keep(config, raft, found.get());
                 } else if (!SurvivingPrimary.isGuarded(data)) {
@@ -182,7 +182,7 @@ final class FirstRenewal implements LeaseRenewals, AutoCloseable {
     }
 
     private void renew(LeaderLock lock, Duration lease) throws InterruptedException {
-        Tick until = ticker.now().plus(START);
+        Tick until = ticker.now().plus(RestartGrace.LONGEST);
         AtomicBoolean first = new AtomicBoolean(true);
         keeper.onProof((held, end) -> {
             deadline.until(held, end);

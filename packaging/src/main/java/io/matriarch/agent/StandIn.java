@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.RestApiConfig;
+import io.matriarch.ha.RestartGrace;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.Ticker;
 import io.matriarch.rest.RecordedReplies;
@@ -40,10 +41,11 @@ final class StandIn {
     static final String VERB = "stand-in";
 
     private static final Logger LOG = LoggerFactory.getLogger(StandIn.class);
-    /** Of a process on a busy machine; the agent goes on meanwhile. With the rest of the stop it is within the unit's TimeoutStopSec. */
-    private static final Duration TO_START = Duration.ofSeconds(20);
+    /** The process is given up when it has used no CPU for this time. */
+    private static final Duration STALLED = Duration.ofSeconds(20);
+    /** The limit for a process that keeps using the CPU. The agent keeps working in the meantime. */
+    private static final Duration TO_START = Duration.ofMinutes(2);
     private static final Duration TO_LISTEN = Duration.ofSeconds(2);
-    private static final Duration LONGEST = Duration.ofSeconds(10);
     /** After it the loop of the next agent has looked at its replica, or something is wrong. */
     private static final Duration TO_LOOK = Duration.ofSeconds(30);
     private static final long LOOK_MILLIS = 200;
@@ -62,7 +64,7 @@ final class StandIn {
     }
 
     /** Starts the process and returns once it can begin at once. Without it the restart goes on, and checks fail meanwhile. */
-    static Optional<StandIn> launch(Path dataDirectory) {
+    static Optional<StandIn> launch(Path dataDirectory, Runnable stillWaiting) {
         try {
             List<String> command = new ArrayList<>(List.of(Files.readString(Path.of("/proc/self/cmdline")).split("\0", -1)));
             command.remove(command.size() - 1);
@@ -74,7 +76,7 @@ final class StandIn {
             ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
             builder.environment().keySet().removeAll(Set.of("NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID"));
             StandIn started = new StandIn(builder.start(), note(dataDirectory));
-            return started.isReadyWithin(TO_START) ? Optional.of(started) : Optional.empty();
+            return started.isReadyWithin(TO_START, stillWaiting) ? Optional.of(started) : Optional.empty();
         } catch (IOException e) {
             LOG.warn("health checks fail until the next agent answers: {}", e.getMessage());
             return Optional.empty();
@@ -82,15 +84,15 @@ final class StandIn {
     }
 
     /** Waits for its word; a process that does not give it is ended. */
-    private boolean isReadyWithin(Duration patience) {
+    private boolean isReadyWithin(Duration patience, Runnable stillWaiting) {
         String trouble;
         try {
-            if (CompletableFuture.supplyAsync(this::read).get(patience.toMillis(), TimeUnit.MILLISECONDS).length > 0) {
+            if (awaitWord(patience, stillWaiting).length > 0) {
                 return true;
             }
             trouble = "the process that would answer them has exited";
         } catch (ExecutionException | TimeoutException e) {
-            trouble = "the process that would answer them is not ready after " + patience.toSeconds() + " s";
+            trouble = "the process that would answer them did not become ready in time";
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             trouble = "interrupted";
@@ -100,14 +102,34 @@ final class StandIn {
         return false;
     }
 
-    /** Has it answer from now on, beside the API given, which may then be closed. */
-    void takeOver(RestServer rest, Duration proven) {
-        Duration span = proven.compareTo(LONGEST) < 0 ? proven : LONGEST;
+    private byte[] awaitWord(Duration patience, Runnable stillWaiting) throws ExecutionException, InterruptedException, TimeoutException {
+        CompletableFuture<byte[]> word = CompletableFuture.supplyAsync(this::read);
+        long began = System.nanoTime();
+        long progressed = began;
+        Optional<Duration> cpu = Optional.empty();
+        while (true) {
+            try {
+                return word.get(1, TimeUnit.SECONDS);
+            } catch (TimeoutException e) {
+                long now = System.nanoTime();
+                Optional<Duration> used = process.info().totalCpuDuration();
+                progressed = used.equals(cpu) ? progressed : now;
+                cpu = used;
+                if (now - began >= patience.toNanos() || now - progressed >= STALLED.toNanos()) {
+                    throw e;
+                }
+                stillWaiting.run();
+            }
+        }
+    }
+
+    /** Has it answer for the given time, beside the API given, which may then be closed. */
+    void takeOver(RestServer rest, Duration span) {
         try (OutputStream orders = process.getOutputStream()) {
             String text = millis(new BootClock().now().plus(span)) + "\n" + rest.share().toText();
             orders.write((note + "\n" + text).getBytes(StandardCharsets.UTF_8));
             orders.close();
-            if (!isReadyWithin(TO_LISTEN)) {
+            if (!isReadyWithin(TO_LISTEN, () -> { })) {
                 return;
             }
             write(note, process.pid() + "\n" + text);
@@ -200,7 +222,7 @@ final class StandIn {
                 String[] lines = Files.readString(note).split("\n", 3);
                 Duration left = Duration.ofMillis(Long.parseLong(lines[1])).minusNanos(new BootClock().now().nanos());
                 Optional<ProcessHandle> process = ProcessHandle.of(Long.parseLong(lines[0])).filter(p -> isStandIn(p.pid()));
-                if (process.isEmpty() || left.isNegative() || left.compareTo(LONGEST) > 0) {
+                if (process.isEmpty() || left.isNegative() || left.compareTo(RestartGrace.LONGEST) > 0) {
                     return Optional.empty();
                 }
                 return Optional.of(new Former(process.get(), RecordedReplies.parse(lines[2]), ticker.now().plus(left), note));

@@ -2,6 +2,7 @@ package io.matriarch.ha;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,8 +12,6 @@ import java.util.Optional;
  */
 final class LeaveRunning {
 
-    /** How long the lock lasts without an agent, unless {@code ttl} is shorter. */
-    static final Duration LONGEST = Duration.ofSeconds(10);
     /** After it PostgreSQL is stopped as at any other end. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -35,7 +34,7 @@ final class LeaveRunning {
                     .orElse("waiting for the leader lock and the guard") + " before the agent stops", Facts.SOON));
         }
         List<Effect> effects = new ArrayList<>();
-        Duration span = LONGEST.compareTo(f.settings().ttl()) < 0 ? LONGEST : f.settings().ttl();
+        Duration span = Collections.min(List.of(RestartGrace.after(f.seen().intent().startup()), f.settings().ttl()));
         if (held && f.settings().leaderLease().compareTo(span) < 0) {
             effects.add(new Effect.ExtendLeaderLock(span));
         }

@@ -20,10 +20,11 @@ import java.util.Optional;
  * @param promise      what this member has promised to one that leads without the store
  * @param scheduledRestart a restart of PostgreSQL at a later time
  * @param leaves       PostgreSQL goes on when the process ends
+ * @param startup      the time that this machine has just needed to start a Java process; zero if unknown
  */
 public record OperatorIntent(boolean shutdown, Optional<Restart> restart, Optional<Reinitialize> reinitialize,
                              boolean reload, Optional<CutRequest> cut, Optional<Promise> promise,
-                             Optional<ScheduledRestart> scheduledRestart, boolean leaves) {
+                             Optional<ScheduledRestart> scheduledRestart, boolean leaves, Duration startup) {
 
     public static final OperatorIntent NONE = new OperatorIntent(false, Optional.empty(), Optional.empty(), false);
 
@@ -46,19 +47,29 @@ public record OperatorIntent(boolean shutdown, Optional<Restart> restart, Option
         this(shutdown, restart, reinitialize, reload, cut, promise, scheduledRestart, false);
     }
 
+    public OperatorIntent(boolean shutdown, Optional<Restart> restart, Optional<Reinitialize> reinitialize, boolean reload,
+                          Optional<CutRequest> cut, Optional<Promise> promise, Optional<ScheduledRestart> scheduledRestart, boolean leaves) {
+        this(shutdown, restart, reinitialize, reload, cut, promise, scheduledRestart, leaves, Duration.ZERO);
+    }
+
     /** The same with another promise. */
     public OperatorIntent withPromise(Optional<Promise> given) {
-        return new OperatorIntent(shutdown, restart, reinitialize, reload, cut, given, scheduledRestart, leaves);
+        return new OperatorIntent(shutdown, restart, reinitialize, reload, cut, given, scheduledRestart, leaves, startup);
     }
 
     /** The same with another appointment for a restart. */
     public OperatorIntent withScheduledRestart(Optional<ScheduledRestart> appointment) {
-        return new OperatorIntent(shutdown, restart, reinitialize, reload, cut, promise, appointment, leaves);
+        return new OperatorIntent(shutdown, restart, reinitialize, reload, cut, promise, appointment, leaves, startup);
     }
 
     /** The process is to end, and PostgreSQL to go on. */
     public OperatorIntent leaving() {
-        return new OperatorIntent(true, restart, reinitialize, reload, cut, promise, scheduledRestart, true);
+        return leaving(startup);
+    }
+
+    /** As {@link #leaving()}, on a machine that has just needed this time to start a Java process. */
+    public OperatorIntent leaving(Duration measured) {
+        return new OperatorIntent(true, restart, reinitialize, reload, cut, promise, scheduledRestart, true, measured);
     }
 
     /**

@@ -34,7 +34,7 @@
  * <li>Long operations (begun by an effect, observed on later ticks): {@link Operation}, {@link RunningTask}, {@link Founding}
  * <li>Operators (and the end of the agent): {@link OperatorIntent}, {@link OperatorRequests}, {@link DrainProgress}, {@link Drained}, {@link Switchover},
  * {@link Paused}, {@link Appointment}, {@link RestartSchedule}, {@link ScheduledRestart}, {@link RestartConditions},
- * {@link Shutdown}, {@link LeaveRunning}, {@link Forecast}, {@link CandidateReplay}, {@link ReplayWait}
+ * {@link Shutdown}, {@link LeaveRunning}, {@link RestartGrace}, {@link Forecast}, {@link CandidateReplay}, {@link ReplayWait}
  * <li>Backups, and restore of the whole cluster: {@link BackupPlanner},
  * {@link RestoreRules}, {@link RestoreDuties}, {@link RestoreFloor}, {@link RestoreFiles}
  * <li>The user's callbacks: {@link Callbacks}, {@link CallbackAction}

@@ -14,9 +14,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.Map;
 
 /**
  * One member's loop: observe, decide, perform, publish.
@@ -110,7 +110,12 @@ public final class HaLoop {
 
     /** As {@link #shutdown}, but PostgreSQL goes on running for the next agent where that is safe. */
     public void leave() {
-        desk.leave();
+        leave(Duration.ZERO);
+    }
+
+    /** As {@link #leave()}, on a machine that has just needed this time to start a Java process. The leader lock is kept accordingly. */
+    public void leave(Duration startup) {
+        desk.leave(startup);
     }
 
     /** Set once the process is to end; ticks do nothing from then on. */

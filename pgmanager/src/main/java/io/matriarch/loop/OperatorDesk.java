@@ -32,7 +32,7 @@ final class OperatorDesk implements AgentControl {
     private final Runnable wake;
     private final Promises promises;
     private boolean shutdown;
-    private boolean leaves;
+    private Optional<Duration> leaves = Optional.empty();
     private boolean reload;
     private boolean unread;
     private long lastId;
@@ -60,7 +60,7 @@ final class OperatorDesk implements AgentControl {
         OperatorIntent wishes = new OperatorIntent(shutdown, Optional.ofNullable(restart).filter(p -> !p.begun).map(p -> p.wish),
                 Optional.ofNullable(reinitialize).map(p -> p.wish), reload, Optional.ofNullable(cut).filter(c -> !c.reply.isDone()).map(c -> c.request));
         OperatorIntent all = wishes.withScheduledRestart(Optional.ofNullable(appointment));
-        return leaves ? all.leaving() : all;
+        return leaves.map(all::leaving).orElse(all);
     }
 
     @Override
@@ -104,9 +104,9 @@ final class OperatorDesk implements AgentControl {
         wake.run();
     }
 
-    void leave() {
+    void leave(Duration startup) {
         synchronized (this) {
-            leaves = true;
+            leaves = Optional.of(startup);
         }
         wake.run();
     }

@@ -259,7 +259,7 @@ final class ConfigurationFiles {
     private static void sayTargets(Path file, String text) {
         String targets = TARGET.matcher(text).results().map(found -> found.group(1)).distinct().collect(Collectors.joining(", "));
         if (!targets.isEmpty()) {
-            LOG.warn("ignoring {} in {}: a member must not end recovery automatically", targets, file);
+            LOG.warn("overriding {} in {}: recovery targets apply only during a bootstrap", targets, file);
         }
     }
 

@@ -73,7 +73,7 @@ final class CopyRecovery {
 
         /** Returns the first file that a promotion asks the archive for. */
         String nextHistory() {
-            return String.format("%08X.history", timeline.value() + 1);
+            return WalSegments.historyName(timeline.value() + 1);
         }
     }
 

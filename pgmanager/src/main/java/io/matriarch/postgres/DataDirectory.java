@@ -207,7 +207,7 @@ final class DataDirectory {
             return Optional.empty();
         }
         try {
-            Path file = path.resolve("pg_wal").resolve(String.format("%08X.history", timeline.value()));
+            Path file = path.resolve("pg_wal").resolve(WalSegments.historyName(timeline.value()));
             String text = DurableFiles.read(file);
             return text == null ? Optional.empty()
                     : Optional.of(parseHistory(text).withNewestAt(Files.getLastModifiedTime(file).toInstant()));

@@ -78,7 +78,7 @@ final class PgBackRest implements Repository {
     @Override
     public String history(Timeline timeline) throws Failure {
         JsonNode info = info().orElseThrow(() -> new Failure(Fault.OTHER_REPOSITORY, config.settings().location() + " has no stanza " + config.stanza()));
-        return file(PgBackRestListing.archiveId(info) + String.format("/%08X.history", timeline.value()));
+        return file(PgBackRestListing.archiveId(info) + "/" + WalSegments.historyName(timeline.value()));
     }
 
     /** {@code info} exits with 0 whatever it finds. */

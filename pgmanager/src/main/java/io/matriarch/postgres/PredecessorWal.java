@@ -117,7 +117,7 @@ final class PredecessorWal {
             }
             for (int i = 1; i < history.size(); i++) {
                 if (history.get(i - 1).switchpoint().value() / segments.bytes() >= from) {
-                    files.add(String.format("%08X.history", history.get(i).timeline()));
+                    files.add(WalSegments.historyName(history.get(i).timeline()));
                 }
             }
             // the segment of the promotion is continued on the new timeline, and PostgreSQL archives it

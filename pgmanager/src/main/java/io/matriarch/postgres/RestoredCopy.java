@@ -90,6 +90,8 @@ final class RestoredCopy {
                 throw new OperationFailedException("these databases of the copy do not answer: " + String.join(", ", unusable));
             }
             server.stop();
+        } else {
+            server.awaitShutdown(); // only the exit status tells a shutdown at the target from a crash
         }
     }
 
@@ -222,6 +224,6 @@ final class RestoredCopy {
     }
 
     private static Path historyFile(Path dataDirectory, int timeline) {
-        return dataDirectory.resolve("pg_wal").resolve(String.format("%08X.history", timeline));
+        return dataDirectory.resolve("pg_wal").resolve(WalSegments.historyName(timeline));
     }
 }

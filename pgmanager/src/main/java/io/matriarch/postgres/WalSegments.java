@@ -52,7 +52,7 @@ final class WalSegments {
         }
         for (int timeline : timelines.descendingSet()) {
             Timeline candidate = new Timeline(timeline);
-            boolean told = Files.exists(wal.resolve(String.format("%08X.history", timeline)));
+            boolean told = Files.exists(wal.resolve(historyName(timeline)));
             if (told && first(candidate, Lsn.ZERO).isPresent()) {
                 return candidate;
             }
@@ -109,5 +109,10 @@ final class WalSegments {
 
     private long perFile() {
         return (1L << 32) / bytes;
+    }
+
+    /** Returns the name of a timeline's history file. */
+    static String historyName(long timeline) {
+        return String.format("%08X.history", timeline);
     }
 }

@@ -68,13 +68,11 @@ public final class RestServer implements AutoCloseable {
     private volatile Door door;
     private volatile Former former;
 
-    private RestServer(RestApiConfig config, RestPorts ports, ServerSocketChannel listening) throws IOException {
+    private RestServer(RestApiConfig config, RestPorts ports) {
         this.ports = ports;
         // a request that cannot be read, or is broken off, makes Jetty give a buffer back twice: from a pool two others would get it
         this.jetty = new Server(connectionThreads(), null, ByteBufferPool.NON_POOLING);
         take(config);
-        this.door = door(config, listening);
-        jetty.addConnector(door.connector);
         ServletContextHandler others = context(new JavalinServlet(javalin().unsafe));
         AtOnceReplies handler = new AtOnceReplies(others, this::atOnce, () -> writer);
         PlainErrorPages errors = new PlainErrorPages(handler);
@@ -129,7 +127,7 @@ public final class RestServer implements AutoCloseable {
         }
         shut(door);
         try {
-            open(fresh);
+            open(fresh, false);
             LOG.info("the REST API listens on {} now", fresh.listen());
         } catch (Exception e) {
             LOG.error("the new settings of restapi cannot be used, the former ones stay in effect: {}", e.getMessage());
@@ -139,14 +137,14 @@ public final class RestServer implements AutoCloseable {
 
     private void reopen(RestApiConfig former) {
         try {
-            open(former);
+            open(former, false);
         } catch (Exception e) {
             LOG.error("the REST API cannot listen any more until its settings change again: {}", e.getMessage());
         }
     }
 
-    private void open(RestApiConfig of) throws Exception {
-        ServerSocketChannel listening = bind(of, false);
+    private void open(RestApiConfig of, boolean shared) throws Exception {
+        ServerSocketChannel listening = bind(of, shared);
         Door opened;
         try {
             opened = door(of, listening);
@@ -176,7 +174,17 @@ public final class RestServer implements AutoCloseable {
      * @throws IOException when the address cannot be listened on; the message names the setting, the address and why
      */
     public static RestServer start(RestApiConfig config, RestPorts ports) throws IOException {
-        return start(config, ports, bind(config, false), null);
+        ServerSocketChannel listening = bind(config, false);
+        try {
+            RestServer server = new RestServer(config, ports);
+            server.door = server.door(config, listening);
+            server.jetty.addConnector(server.door.connector);
+            server.jetty.start();
+            return server;
+        } catch (Exception e) {
+            listening.close();
+            throw new IOException("restapi: cannot serve on " + config.listen() + ": " + e.getMessage(), e);
+        }
     }
 
     /**
@@ -186,17 +194,14 @@ public final class RestServer implements AutoCloseable {
      * @param proven  and only as long as it is still true
      */
     public static RestServer succeed(RestApiConfig config, RestPorts ports, RecordedReplies replies, Predicate<Tick> proven) throws IOException {
-        return start(config, ports, bind(config, true), new Former(replies, proven));
-    }
-
-    private static RestServer start(RestApiConfig config, RestPorts ports, ServerSocketChannel listening, Former former) throws IOException {
-        try {
-            RestServer server = new RestServer(config, ports, listening);
-            server.former = former;
+        try (SecureConnections trial = SecureConnections.of(config.tls())) {
+            trial.warmUp();
+            RestServer server = new RestServer(config, ports);
+            server.former = new Former(replies, proven);
             server.jetty.start();
+            server.open(config, true); // last, because the kernel sends half of the connections here from then on
             return server;
         } catch (Exception e) {
-            listening.close();
             throw new IOException("restapi: cannot serve on " + config.listen() + ": " + e.getMessage(), e);
         }
     }

@@ -69,6 +69,11 @@ final class SecureConnections implements AutoCloseable {
         return new ConnectionFactory[] {new SslConnectionFactory(tls, plain.getProtocol()), plain};
     }
 
+    /** For a listener that takes over from another one: a load balancer gives the handshake of a health check as little as one second. */
+    void warmUp() {
+        identity.ifPresent(TlsIdentity::warmUp);
+    }
+
     /** Tells the log of connections that come to nothing. */
     SslHandshakeListener listener() {
         Refusals refusals = new Refusals("restapi");

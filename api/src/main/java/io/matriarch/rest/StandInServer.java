@@ -33,6 +33,7 @@ public final class StandInServer implements AutoCloseable {
         this.config = config;
         jetty = new Server(RestServer.connectionThreads(), null, ByteBufferPool.NON_POOLING);
         connections = SecureConnections.of(config.tls());
+        connections.warmUp();
         ReplyWriter writer = new ReplyWriter(config, InstantSource.system(), version);
         jetty.setHandler(new AtOnceReplies(new Nobody(), request -> Optional.of(answer(request)), () -> writer));
         jetty.setStopTimeout(0);

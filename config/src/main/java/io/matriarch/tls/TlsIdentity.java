@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TlsIdentity implements AutoCloseable {
 
+    private static final int WARM_UPS = 5;
     private static final Logger LOG = LoggerFactory.getLogger(TlsIdentity.class);
     private static final Duration NOTICE = Duration.ofDays(30);
     private static final Duration BETWEEN_WARNINGS = Duration.ofDays(1);
@@ -99,6 +100,13 @@ public final class TlsIdentity implements AutoCloseable {
         watch = thread;
         thread.start();
         return this;
+    }
+
+    /** Does several handshakes in memory, and returns when the JIT compiler has had reason to compile them. */
+    public void warmUp() {
+        for (int i = 0; i < WARM_UPS; i++) {
+            Rehearsal.of(this);
+        }
     }
 
     /** Does the first handshake of the process in the background, so that none that matters is the first. */

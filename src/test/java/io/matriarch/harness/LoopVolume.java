@@ -40,7 +40,11 @@ public final class LoopVolume implements AutoCloseable {
 
     /** Skips the calling test if this machine cannot mount a loop device. */
     public static void assumeAvailable() {
-        assumeTrue(ServerAccount.isRoot() && Files.exists(Path.of("/dev/loop-control")), "needs root and loop devices");
+        assumeTrue(isAvailable(), "needs root and loop devices");
+    }
+
+    public static boolean isAvailable() {
+        return ServerAccount.isRoot() && Files.exists(Path.of("/dev/loop-control"));
     }
 
     /** Mounts a new file system on a directory, for the user of PostgreSQL. The image is a sparse file in memory. */
@@ -54,6 +58,15 @@ public final class LoopVolume implements AutoCloseable {
         Shell.must(List.of("mount", "-o", "loop,noinit_itable", image.toString(), Files.createDirectories(directory).toString()));
         ServerAccount.choose().give(directory);
         return new LoopVolume(image, directory);
+    }
+
+    /** As {@link #mount}, and the new file system has the files that the directory had. */
+    public static LoopVolume under(Path directory, int megabytes) throws IOException {
+        assumeAvailable();
+        Path former = Files.move(directory, directory.resolveSibling(directory.getFileName() + ".former"));
+        LoopVolume volume = mount(directory, megabytes);
+        Shell.must(List.of("sh", "-c", "rmdir \"$2/lost+found\" && cp -a \"$1/.\" \"$2\" && rm -r \"$1\"", "sh", former.toString(), directory.toString()));
+        return volume;
     }
 
     /** Blocks every write until {@link #thaw}. */

@@ -15,10 +15,8 @@ import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.RestDoor;
-import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.drill.Shell;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -58,9 +56,7 @@ class StallsIT {
     }
 
     private void mount(LocalAgent agent) throws IOException {
-        String config = Files.readString(agent.site().configFile());
-        volumes.put(agent, LoopVolume.mount(agent.site().dir(), 1024));
-        ServerAccount.choose().give(Files.writeString(agent.site().configFile(), config));
+        volumes.put(agent, LoopVolume.under(agent.site().dir(), 1024));
     }
 
     @AfterEach

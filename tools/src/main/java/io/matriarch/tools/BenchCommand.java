@@ -75,6 +75,10 @@ final class BenchCommand implements Callable<Integer> {
         "failover: how often each fault is injected; 5 by default."})
     private int rounds;
 
+    @Option(names = "--wal", paramLabel = "MB", defaultValue = "0", description = {"failover: measure a working database, with this much WAL since the last",
+        "checkpoint at each crash, and with clients that delay switchovers. Default: an idle one."})
+    private int wal;
+
     @Option(names = "--switchovers", paramLabel = "N", defaultValue = "20", description = "clients: switchovers for each row of the table; 20 by default.")
     private int switchovers;
 
@@ -128,8 +132,8 @@ final class BenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (rounds < 1 || seconds.orElse(1) < 1 || kills.orElse(0) < 0 || puts < 0) {
-            throw new UsageError("--rounds and --seconds must be at least 1, and --kills and --puts at least 0.");
+        if (rounds < 1 || seconds.orElse(1) < 1 || kills.orElse(0) < 0 || puts < 0 || wal < 0) {
+            throw new UsageError("--rounds and --seconds must be at least 1, and --kills, --puts and --wal at least 0.");
         }
         Narrator narrator = new Narrator(root.context().terminal());
         return switch (what) {
@@ -174,7 +178,7 @@ final class BenchCommand implements Callable<Integer> {
     private int failover(Narrator narrator) {
         return besideRival(narrator, (ground, clusters) -> {
             FailoverBench bench = new FailoverBench(clusters, narrator::step);
-            report(narrator, () -> bench.run(rounds), bench::table);
+            report(narrator, () -> bench.run(rounds, wal), bench::table);
         });
     }
 

@@ -1,28 +1,35 @@
 package io.matriarch.tools.bench;
 
 import io.matriarch.tools.drill.Closing;
+import io.matriarch.tools.drill.FigureTable;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The same faults on the clusters of several products, each under the same writer. All run at once; one at a time has a fault. One thread. */
 public final class FailoverBench {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration PATIENCE = Duration.ofMinutes(15);
     /** The {@code loop_wait} of the clusters. */
     private static final Duration LOOP_WAIT = Duration.ofSeconds(10);
+    private static final Duration BEFORE_SWITCHOVER = Duration.ofSeconds(2);
 
     private final Map<String, LocalCluster> clusters;
     private final Consumer<String> narration;
     private final List<ObservedCluster> observed = new ArrayList<>();
     private final List<FaultCost> costs = new ArrayList<>();
+    /** By product, the seconds from the start of a killed node until it has caught up. */
+    private final Map<String, List<Double>> rejoins = new LinkedHashMap<>();
+    private int megabytes;
 
     /**
      * Starts nothing.
@@ -41,15 +48,33 @@ public final class FailoverBench {
      * @throws io.matriarch.tools.drill.DrillException when a cluster does not recover; the {@link #table} has what was measured
      */
     public void run(int rounds) {
+        run(rounds, 0);
+    }
+
+    /** As {@link #run(int)}. With more than 0 megabytes of WAL the database is a {@link WorkingDatabase}, which has further faults. */
+    public void run(int rounds, int walMegabytes) {
+        megabytes = walMegabytes;
         try {
+            clusters.values().stream().filter(cluster -> megabytes > 0).forEach(cluster -> new WorkingDatabase(cluster, megabytes).configure());
             clusters.forEach((product, cluster) -> observed.add(new ObservedCluster(product, cluster)));
             observed.forEach(FailoverBench::settle);
             for (int round = 0; round < rounds; round++) {
                 // The offset spreads crashes over an agent's loop: right after a recovery each would meet the same moment of it.
                 Duration offset = LOOP_WAIT.multipliedBy(round).dividedBy(rounds);
-                play("switchover", Duration.ZERO, each -> each.switchOver(candidate(each.cluster())));
-                play("postmaster killed", offset, ObservedCluster::losePostmaster);
-                play("node killed", offset, ObservedCluster::loseNode);
+                play("switchover", Duration.ZERO, this::checkpoint, each -> each.switchOver(candidate(each.cluster())));
+                if (megabytes > 0) {
+                    obstruct("switchover, third member silent", (database, primary, candidate) -> WorkingDatabase.silence(database.cluster().agents().stream()
+                            .filter(agent -> !agent.equals(primary) && !agent.equals(candidate)).findFirst().orElseThrow()));
+                    obstruct("switchover, late logical consumer", (database, primary, candidate) -> database.lateConsumer(primary));
+                    obstruct("switchover, replay blocked", (database, primary, candidate) -> database.report(primary, candidate, PATIENCE));
+                    play("backend killed", offset, this::prepareCrash, ObservedCluster::loseBackend);
+                }
+                play("postmaster killed", offset, this::prepareCrash, ObservedCluster::losePostmaster);
+                play("node killed", offset, this::writeWal, each -> {
+                    long started = each.loseNode();
+                    each.cluster().awaitStreaming(each.cluster().agents().size() - 1, PATIENCE);
+                    rejoins.computeIfAbsent(each.product(), product -> new ArrayList<>()).add((System.nanoTime() - started) / 1e9);
+                });
             }
         } finally {
             Closing.all(observed);
@@ -58,12 +83,50 @@ public final class FailoverBench {
 
     /** What was measured so far; empty when that is nothing. */
     public String table() {
-        return costs.isEmpty() ? "" : FaultCost.table(costs);
+        return costs.isEmpty() ? "" : FaultCost.table(costs) + rejoins.entrySet().stream().map(entry -> "\n" + entry.getKey()
+                + ": a killed node has caught up " + FaultCost.text(FigureTable.median(entry.getValue())) + " after its start (median)").collect(Collectors.joining());
     }
 
-    private void play(String fault, Duration offset, Consumer<ObservedCluster> cause) {
-        Wait.pause(offset);
+    private interface Obstacle {
+        Background begin(WorkingDatabase database, LocalAgent primary, LocalAgent candidate);
+    }
+
+    private void obstruct(String fault, Obstacle obstacle) {
+        play(fault, Duration.ZERO, this::checkpoint, each -> {
+            LocalAgent primary = each.cluster().awaitPrimary(PATIENCE);
+            LocalAgent candidate = each.cluster().agent(candidate(each.cluster()));
+            Background begun = obstacle.begin(new WorkingDatabase(each.cluster(), megabytes), primary, candidate);
+            try (begun) {
+                Wait.pause(BEFORE_SWITCHOVER);
+                each.switchOverDespiteObstacle(primary, candidate);
+            }
+        });
+    }
+
+    private void checkpoint(ObservedCluster each) {
+        if (megabytes > 0) {
+            new WorkingDatabase(each.cluster(), megabytes).checkpoint(PATIENCE);
+        }
+    }
+
+    private void prepareCrash(ObservedCluster each) {
+        if (megabytes > 0) {
+            each.forgetFailures();
+        }
+        writeWal(each);
+    }
+
+    private void writeWal(ObservedCluster each) {
+        if (megabytes > 0) {
+            new WorkingDatabase(each.cluster(), megabytes).writeWal(PATIENCE);
+        }
+    }
+
+    private void play(String fault, Duration offset, Consumer<ObservedCluster> preparation, Consumer<ObservedCluster> cause) {
         for (ObservedCluster each : observed) {
+            preparation.accept(each);
+            settle(each);
+            Wait.pause(offset);
             long writes = each.writer().failedWrites();
             long retries = each.writer().failedRetries();
             each.begin();

@@ -88,14 +88,47 @@ final class ObservedCluster implements AutoCloseable {
                 lostNow, transactions);
     }
 
-    /** Kills everything on the primary's node; starts it again when another one takes writes. */
-    void loseNode() {
+    /** Kills everything on the primary's node; starts it again when another one takes writes, and returns that moment. */
+    long loseNode() {
         cluster.awaitSynchronous(cluster.agents().size() - 1, PATIENCE);
         LocalAgent primary = cluster.awaitPrimary(PATIENCE);
         long killed = System.nanoTime();
         primary.killNode();
         awaitWrite(() -> writer.hasWrittenInSessionSince(killed));
+        long started = System.nanoTime();
         primary.start();
+        return started;
+    }
+
+    /** Restarts the primary's agent if it is Matriarch's, which does not hand over for a crash within ten minutes of an earlier failure. */
+    void forgetFailures() {
+        LocalAgent primary = cluster.awaitPrimary(PATIENCE);
+        if (primary.rest().object("/patroni").filter(status -> status.containsKey("matriarch")).isPresent()) {
+            primary.leave();
+            if (!primary.awaitExit(PATIENCE.toMillis())) {
+                throw cluster.failure(product + ": the agent of " + primary.name() + " has not stopped");
+            }
+            primary.start();
+        }
+    }
+
+    /** Kills a backend of the primary, as the OOM killer does, and waits until writes go on. */
+    void loseBackend() {
+        LocalAgent primary = cluster.awaitPrimary(PATIENCE);
+        ProcessHandle backend = primary.sql().ask("select pg_backend_pid()").flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.get(0))))
+                .orElseThrow(() -> new BenchException(product + ": " + primary.name() + " does not answer"));
+        long killed = System.nanoTime();
+        backend.destroyForcibly();
+        awaitWrite(() -> writer.hasWrittenInSessionSince(killed));
+    }
+
+    /** Asks for a switchover that something delays, and waits until another member takes writes. A product may answer before it knows the result. */
+    void switchOverDespiteObstacle(LocalAgent primary, LocalAgent candidate) {
+        primary.rest().post("/switchover", Map.of("leader", primary.name(), "candidate", candidate.name()));
+        if (!Wait.until(() -> cluster.primary().filter(now -> !now.equals(primary)).isPresent(), POLL, PATIENCE)) {
+            throw cluster.failure(product + ": " + primary.name() + " has not handed over");
+        }
+        awaitWrite();
     }
 
     /** Kills the postmaster of the primary, and waits until writes go on. */

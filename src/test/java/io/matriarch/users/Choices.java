@@ -20,6 +20,7 @@ final class Choices {
         all.addAll(TlsChoices.all());
         all.addAll(ParameterChoices.all(reference));
         all.addAll(WorkloadChoices.all());
+        all.add(HangingDisks.CHOICE);
         return all;
     }
 }

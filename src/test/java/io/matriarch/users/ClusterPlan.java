@@ -40,6 +40,10 @@ final class ClusterPlan {
     final List<Runnable> preparations = new ArrayList<>();
     /** What is done once, when the cluster is up. */
     final List<Deed> firstDeeds = new ArrayList<>();
+    /** The events that follow all others. */
+    final List<Deed> lastDeeds = new ArrayList<>();
+    /** The steps that undo the preparations, once all processes have exited. */
+    final List<Runnable> cleanups = new ArrayList<>();
 
     ClusterPlan(long seed, Path dir, Path binDir) {
         this.seed = seed;

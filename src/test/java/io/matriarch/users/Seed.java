@@ -148,6 +148,7 @@ final class Seed {
         }
         all.addAll(further);
         all.stream().filter(deed -> with.contains(deed.name()) && !week.contains(deed)).forEach(week::add);
+        week.addAll(plan.lastDeeds);
         week.removeIf(deed -> without.contains(deed.name()));
         return week;
     }
@@ -197,6 +198,7 @@ final class Seed {
             }
             Files.writeString(kept.resolve("diary.txt"), "drawn: " + plan.drawn + "\n" + String.join("\n", diary) + "\n");
         }
+        plan.cleanups.forEach(Runnable::run);
         Processes.run(List.of("rm", "-rf", dir.toString()));
     }
 

@@ -23,6 +23,10 @@ final class Freeze {
         return pids;
     }
 
+    static void processes(List<Long> pids) {
+        signal("-STOP", pids);
+    }
+
     /** Every process of the server of an agent, also without a postmaster. */
     static List<Long> servers(LocalAgent agent) {
         return ProcessHandle.allProcesses().map(ProcessHandle::pid).filter(pid -> isServer(pid, agent.site().dataDir())).toList();

@@ -95,6 +95,26 @@ class PrimaryStartStoriesTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(SyncSettings.Mode.class)
+    void aShutdownCheckpointThatOutlastsTheLeaseIsCompletedWhenAllAgentsStop(SyncSettings.Mode mode) {
+        try (Story story = story(mode)) {
+            Host old = story.primary();
+            Branch branch = server(old).branch();
+            story.world().operatorDeeds().happened();
+            server(old).stopFast(Options.SECOND * 25);
+            story.world().databases().forEach(host -> host.agent().orElseThrow().shutdown());
+            story.until("the exit of the primary", 30, () -> server(old).process() == PgServer.Process.DOWN);
+            assertTrue(server(old).isCleanlyStopped(), story::journal);
+            story.world().hosts().forEach(story.world()::crash);
+            story.pass(25);
+            story.world().hosts().forEach(story.world()::boot);
+            story.whole(30);
+            assertEquals(old, story.primary());
+            assertSame(branch, server(old).branch(), "the same timeline");
+        }
+    }
+
     private static void assertReplaced(Story story, Host old, long snapshot) {
         Branch branch = server(old).branch();
         long replicated = story.replicas().stream().mapToLong(host -> server(host).end()).max().orElseThrow();

@@ -16,6 +16,7 @@ import io.matriarch.ha.Decider;
 import io.matriarch.ha.Effect;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.RestartGrace;
+import io.matriarch.ha.Rule;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.BackupKeeper;
 import io.matriarch.loop.EventJournal;
@@ -293,10 +294,10 @@ final class Agent {
         int code = 0;
         systemd.stopping();
         QuietEnd.begin();
-        routing.retire();
         long launched = System.nanoTime();
         Optional<StandIn> standIn = leaves ? StandIn.launch(dataDirectory, () -> systemd.stillStopping(STOPPING.multipliedBy(2))) : Optional.empty();
         Duration startup = Duration.ofNanos(System.nanoTime() - launched);
+        routing.retire();
         try {
             if (!admitted) {
                 ended.complete(new Effect.Exit(0, "stopped during startup"));
@@ -337,14 +338,17 @@ final class Agent {
         }
     }
 
-    /** PostgreSQL has the time that it needs to stop; systemd is told so. */
+    /** PostgreSQL has the time that it needs to stop, here and on the primary; systemd is told so. */
     private Effect.Exit awaitEnd() throws TimeoutException, InterruptedException, java.util.concurrent.ExecutionException {
         long since = System.nanoTime();
+        long waits = 0;
         while (true) {
             try {
                 return ended.get(1, TimeUnit.SECONDS);
             } catch (TimeoutException e) {
-                if (postgres.port().task().filter(task -> task.isRunning() && task.operation() instanceof Operation.Stop).isPresent()) {
+                long waitsBefore = waits;
+                waits = loop.journal().counts().getOrDefault(Rule.SHUTDOWN_AWAITS_PRIMARY, 0L);
+                if (waits > waitsBefore || postgres.port().task().filter(task -> task.isRunning() && task.operation() instanceof Operation.Stop).isPresent()) {
                     since = System.nanoTime();
                     systemd.stillStopping(STOPPING);
                 } else if (System.nanoTime() - since > STOPPING.toNanos()) {

@@ -35,6 +35,8 @@ public enum Rule {
 
     // The end of the process
     SHUTDOWN_PAUSED, SHUTDOWN_STOPS, SHUTDOWN_CANCELS, SHUTDOWN_FENCES, SHUTDOWN_RELEASES, SHUTDOWN_ENDS,
+    /** PostgreSQL has stopped, and the agent stays because the stopping primary may need its Raft peer for the majority. */
+    SHUTDOWN_AWAITS_PRIMARY,
     /** The agent ends and PostgreSQL goes on: first an operation has to end, or the lock to be proven. */
     LEAVE_WAITS,
     /** The agent ends and PostgreSQL goes on. */

@@ -6,6 +6,7 @@ import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.PostgresState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,8 @@ import java.util.stream.Collectors;
 
 /**
  * The agent was told to end: PostgreSQL stops first, then the lock is given up, then the process ends. The stop may take what every
- * stop may take; everything else is bounded.
+ * stop may take; everything else is bounded. A replica's agent also waits for a primary that is stopping, which would be fenced
+ * in its shutdown checkpoint if it lost the majority.
  */
 final class Shutdown {
 
@@ -90,6 +92,11 @@ final class Shutdown {
             Optional<ClusterStatus> status = f.shutdownPosition().map(f::statusAt);
             return f.decide(Rule.SHUTDOWN_RELEASES, "Leader key released", Facts.SOON,
                     f.memory().with(m -> m.drop(f.lease())), new Effect.ReleaseLeaderLock(status), exit);
+        }
+        Optional<Member> stopping = f.otherLeader().flatMap(f::member)
+                .filter(leader -> leader.record().state().equals(PostgresState.STOPPING.wire()));
+        if (stopping.isPresent()) {
+            return f.decide(Rule.SHUTDOWN_AWAITS_PRIMARY, "waiting for the primary (" + stopping.get().name() + ") to stop", Facts.SOON);
         }
         return f.decide(Rule.SHUTDOWN_ENDS, "shutting down", Facts.SOON, exit);
     }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.BooleanSupplier;
 
@@ -122,10 +123,19 @@ final class ObservedCluster implements AutoCloseable {
         awaitWrite(() -> writer.hasWrittenInSessionSince(killed));
     }
 
-    /** Asks for a switchover that something delays, and waits until another member takes writes. A product may answer before it knows the result. */
+    /**
+     * Asks for a switchover that something delays, and waits until another member takes writes. A product may answer before it knows the
+     * result. The request is repeated while the primary still takes writes: Patroni rejects it if its etcd member is the silent one.
+     */
     void switchOverDespiteObstacle(LocalAgent primary, LocalAgent candidate) {
-        primary.rest().post("/switchover", Map.of("leader", primary.name(), "candidate", candidate.name()));
-        if (!Wait.until(() -> cluster.primary().filter(now -> !now.equals(primary)).isPresent(), POLL, PATIENCE)) {
+        BooleanSupplier moved = () -> {
+            Optional<LocalAgent> now = cluster.primary();
+            if (now.equals(Optional.of(primary))) {
+                primary.rest().post("/switchover", Map.of("leader", primary.name(), "candidate", candidate.name()));
+            }
+            return now.filter(other -> !other.equals(primary)).isPresent();
+        };
+        if (!Wait.until(moved, POLL, PATIENCE)) {
             throw cluster.failure(product + ": " + primary.name() + " has not handed over");
         }
         awaitWrite();

@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The WAL archive has no gap after a change of primary during which it was unreachable. */
 class ArchiveGapIT extends TwoMembers {
@@ -123,6 +125,31 @@ class ArchiveGapIT extends TwoMembers {
         TestMember.await("the duplicate is dropped, too", () -> files(backlog, ".waiting").isEmpty());
         assertEquals("0", b.ask("SELECT failed_count FROM pg_stat_archiver"));
         assertEquals(Optional.empty(), b.postgres.facts().server().backlog());
+    }
+
+    /** A base backup can leave a complete segment without a mark, and a copy of the primary's files has the primary's marks. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anArchivedSegmentThatIsNotMarkedDoneDoesNotBlockTheSuccessorsArchiver(boolean markedReady) throws Exception {
+        open(a);
+        open(b);
+        List<String> names = writeSegments(2);
+        awaitArchived(names);
+        Path position = backlog(b).resolve("first-unarchived");
+        TestMember.await("the replica knows the primary's progress", () -> Files.exists(position) && files(position.getParent(), ".held").isEmpty());
+        Path done = b.config.dataDir().resolve("pg_wal/archive_status/" + names.get(0) + ".done");
+        if (markedReady) {
+            Files.move(done, done.resolveSibling(names.get(0) + ".ready"));
+        } else {
+            Files.delete(done);
+        }
+        assertTrue(a.postgres.fence(START));
+        b.mustRun(new Operation.Promote());
+        b.sql("CHECKPOINT");
+        TestMember.await("the takeover", () -> !Files.exists(position));
+        TestMember.await("the mark", () -> Files.exists(done) || !Files.exists(b.config.dataDir().resolve("pg_wal").resolve(names.get(0))));
+        b.sql("INSERT INTO t VALUES (2)");
+        awaitArchived(List.of(b.ask("SELECT pg_walfile_name(pg_switch_wal())")));
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Stores WAL files that the archive may lack and that PostgreSQL will not archive. The directory is next to the data directory, so a
@@ -93,6 +94,20 @@ final class ArchiveBacklog {
     /** Checks whether the file is marked for PostgreSQL's own archiver. */
     boolean isMarkedReady(String name) {
         return Files.exists(mark(name, ".ready"));
+    }
+
+    /** Lists the segments of {@code pg_wal} below a number that are not marked as archived. A primary gives them to its archiver. */
+    List<String> notMarkedDone(long end) throws IOException {
+        try (Stream<Path> files = Files.list(data.resolve("pg_wal"))) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> isSegment(name) && number(name) < end && !Files.exists(mark(name, ".done"))).sorted().toList();
+        }
+    }
+
+    /** Keeps PostgreSQL from archiving a complete segment that was {@linkplain #add added}, even if it had no mark. */
+    void markDone(String name) throws IOException {
+        DurableFiles.write(mark(name, ".done"), "", false);
+        Files.deleteIfExists(mark(name, ".ready"));
     }
 
     /**

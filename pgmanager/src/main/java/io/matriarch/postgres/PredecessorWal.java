@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,10 +107,14 @@ final class PredecessorWal {
         }
     }
 
-    /** Adds the files from the first unarchived segment to the promotion. If that segment is unknown, adds all that are in {@code pg_wal}. */
+    /**
+     * Adds the files from the first unarchived segment to the promotion. If that segment is unknown, adds all that are in {@code pg_wal}.
+     * Also adds earlier segments that a base backup left without a mark: PostgreSQL's archiver might fail forever on such a duplicate.
+     */
     private void takeOver(ArchiveBacklog backlog, WalSegments segments, Timeline timeline, OptionalLong first) throws IOException {
         List<TimelineHistory.Entry> history = history(timeline);
         List<String> files = new ArrayList<>();
+        List<String> notDone = List.of();
         if (!history.isEmpty()) {
             long from = first.isPresent() ? first.getAsLong() : Long.MAX_VALUE;
             for (int i = 0; first.isEmpty() && i < history.size(); i++) {
@@ -121,12 +126,16 @@ final class PredecessorWal {
                 }
             }
             // the segment of the promotion is continued on the new timeline, and PostgreSQL archives it
-            files.addAll(names(segments, timeline, from, history.get(history.size() - 1).switchpoint().value() / segments.bytes()));
+            long end = history.get(history.size() - 1).switchpoint().value() / segments.bytes();
+            files.addAll(names(segments, timeline, from, end));
+            notDone = backlog.notMarkedDone(end);
         }
-        files.removeIf(name -> backlog.isMarkedReady(name) || (first.isEmpty() && !backlog.isInPgWal(name)));
-        files.addAll(backlog.names(ArchiveBacklog.State.HELD).stream().filter(name -> !files.contains(name)).toList());
+        files.removeIf(name -> first.isEmpty() && !backlog.isInPgWal(name));
+        files.addAll(Stream.concat(backlog.names(ArchiveBacklog.State.HELD).stream(), notDone.stream()).distinct().filter(name -> !files.contains(name)).toList());
         for (String name : files) {
-            backlog.add(name);
+            if (backlog.add(name) && notDone.contains(name)) {
+                backlog.markDone(name);
+            }
         }
         if (!files.isEmpty()) {
             LOG.info("the previous primary may not have archived {} WAL files, beginning with {}; archiving them from {}", files.size(), files.get(0),

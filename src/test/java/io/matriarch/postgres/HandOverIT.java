@@ -76,6 +76,19 @@ class HandOverIT extends TwoMembers {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSilentStandbyDoesNotPreventACleanStopWithoutASuccessor(boolean socketFull) throws Exception {
+        try (Connection silent = standby("c")) {
+            a.sql(socketFull ? MORE_THAN_A_SOCKET_HOLDS : "INSERT INTO t VALUES (1)");
+            CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> a.mustRun(stopFor()));
+            TestMember.await("the stop", stop::isDone);
+            stop.join();
+            assertEquals("shut down", a.look().control().orElseThrow().clusterState());
+            assertFalse(silent.isClosed());
+        }
+    }
+
     @Test
     void aLogicalConsumerThatDoesNotConfirmIsDisconnectedAndItsSlotKeepsTheChanges() throws Exception {
         a.ask("SELECT pg_create_logical_replication_slot('cdc', 'test_decoding')");

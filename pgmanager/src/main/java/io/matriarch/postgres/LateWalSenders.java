@@ -10,8 +10,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -21,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Terminates the walsenders that delay a fast shutdown, except the successor's.
+ * Terminates the walsenders that delay a fast shutdown. The successor's is terminated only when it has stalled, and so is every physical one
+ * if no successor is known.
  *
  * <p>PostgreSQL waits for walsenders twice. Before the shutdown checkpoint it waits until every logical consumer has confirmed all changes,
  * and for every physical walsender whose socket is full. After the checkpoint it waits until every standby has flushed it. Terminating a
@@ -34,8 +37,11 @@ final class LateWalSenders {
     private static final Logger LOG = LoggerFactory.getLogger(LateWalSenders.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration GRACE = Duration.ofMillis(300);
+    private static final Duration STALLED = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(50);
     private static final Pattern TITLE = Pattern.compile("postgres: (.*: )?walsender\\b.*");
+    /** The processes that remain when the sessions have exited. */
+    private static final Pattern LAST_TITLE = Pattern.compile("postgres: (.*: )?(walsender|checkpointer|archiver|logger|stats collector|io worker)\\b.*");
     private static final String WALSENDERS = """
             SELECT r.pid, a.datid IS NOT NULL, r.application_name, coalesce(s.slot_name, ''), coalesce(r.flush_lsn, '0/0')
             FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid) LEFT JOIN pg_replication_slots s ON s.active_pid = r.pid
@@ -44,12 +50,15 @@ final class LateWalSenders {
     private final ServerProcess server;
     private final ControlFile control;
     private final Set<Long> logical;
-    /** If empty, the successor is unknown and no physical walsender is terminated. */
+    /** Empty if the successor is unknown. */
     private final Set<Long> awaited;
     private final Set<Long> terminated = new HashSet<>();
     private final long began = System.nanoTime();
     private long nextPoll = began;
     private Optional<Long> checkpointSeen = Optional.empty();
+    /** The titles of the walsenders, which show the position that they have sent. */
+    private Set<String> titles = Set.of();
+    private long progressed = began;
 
     /** A row of {@code pg_stat_replication}. */
     record WalSender(long pid, boolean logical, String applicationName, String slot, Lsn flushed) {
@@ -65,16 +74,16 @@ final class LateWalSenders {
     }
 
     /**
-     * Lists the walsenders immediately before the shutdown. If the server does not answer, none will be terminated.
+     * Lists the walsenders immediately before the shutdown. If the server does not answer, only stalled ones will be terminated.
      *
-     * @param successors selects among the physical walsenders; the most advanced of the selected ones are never terminated
+     * @param successors selects among the physical walsenders; the most advanced of the selected ones are awaited
      */
     static LateWalSenders list(ServerProcess server, ControlFile control, LocalSql sql, UnaryOperator<List<WalSender>> successors) {
         List<WalSender> all = List.of();
         try {
             all = sql.query(LateWalSenders::read, QUERY_TIMEOUT);
         } catch (SQLException e) {
-            LOG.info("cannot list the walsenders, so the shutdown waits for all of them: {}", e.getMessage());
+            LOG.info("cannot list the walsenders, so the shutdown waits for all that make progress: {}", e.getMessage());
         }
         return new LateWalSenders(server, control, all, successors);
     }
@@ -101,24 +110,40 @@ final class LateWalSenders {
     /** Terminates the walsenders whose grace period is over. To be called repeatedly during the shutdown. */
     void terminate() {
         long now = System.nanoTime();
-        if (now - nextPoll < 0 || (logical.isEmpty() && awaited.isEmpty())) {
+        if (now - nextPoll < 0) {
             return;
         }
         nextPoll = now + POLL.toNanos();
-        List<ProcessTable.Identity> running = server.postmaster().map(ProcessTable::children).orElse(Set.of()).stream()
+        Map<ProcessTable.Identity, String> children = server.postmaster().map(ProcessTable::children).orElse(Set.of()).stream()
                 .map(ProcessTable::look).flatMap(Optional::stream)
-                .filter(process -> TITLE.matcher(ProcessTable.commandLine(process.pid())).matches()).toList();
-        boolean physicalLate = !awaited.isEmpty() && arePhysicalLate(now, running);
+                .collect(Collectors.toMap(process -> process, process -> ProcessTable.commandLine(process.pid())));
+        List<ProcessTable.Identity> running = children.keySet().stream().filter(process -> TITLE.matcher(children.get(process)).matches()).toList();
+        if (running.isEmpty()) {
+            return;
+        }
+        String state = control.read().map(contents -> contents.data().clusterState()).orElse("");
+        boolean stalled = areStalled(now, state, children.values());
+        boolean physicalLate = !awaited.isEmpty() && arePhysicalLate(now, state, running);
         for (ProcessTable.Identity process : running) {
-            if (logical.contains(process.pid()) ? now - began > GRACE.toNanos() : physicalLate && !awaited.contains(process.pid())) {
+            if (stalled || (logical.contains(process.pid()) ? now - began > GRACE.toNanos() : physicalLate && !awaited.contains(process.pid()))) {
                 sendTerm(process);
             }
         }
     }
 
+    /** The time counts only while a primary waits for nothing but walsenders: not for sessions to exit, and not for the checkpoint. */
+    private boolean areStalled(long now, String state, Collection<String> children) {
+        boolean waitsForThem = state.equals("shut down") || (state.equals("in production") && children.stream().allMatch(LAST_TITLE.asMatchPredicate()));
+        Set<String> current = children.stream().filter(TITLE.asMatchPredicate()).collect(Collectors.toSet());
+        if (!waitsForThem || !titles.containsAll(current)) {
+            progressed = now;
+        }
+        titles = current;
+        return now - progressed > STALLED.toNanos();
+    }
+
     /** Other standbys keep streaming for as long as the shutdown waits for something else: one of them may have to replace the successor. */
-    private boolean arePhysicalLate(long now, List<ProcessTable.Identity> running) {
-        String state = control.read().map(contents -> contents.data().clusterState()).orElse("");
+    private boolean arePhysicalLate(long now, String state, List<ProcessTable.Identity> running) {
         if (!state.equals("shut down")) {
             return state.equals("in production") && now - began > 2 * GRACE.toNanos();
         }

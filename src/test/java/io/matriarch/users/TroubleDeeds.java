@@ -156,9 +156,13 @@ final class TroubleDeeds {
         PlayedMember member = chance.pick(cluster.present());
         cluster.change(Map.of("pause", true), "a pause");
         Await.must("pause", () -> member.rest().get("/patroni").json().path("pause").asBoolean(), () -> member.name() + " does not show the pause");
+        String mode = chance.pick("fast", "immediate");
+        if (mode.equals("fast") && member == cluster.primary() && WorkloadChoices.hasLaggingConsumer(cluster.plan())) {
+            cluster.endWorkloads(); // PostgreSQL waits for the consumer, and no agent takes part in this stop
+        }
         List<String> stop = new java.util.ArrayList<>(cluster.account().prefix());
         stop.addAll(List.of(cluster.plan().binDir.resolve("pg_ctl").toString(), "-D", member.plan().dataDir().toString(), "-m",
-                chance.pick("fast", "immediate"), "-w", "stop"));
+                mode, "-w", "stop"));
         Processes.run(stop);
         if (!Await.until(() -> member.rest().get("/patroni").json().path("state").asText().equals("stopped"), Duration.ofSeconds(25))) {
             cluster.complain("state", "a server that was stopped in a pause shows as " + member.rest().get("/patroni").text());

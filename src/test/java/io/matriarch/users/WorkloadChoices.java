@@ -19,6 +19,8 @@ final class WorkloadChoices {
 
     private static final String SUBTRANSACTIONS = """
             do $$ begin for k in 1..100 loop begin insert into users_work values (k); exception when others then null; end; end loop; end $$""";
+    private static final String LOGICAL_CONSUMER = "late logical consumer";
+    private static final String PHYSICAL_CONSUMER = "stalled physical consumer";
     private static final int SESSION_TIMEOUT_SECONDS = 60;
 
     private WorkloadChoices() {
@@ -39,8 +41,8 @@ final class WorkloadChoices {
                         plan.workloads.add(new Workload(REPORTS, WorkloadChoices::reports));
                     }
                 }),
-                Choice.late("late logical consumer", 25, WorkloadChoices::logicalConsumer),
-                workload("stalled physical consumer", 20, plan -> true, cluster -> LaggingConsumer.physical(cluster)::close),
+                Choice.late(LOGICAL_CONSUMER, 25, WorkloadChoices::logicalConsumer),
+                workload(PHYSICAL_CONSUMER, 20, plan -> true, cluster -> LaggingConsumer.physical(cluster)::close),
                 workload("WAL backlog", 25, WorkloadChoices::usesSlots, WorkloadChoices::walBacklog),
                 workload("unlogged table", 25, plan -> true, WorkloadChoices::unloggedTable),
                 Choice.late("delayed replica", 10, WorkloadChoices::delayedReplica),
@@ -53,6 +55,10 @@ final class WorkloadChoices {
                 plan.workloads.add(new Workload(name, begin));
             }
         });
+    }
+
+    static boolean hasLaggingConsumer(ClusterPlan plan) {
+        return plan.drawn.contains(LOGICAL_CONSUMER) || plan.drawn.contains(PHYSICAL_CONSUMER);
     }
 
     private static boolean waitsForReplay(ClusterPlan plan) {
@@ -120,7 +126,7 @@ final class WorkloadChoices {
         plan.setShared(new LinkedHashMap<>(Map.of("type", "logical", "database", "postgres", "plugin", "test_decoding")), "slots", LaggingConsumer.SLOT);
         plan.slots.add(LaggingConsumer.SLOT);
         plan.checks.add(Check.always("slot missing", cluster -> SlotChoices.missing(cluster, LaggingConsumer.SLOT)));
-        plan.workloads.add(new Workload("late logical consumer", cluster -> LaggingConsumer.logical(cluster)::close));
+        plan.workloads.add(new Workload(LOGICAL_CONSUMER, cluster -> LaggingConsumer.logical(cluster)::close));
     }
 
     /** Writes about 30 MB of WAL, which the next checkpoint or crash recovery has to deal with. */

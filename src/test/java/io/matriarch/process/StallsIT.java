@@ -115,6 +115,21 @@ class StallsIT {
 
     @Test
     @Order(3)
+    void aPrimaryThatDiesWhileItsVolumeHangsDoesNotKeepTheLock() throws Exception {
+        LocalAgent old = running.primary();
+        volumes.get(old).freeze();
+        awaitVolume(old, "hanging");
+        old.killPostmaster();
+        LocalAgent next = awaitOtherPrimary(old);
+        running.awaitWrites();
+        volumes.get(old).thaw();
+        running.awaitWhole();
+        assertEquals(next, running.primary());
+        running.assertNothingLost();
+    }
+
+    @Test
+    @Order(4)
     void aFrozenPostmasterCausesAFailover() {
         LocalAgent old = running.primary();
         Shell.must(List.of("kill", "-STOP", Long.toString(old.postmaster().orElseThrow())));
@@ -124,7 +139,7 @@ class StallsIT {
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void aPrimaryWithAFullVolumeStaysAndHandsOverWithoutALoss() throws Exception {
         LocalAgent old = running.primary();
         LocalAgent candidate = running.replica();

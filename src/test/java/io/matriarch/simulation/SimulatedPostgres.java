@@ -94,7 +94,10 @@ final class SimulatedPostgres implements Postgres {
         }
         acknowledged = false;
         run = new OperationRun(machine, operation, now, permitChange.apply(permit), this::exited);
-        if (server.life().stalls().hasStuckProcesses()) {
+        if (operation instanceof Operation.StartPrimary && server.life().stalls().hangs()) {
+            OperationRun blocked = run; // a start writes files
+            blocked.waitFor(() -> !server.life().stalls().hangs(), Long.MAX_VALUE, () -> operations.perform(server, blocked), () -> { });
+        } else if (server.life().stalls().hasStuckProcesses()) {
             OperationRun refused = run;
             refused.work(MILLI, () -> refused.fail("some processes of the data directory cannot be killed"));
         } else if (operation instanceof Operation.RestoreStep step) {

@@ -45,6 +45,21 @@ class StallStoriesTest {
     }
 
     @ParameterizedTest
+    @EnumSource(SyncSettings.Mode.class)
+    void aPrimaryThatDiesWhileItsVolumeHangsDoesNotKeepTheLock(SyncSettings.Mode mode) {
+        try (Story story = new Story(1, Options.quiet().with(new SyncSettings(mode, false, 1, -1)))) {
+            story.pass(15);
+            Host old = story.primary();
+            hang(story, old, 90, false);
+            story.pass(6);
+            old.server().orElseThrow().kill(false);
+            awaitOtherPrimary(story, old, 30);
+            story.whole(120);
+            assertEquals(0, story.world().lostCommits());
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aVolumeThatIsFrozenForTenSecondsEveryMinuteMovesNothing(boolean silent) {
         try (Story story = new Story(2)) {

@@ -21,7 +21,7 @@ final class Holder {
             return StandbyLeader.decide(f, standby.get());
         }
         if (!postgres.alive()) {
-            return f.memory().switchover().isPresent() ? Switchover.finish(f) : Recovery.startAgain(f);
+            return f.memory().switchover().isPresent() ? Switchover.finish(f) : StallRules.whileDown(f).orElseGet(() -> Recovery.startAgain(f));
         }
         Optional<Decision> stalled = StallRules.decide(f);
         if (stalled.isPresent()) {

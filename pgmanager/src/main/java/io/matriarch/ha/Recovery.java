@@ -86,7 +86,7 @@ final class Recovery {
         }
         Duration limit = starting ? f.settings().primaryStartTimeout() : f.settings().retryTimeout();
         Duration trouble = trouble(f);
-        Optional<Decision> overtaken = starting ? Switchover.whileStarting(f).or(() -> overtaken(f)) : Optional.empty();
+        Optional<Decision> overtaken = starting ? Switchover.whileStarting(f).or(() -> overtaken(f)).or(() -> StallRules.whileDown(f)) : Optional.empty();
         if (overtaken.isPresent()) {
             return overtaken.get();
         }

@@ -25,7 +25,7 @@ final class RunningTask {
                     Facts.SOON, new Effect.CancelOperation()));
         }
         if (operation instanceof Operation.StartPrimary && !f.paused()) {
-            Optional<Decision> overtaken = Switchover.whileStarting(f).or(() -> Recovery.overtaken(f));
+            Optional<Decision> overtaken = Switchover.whileStarting(f).or(() -> Recovery.overtaken(f)).or(() -> StallRules.whileDown(f));
             if (overtaken.isPresent()) {
                 return overtaken;
             }

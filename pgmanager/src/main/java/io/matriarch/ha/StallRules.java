@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The primary holds the lock and its processes exist, but its data volume hangs or its postmaster is frozen. A full volume moves nothing. */
+/** The primary holds the lock, but its data volume hangs or its postmaster is frozen. A full volume moves nothing. */
 final class StallRules {
 
     /** Longer than the ten seconds for which a snapshot may freeze the volume of the postmaster's log. */
@@ -44,6 +44,13 @@ final class StallRules {
         return timeout.isEmpty() || vitals.postmasterFrozen().compareTo(FROZEN_AFTER) < 0 ? Optional.empty()
                 : Recovery.giveUp(f, Rule.FROZEN_PRIMARY, "demoted self because the postmaster has neither run nor answered a connection for "
                         + vitals.postmasterFrozen().toSeconds() + " s");
+    }
+
+    /** Decides for a primary that is down or starting while its volume hangs; empty if the other rules apply. */
+    static Optional<Decision> whileDown(Facts f) {
+        Optional<Duration> timeout = timeout(f.memory().upkeep().config(), f.settings());
+        boolean stalled = timeout.filter(limit -> f.postgres().vitals().withoutProgress().compareTo(limit) >= 0).isPresent();
+        return stalled && f.holds() ? Optional.of(volumeHangs(f, timeout)) : Optional.empty();
     }
 
     /** Returns the decision with the next tick no later than the moment at which a postmaster that does not run counts as frozen. */
@@ -111,8 +118,10 @@ final class StallRules {
             m.closeRace();
             m.drop(f.lease());
         });
-        return f.decide(Rule.STALLED_PRIMARY, "demoted self because the data volume has completed no write for "
-                + f.postgres().vitals().withoutProgress().toSeconds() + " s; leader key handed over to " + successor, Facts.SOON, memory,
-                new Effect.Fence(), new Effect.HandOverLeaderLock(successor, f.view().orElseThrow().status()));
+        List<Effect> effects = new ArrayList<>(List.of(new Effect.Fence()));
+        f.running().ifPresent(task -> effects.add(new Effect.CancelOperation()));
+        effects.add(new Effect.HandOverLeaderLock(successor, f.view().orElseThrow().status()));
+        return new Decision(Rule.STALLED_PRIMARY, "demoted self because the data volume has completed no write for "
+                + f.postgres().vitals().withoutProgress().toSeconds() + " s; leader key handed over to " + successor, effects, memory, Facts.SOON);
     }
 }

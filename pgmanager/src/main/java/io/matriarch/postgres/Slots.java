@@ -97,12 +97,16 @@ final class Slots implements AutoCloseable {
                 LOG.warn("replication slot '{}' needs WAL that is gone, it has to be copied again: {}", step.name(), e.getMessage());
                 return perform(connection, new SlotStep.Drop(step.name(), false));
             }
+            if ("42710".equals(e.getSQLState())) { // a replica creates its own slot if it is faster than the primary
+                LOG.info("replication slot '{}' already exists", step.name());
+                return true;
+            }
             if (step instanceof SlotStep.Drop && "55006".equals(e.getSQLState())) {
                 LOG.warn("Unable to drop replication slot '{}', slot is active", step.name());
             } else {
                 LOG.warn("replication slot '{}': {}", step.name(), e.getMessage());
             }
-            return "42710".equals(e.getSQLState()); // somebody else has made it
+            return false;
         }
     }
 

@@ -86,12 +86,7 @@ class PrimaryStartStoriesTest {
             story.replicas().forEach(host -> server(host).life().freeze(Options.SECOND * 20));
             old.agent().orElseThrow().shutdown();
             story.until("a released lock", 15, () -> story.world().locks().current().isEmpty());
-            story.world().hosts().forEach(story.world()::crash);
-            story.pass(25);
-            story.world().hosts().forEach(story.world()::boot);
-            story.whole(30);
-            assertEquals(old, story.primary());
-            assertSame(branch, server(old).branch(), "the same timeline");
+            assertResumesAfterReboot(story, old, branch);
         }
     }
 
@@ -106,13 +101,17 @@ class PrimaryStartStoriesTest {
             story.world().databases().forEach(host -> host.agent().orElseThrow().shutdown());
             story.until("the exit of the primary", 30, () -> server(old).process() == PgServer.Process.DOWN);
             assertTrue(server(old).isCleanlyStopped(), story::journal);
-            story.world().hosts().forEach(story.world()::crash);
-            story.pass(25);
-            story.world().hosts().forEach(story.world()::boot);
-            story.whole(30);
-            assertEquals(old, story.primary());
-            assertSame(branch, server(old).branch(), "the same timeline");
+            assertResumesAfterReboot(story, old, branch);
         }
+    }
+
+    private static void assertResumesAfterReboot(Story story, Host old, Branch branch) {
+        story.world().hosts().forEach(story.world()::crash);
+        story.pass(25);
+        story.world().hosts().forEach(story.world()::boot);
+        story.whole(30);
+        assertEquals(old, story.primary());
+        assertSame(branch, server(old).branch(), "the same timeline");
     }
 
     private static void assertReplaced(Story story, Host old, long snapshot) {

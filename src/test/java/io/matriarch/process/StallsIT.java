@@ -17,11 +17,13 @@ import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.RestDoor;
 import io.matriarch.tools.drill.Shell;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -130,6 +132,26 @@ class StallsIT {
 
     @Test
     @Order(4)
+    void aMemberWhoseVolumeHangsDuringItsPromotionDoesNotKeepTheLock() throws Exception {
+        LocalAgent old = running.primary();
+        LocalAgent candidate = running.replica();
+        Path frozen = candidate.site().dir().resolveSibling("frozen");
+        running.changeConfig(Map.of("postgresql", Map.of("pre_promote", "sh -c 'until test -e " + frozen + "; do sleep 0.1; done'")));
+        CompletableFuture<?> request = CompletableFuture.runAsync(() -> old.rest().post("/failover", Map.of("candidate", candidate.name())));
+        running.await("the candidate has the lock", () -> candidate.rest().get("/leader").filter(reply -> reply.status() == 200).isPresent());
+        volumes.get(candidate).freeze();
+        Files.createFile(frozen);
+        awaitOtherPrimary(candidate);
+        running.awaitWrites();
+        volumes.get(candidate).thaw();
+        request.join();
+        running.awaitWhole();
+        assertEvent(candidate, "STALLED_PRIMARY", "the data volume has completed no write");
+        running.assertNothingLost();
+    }
+
+    @Test
+    @Order(5)
     void aFrozenPostmasterCausesAFailover() {
         LocalAgent old = running.primary();
         Shell.must(List.of("kill", "-STOP", Long.toString(old.postmaster().orElseThrow())));
@@ -139,7 +161,7 @@ class StallsIT {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void aPrimaryWithAFullVolumeStaysAndHandsOverWithoutALoss() throws Exception {
         LocalAgent old = running.primary();
         LocalAgent candidate = running.replica();

@@ -24,14 +24,21 @@ final class RunningTask {
             return Optional.of(f.decide(Rule.CANCEL_WAIT_FOR_STANDBY, "the standby waits for WAL and accepts no connections: no longer waiting for it to open",
                     Facts.SOON, new Effect.CancelOperation()));
         }
-        if (operation instanceof Operation.StartPrimary && !f.paused()) {
-            Optional<Decision> overtaken = Switchover.whileStarting(f).or(() -> Recovery.overtaken(f)).or(() -> StallRules.whileDown(f));
-            if (overtaken.isPresent()) {
-                return overtaken;
-            }
+        Optional<Decision> overtaken = f.paused() ? Optional.empty() : overtaken(f, operation);
+        if (overtaken.isPresent()) {
+            return overtaken;
         }
         String reason = f.holds() ? "updated leader lock during " + label : label + " in progress";
         return Optional.of(f.decide(Rule.TASK_RUNS, reason, Facts.CALM));
+    }
+
+    /** Decides for an operation that is to end with a running primary; empty if it may go on. */
+    private static Optional<Decision> overtaken(Facts f, Operation operation) {
+        if (operation instanceof Operation.StartPrimary) {
+            return Switchover.whileStarting(f).or(() -> Recovery.overtaken(f)).or(() -> StallRules.whileDown(f));
+        }
+        boolean toPrimary = operation instanceof Operation.Promote || (operation instanceof Operation.Restart && f.standbyCluster().isEmpty());
+        return toPrimary ? StallRules.whileDown(f) : Optional.empty();
     }
 
     /** A start ends by waiting for connections. Cancelling that wait leaves the standby running, free to vote, to follow or to be promoted. */

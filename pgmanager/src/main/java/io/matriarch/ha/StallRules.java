@@ -46,7 +46,7 @@ final class StallRules {
                         + vitals.postmasterFrozen().toSeconds() + " s");
     }
 
-    /** Decides for a primary that is down or starting while its volume hangs; empty if the other rules apply. */
+    /** Decides for a primary that is down, starting or being promoted while its volume hangs; empty if the other rules apply. */
     static Optional<Decision> whileDown(Facts f) {
         Optional<Duration> timeout = timeout(f.memory().upkeep().config(), f.settings());
         boolean stalled = timeout.filter(limit -> f.postgres().vitals().withoutProgress().compareTo(limit) >= 0).isPresent();

@@ -297,6 +297,12 @@ class DeciderTest {
         assertTrue(s.decision().effects().contains(empty));
     }
 
+    private static Situation behindStoppingPrimary(int seconds) {
+        Situation s = Situation.following().stopping(B).intent(true, false).postgres(stopped(PostgresRole.REPLICA, "shut down in recovery", false));
+        s.memory = s.memory.with(m -> m.shutdownSince = Optional.of(NOW.plus(Duration.ofSeconds(-seconds))));
+        return s;
+    }
+
     @TestFactory
     Stream<DynamicTest> theEndOfTheProcess() {
         Situation late = Situation.leading().intent(true, false);
@@ -311,6 +317,8 @@ class DeciderTest {
                         PostgresRole.DEMOTED, "shut down", false)), Rule.SHUTDOWN_RELEASES, "ReleaseLeaderLock Exit"),
                 on("stopped without", Situation.following().intent(true, false).postgres(stopped(
                         PostgresRole.REPLICA, "shut down in recovery", false)), Rule.SHUTDOWN_ENDS, "Exit"),
+                on("the primary is stopping", behindStoppingPrimary(299), Rule.SHUTDOWN_AWAITS_PRIMARY, ""),
+                on("the primary does not finish", behindStoppingPrimary(300), Rule.SHUTDOWN_ENDS, "Exit"),
                 on("it does not stop", late, Rule.SHUTDOWN_FENCES, "Fence"),
                 on("the lock is lost while going down", Situation.leading().intent(true, false).holdingUntil(PAST)
                         .running(STOP), Rule.FENCE_NOT_RENEWED, "Fence ForgetLeaderLock CancelOperation"));

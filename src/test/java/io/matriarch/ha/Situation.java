@@ -143,6 +143,13 @@ public final class Situation {
         return this;
     }
 
+    /** A member publishes that its PostgreSQL is stopping. */
+    Situation stopping(MemberName name) {
+        members.put(name, new Member(name, new Revision(4), new MemberRecord(Optional.empty(), Optional.empty(), "stopping", PostgresRole.PRIMARY,
+                "4.1.4", Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false, Map.of(), Map.of())));
+        return this;
+    }
+
     /** A member says that it has not got the watchdog that it requires. */
     public Situation withoutWatchdog(MemberName name) {
         MemberRecord r = members.get(name).record();

@@ -23,6 +23,8 @@ final class Shutdown {
 
     private static final Duration PATIENCE = Duration.ofSeconds(12);
     private static final Duration RELEASE_PATIENCE = Duration.ofSeconds(13);
+    /** The default {@code checkpoint_timeout}. A Patroni member behind a stalled consumer never finishes its stop. */
+    private static final Duration PRIMARY_PATIENCE = Duration.ofMinutes(5);
 
     private Shutdown() {
     }
@@ -95,7 +97,7 @@ final class Shutdown {
         }
         Optional<Member> stopping = f.otherLeader().flatMap(f::member)
                 .filter(leader -> leader.record().state().equals(PostgresState.STOPPING.wire()));
-        if (stopping.isPresent()) {
+        if (stopping.isPresent() && f.now().since(f.memory().shutdownSince().orElseThrow()).compareTo(PRIMARY_PATIENCE) < 0) {
             return f.decide(Rule.SHUTDOWN_AWAITS_PRIMARY, "waiting for the primary (" + stopping.get().name() + ") to stop", Facts.SOON);
         }
         return f.decide(Rule.SHUTDOWN_ENDS, "shutting down", Facts.SOON, exit);

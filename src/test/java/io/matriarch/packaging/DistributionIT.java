@@ -40,6 +40,15 @@ class DistributionIT {
     }
 
     @Test
+    void aCopyNeedsClassArchivesOfItsOwn() throws Exception {
+        Path copy = temp.resolve("copy");
+        assertEquals(0, Shell.run(temp, Map.of(), List.of("cp", "-a", BUILT.toString(), copy.toString())).code());
+        Map<String, String> cannotRecord = Map.of("TMPDIR", temp.resolve("missing").toString());
+        String output = Shell.run(temp, cannotRecord, List.of(copy + "/bin/record-classes")).output();
+        assertTrue(output.contains("cannot create a temporary directory"), output);
+    }
+
+    @Test
     void theNamesOfPatroniAreAnsweredTo() throws Exception {
         assertEquals("patroni 4.1.4", Shell.run(temp, Map.of(), List.of(BUILT + "/bin/patroni", "--version")).output().strip());
         assertEquals("patronictl version 4.1.4", Shell.run(temp, Map.of(), List.of(BUILT + "/bin/patronictl", "version")).output().strip());

@@ -98,7 +98,7 @@ public final class FailoverBench {
             Background begun = obstacle.begin(new WorkingDatabase(each.cluster(), megabytes), primary, candidate);
             try (begun) {
                 Wait.pause(BEFORE_SWITCHOVER);
-                each.switchOverDespiteObstacle(primary, candidate);
+                each.switchOverDespiteObstacle(primary, candidate, narration);
             }
         });
     }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** A running cluster under a writer that follows its primary, and what both have gone through since a moment. One thread. */
 final class ObservedCluster implements AutoCloseable {
@@ -127,11 +128,13 @@ final class ObservedCluster implements AutoCloseable {
      * Asks for a switchover that something delays, and waits until another member takes writes. A product may answer before it knows the
      * result. The request is repeated while the primary still takes writes: Patroni rejects it if its etcd member is the silent one.
      */
-    void switchOverDespiteObstacle(LocalAgent primary, LocalAgent candidate) {
+    void switchOverDespiteObstacle(LocalAgent primary, LocalAgent candidate, Consumer<String> report) {
         BooleanSupplier moved = () -> {
             Optional<LocalAgent> now = cluster.primary();
             if (now.equals(Optional.of(primary))) {
-                primary.rest().post("/switchover", Map.of("leader", primary.name(), "candidate", candidate.name()));
+                primary.rest().post("/switchover", Map.of("leader", primary.name(), "candidate", candidate.name()))
+                        .filter(reply -> reply.status() != 200).ifPresent(reply -> report.accept(product + ": the switchover was answered with "
+                                + reply.status() + " " + reply.text()));
             }
             return now.filter(other -> !other.equals(primary)).isPresent();
         };

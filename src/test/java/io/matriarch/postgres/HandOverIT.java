@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
@@ -77,11 +78,11 @@ class HandOverIT extends TwoMembers {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aSilentStandbyDoesNotPreventACleanStopWithoutASuccessor(boolean socketFull) throws Exception {
+    @CsvSource({"false, nobody", "true, nobody", "false, c"})
+    void aSilentStandbyDoesNotPreventACleanStop(boolean socketFull, String successor) throws Exception {
         try (Connection silent = standby("c")) {
             a.sql(socketFull ? MORE_THAN_A_SOCKET_HOLDS : "INSERT INTO t VALUES (1)");
-            CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> a.mustRun(stopFor()));
+            CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> a.mustRun(stopFor(successor)));
             TestMember.await("the stop", stop::isDone);
             stop.join();
             assertEquals("shut down", a.look().control().orElseThrow().clusterState());

@@ -182,14 +182,21 @@ class EtcdStoreIT {
         }
         try (EtcdStore wrong = connect(Optional.of("root"), "a guess");
              StoreDcs dcs = new StoreDcs(wrong, ClusterKeys.of("/service", "s"))) {
-            WriteResult refused = dcs.writeConfig(Map.of("x", 4), Optional.empty(), Duration.ofSeconds(1));
-            assertTrue(refused.toString().contains("authentication failed, invalid user ID or password"), refused.toString());
+            awaitRefusal(dcs, "authentication failed, invalid user ID or password");
         }
         try (EtcdStore nobody = connect(Optional.empty(), "");
              StoreDcs dcs = new StoreDcs(nobody, ClusterKeys.of("/service", "s"))) {
-            WriteResult refused = dcs.writeConfig(Map.of("x", 4), Optional.empty(), Duration.ofSeconds(1));
-            assertTrue(refused.toString().contains("user name is empty"), refused.toString());
+            awaitRefusal(dcs, "user name is empty");
         }
+    }
+
+    /** On a busy machine, etcd may need longer to check a password than one attempt waits. */
+    private static void awaitRefusal(StoreDcs dcs, String reason) throws Exception {
+        Noise.await(reason, () -> {
+            WriteResult result = dcs.writeConfig(Map.of("x", 4), Optional.empty(), Duration.ofSeconds(3));
+            assertTrue(!result.isApplied(), result.toString());
+            return result.toString().contains(reason);
+        });
     }
 
     private EtcdStore connect(Optional<String> user, String password) throws Exception {

@@ -84,6 +84,14 @@ class RaftTlsIT {
         }
     }
 
+    /** The store stays open until the words are logged: closing it would abort a handshake that outlasts the call. */
+    private static void assertRefused(RemoteStore store, String... words) throws Exception {
+        try (store; LogLines log = new LogLines("io.matriarch.tls")) {
+            assertTrue(!(store.propose(PUT, SHORT).get() instanceof Outcome.Done));
+            log.await(words);
+        }
+    }
+
     /** Of all that was written before. */
     private static long revision() {
         assertTrue(PEERS.get(0).localState().current(PATIENCE).join());
@@ -121,11 +129,8 @@ class RaftTlsIT {
     void aCertificateForAnotherNameIsRefusedAndBothNamesAreTold() throws Exception {
         KeyFiles wrong = ours.issue("wrong", "node", List.of("127.0.0.9", "evil.example"), Use.MEMBER);
         long before = revision();
-        try (LogLines log = new LogLines("io.matriarch.tls")) {
-            assertTrue(!puts(remote(wrong), SHORT));
-            log.await("WARN raft: refused a connection of /127.0.0.1:", "its certificate names [127.0.0.9, evil.example]",
-                    "the members of the group are [127.0.0.1, tool.example]");
-        }
+        assertRefused(remote(wrong), "WARN raft: refused a connection of /127.0.0.1:", "its certificate names [127.0.0.9, evil.example]",
+                "the members of the group are [127.0.0.1, tool.example]");
         assertEquals(before, revision());
     }
 
@@ -133,16 +138,11 @@ class RaftTlsIT {
     void aCertificateOfAnotherAuthorityIsRefused() throws Exception {
         long before = revision();
         KeyFiles foreign = others.issue("foreign", "node", List.of("127.0.0.1"), Use.MEMBER);
-        try (LogLines log = new LogLines("io.matriarch.tls")) {
-            PeerTls credulous = new PeerTls(foreign, ours.ca(), List.of());
-            assertTrue(!puts(RemoteStore.connect(ADDRESSES, "test", Optional.of(credulous)), SHORT));
-            // a client sends nothing that the server has not asked for
-            log.await("WARN raft: refused a connection of /127.0.0.1:", "Empty client certificate chain");
-        }
-        try (LogLines log = new LogLines("io.matriarch.tls")) {
-            assertTrue(!puts(RemoteStore.connect(ADDRESSES, "test", Optional.of(new PeerTls(foreign, others.ca(), List.of()))), SHORT));
-            log.await("WARN raft: did not trust the certificate of 127.0.0.1:");
-        }
+        // a client sends nothing that the server has not asked for
+        assertRefused(RemoteStore.connect(ADDRESSES, "test", Optional.of(new PeerTls(foreign, ours.ca(), List.of()))),
+                "WARN raft: refused a connection of /127.0.0.1:", "Empty client certificate chain");
+        assertRefused(RemoteStore.connect(ADDRESSES, "test", Optional.of(new PeerTls(foreign, others.ca(), List.of()))),
+                "WARN raft: did not trust the certificate of 127.0.0.1:");
         assertEquals(before, revision());
     }
 

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /** What Patroni did, from {@code patroni.txt}, and what is different here for a reason, from {@code different.txt}. */
 final class Outcomes {
@@ -59,19 +58,12 @@ final class Outcomes {
         }
         List<String> expected = expected(name);
         List<String> seen = end.apply(LAST_LOOK);
-        if (!withoutVariants(name, seen, expected).equals(expected)) {
+        if (!seen.equals(expected)) {
             seen = end.apply(QUIET);
         }
         own.put(name, seen);
         Files.writeString(seenHere, Sequence.text(own));
-        assertEquals(String.join("\n", expected), String.join("\n", withoutVariants(name, seen, expected)));
-    }
-
-    /** Replaces each line that {@code different.txt} lists as a variant by the line that is expected in its place. */
-    private List<String> withoutVariants(String name, List<String> seen, List<String> expected) {
-        List<String> listed = different.getOrDefault(name, List.of());
-        return IntStream.range(0, seen.size())
-                .mapToObj(i -> i < expected.size() && listed.contains("or " + seen.get(i)) ? expected.get(i) : seen.get(i)).toList();
+        assertEquals(String.join("\n", expected), String.join("\n", seen));
     }
 
     /** As in {@code sequences.txt}; those with two clusters, which are not written there, come last. */

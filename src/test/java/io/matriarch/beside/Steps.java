@@ -93,9 +93,8 @@ final class Steps {
     }
 
     private int ask(String program, List<String> words, String answers) throws Exception {
-        // The node on which "remove" ran starts PostgreSQL only after it has applied the removal, so the result depends on that node's role.
-        LocalAgent node = words.get(0).equals("remove") ? picture.member("b") : site.cluster().agent(0);
-        List<String> command = new ArrayList<>(List.of(site.product().program(program).toString(), "-c", node.site().configFile().toString()));
+        List<String> command = new ArrayList<>(List.of(site.product().program(program).toString(), "-c",
+                site.cluster().agent(0).site().configFile().toString()));
         command.addAll(words);
         return code(Map.of("LC_ALL", "C.UTF-8", "COLUMNS", "200"), command, answers);
     }

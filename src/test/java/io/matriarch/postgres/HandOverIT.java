@@ -78,11 +78,11 @@ class HandOverIT extends TwoMembers {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, nobody", "true, nobody", "false, c"})
+    @CsvSource({"false,", "true,", "false, c"})
     void aSilentStandbyDoesNotPreventACleanStop(boolean socketFull, String successor) throws Exception {
         try (Connection silent = standby("c")) {
             a.sql(socketFull ? MORE_THAN_A_SOCKET_HOLDS : "INSERT INTO t VALUES (1)");
-            CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> a.mustRun(stopFor(successor)));
+            CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> a.mustRun(successor == null ? stopFor() : stopFor(successor)));
             TestMember.await("the stop", stop::isDone);
             stop.join();
             assertEquals("shut down", a.look().control().orElseThrow().clusterState());

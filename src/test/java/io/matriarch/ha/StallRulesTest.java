@@ -47,7 +47,7 @@ class StallRulesTest {
                 on("silent because of the volume", hanging(2, Situation.silent(PostgresRole.PRIMARY)), Rule.VOLUME_HANGS, ""),
                 on("during the promotion", asked(hanging(30, Situation.replica()).running(new Operation.Promote()), writable(5000)),
                         Rule.STALLED_PRIMARY, "Fence CancelOperation HandOverLeaderLock"),
-                on("during a restart", asked(hanging(30).running(new Operation.Restart(Duration.ofSeconds(300))), writable(5000)),
+                on("during a restart", asked(hanging(30).running(new Operation.Restart(Duration.ofMinutes(5))), writable(5000)),
                         Rule.STALLED_PRIMARY, "Fence CancelOperation HandOverLeaderLock"),
                 on("an operator's failover does not wait", hanging(6).failover(null, B).asked(Purpose.SWITCHOVER).answer(B, replicaAt(5000)),
                         Rule.SWITCHOVER_STOPS, "Fence ReleaseLeaderLock"),

@@ -238,6 +238,25 @@ class RejoinIT extends TwoMembers {
         }
     }
 
+    @Test
+    void aStoppedPrimaryStartsBeforeItsSuccessorIsPromotedAndIsRewoundAfterwards() throws Exception {
+        pair();
+        b.mustRun(new Operation.Follow(Optional.empty()));
+        TestMember.await("no receiver", () -> b.look().receiver().isEmpty());
+        a.sql("INSERT INTO t VALUES (7)");
+        a.mustRun(new Operation.Stop(Operation.StopMode.FAST, true, START));
+        a.mustRun(new Operation.StartReplica(Optional.of(b.asUpstream()), START));
+        TestMember.await("it has its own commit", () -> "7".equals(a.quietly("SELECT max(i) FROM t")));
+        assertEquals("t", a.ask("SELECT pg_is_in_recovery()"));
+        b.mustRun(new Operation.Promote());
+        b.sql("INSERT INTO t VALUES (9)");
+        a.mustRun(new Operation.Follow(Optional.of(b.asUpstream())));
+        a.awaitStreamingFrom(b);
+        TestMember.await("replayed", () -> "9".equals(a.quietly("SELECT max(i) FROM t")));
+        assertEquals("0", a.ask("SELECT count(*) FROM t WHERE i = 7"));
+        assertFalse(Files.exists(a.config.dataDir().resolveSibling("data.aside-1")), "nothing had to be cloned");
+    }
+
     /** Leaves a commit on {@code a} that {@code b}, promoted meanwhile, does not have; {@code a} is killed. */
     private void diverge(TestMember... witnesses) throws Exception {
         b.mustRun(new Operation.Follow(Optional.empty()));

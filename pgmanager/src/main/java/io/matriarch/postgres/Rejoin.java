@@ -56,7 +56,7 @@ final class Rejoin {
         boolean replica = Rewind.wasReplica(data);
         UpstreamServer.Identity other;
         try {
-            other = awaitPrimary(work, upstream, replica || upstream.isRemote());
+            other = replica || upstream.isRemote() ? upstream.identify() : awaitPromotion(work, upstream);
         } catch (OperationFailedException e) {
             if (!replica) {
                 throw e;
@@ -68,6 +68,14 @@ final class Rejoin {
         if (!other.systemIdentifier().equals(data.systemIdentifier())) {
             throw new OperationFailedException("system identifier " + data.systemIdentifier() + " of " + parts.dataDirectory().path()
                     + " differs from " + other.systemIdentifier() + " of " + upstream + ": the data of another cluster");
+        }
+        if (other.inRecovery() && !replica && !upstream.isRemote()) {
+            if (!data.isShutDownCleanly()) {
+                throw new OperationFailedException(upstream + " is still in recovery; cannot determine yet whether the local data has diverged");
+            }
+            // If the promotion never ends, this member may be the only successor. It is judged later, as a running replica.
+            LOG.info("{} is still in recovery; starting as a secondary without a comparison", upstream);
+            return;
         }
         Divergence.Verdict verdict = parts.rewind().judge(contents, other);
         LOG.info("local data: {} on timeline {} at {}; {} is on timeline {}: rewind {}", data.clusterState(), data.checkpointTimeline(),
@@ -82,13 +90,10 @@ final class Rejoin {
     }
 
     /** A server that is about to be promoted tells its new timeline only afterwards. */
-    private UpstreamServer.Identity awaitPrimary(Work work, UpstreamServer upstream, boolean takeReplicaToo) throws OperationFailedException {
+    private UpstreamServer.Identity awaitPromotion(Work work, UpstreamServer upstream) throws OperationFailedException {
         long deadline = System.nanoTime() + TO_SETTLE.toNanos();
         UpstreamServer.Identity identity = upstream.identify();
-        while (identity.inRecovery() && !takeReplicaToo) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new OperationFailedException(upstream + " is still in recovery; cannot determine yet whether the local data has diverged");
-            }
+        while (identity.inRecovery() && System.nanoTime() - deadline < 0) {
             work.pause(POLL);
             identity = upstream.identify();
         }

@@ -39,6 +39,8 @@ import java.util.stream.Stream;
 final class LocalMachine implements Machine {
 
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+    /** Includes the first TLS handshake of this process. A busy agent that misses it would be taken for another program. */
+    private static final Duration TO_ANSWER = Duration.ofSeconds(10);
     private static final Pattern MAJOR = Pattern.compile("^(\\d+)");
 
     private final HttpMemberApi api;
@@ -92,7 +94,7 @@ final class LocalMachine implements Machine {
             return Optional.empty();
         }
         try {
-            HttpResponse<String> response = api.exchange("GET", (https ? "https://" : "http://") + rest, "patroni", Map.of(), PATIENCE);
+            HttpResponse<String> response = api.exchange("GET", (https ? "https://" : "http://") + rest, "patroni", Map.of(), TO_ANSWER);
             JsonNode status = new ObjectMapper().readTree(response.body());
             String name = status.path("patroni").path("name").asText();
             Duration ahead = response.headers().firstValue("Date").map(date -> Duration.between(Instant.now(),

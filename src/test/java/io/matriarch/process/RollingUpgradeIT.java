@@ -124,12 +124,19 @@ class RollingUpgradeIT {
         Map<String, JsonNode> out = new TreeMap<>();
         for (LocalAgent agent : List.of(running.primary(), running.replica())) {
             for (String route : ROUTES) {
-                RestDoor.Reply reply = agent.rest().get(route).orElseThrow();
+                RestDoor.Reply reply = answer(running, agent, route);
                 assertEquals(agent != running.primary() && route.equals("/") ? 503 : 200, reply.status(), route);
                 out.put((agent == running.primary() ? "primary " : "replica ") + route, JSON.readTree(reply.text().isEmpty() ? "{}" : reply.text()));
             }
         }
         return out;
+    }
+
+    /** The first request to a route of an agent that has just started can outlast the timeout of the client. */
+    private static RestDoor.Reply answer(RunningCluster running, LocalAgent agent, String route) {
+        List<RestDoor.Reply> replies = new ArrayList<>();
+        running.await(agent.name() + " answers " + route, () -> agent.rest().get(route).map(replies::add).isPresent());
+        return replies.get(0);
     }
 
     /** Every field that was there is there, with a value of the same kind. */

@@ -211,9 +211,8 @@ class RaftTlsIT {
             try (LogLines log = new LogLines("io.matriarch.tls")) {
                 assertTrue(!(open.propose(PUT, SHORT).get() instanceof Outcome.Done), "on the old connection");
                 log.await("WARN raft: refused a connection of /127.0.0.1:", "its certificate names [127.0.0.2]", "are now");
-                assertTrue(!puts(remote(its), SHORT), "on a new connection");
-                log.await("WARN raft: refused a connection of /127.0.0.1:", "its certificate names [127.0.0.2]", "raft.allowed_names");
             }
+            assertRefused(remote(its), "WARN raft: refused a connection of /127.0.0.1:", "its certificate names [127.0.0.2]", "raft.allowed_names");
             assertEquals(before, revision());
         }
     }

@@ -200,6 +200,17 @@ class ExplainFaultsTest {
     }
 
     @Test
+    void aPartitionIsTheCauseAlsoIfTheGuardFencesBeforeTheAgent() {
+        event(900, "b", "LEADING", Map.of());
+        event(61, "b", "GUARD_KILLED", Map.of());
+        event(61, "b", "START_REPLICA", Map.of("store", "silent"));
+        event(60, "a", "ACQUIRE", renewed(63));
+        event(59, "a", "LEADING", Map.of());
+        event(58, "b", "STORE_UNREACHABLE", Map.of("store", "silent"));
+        assertExplains(0, List.of("b was running, but could not reach a majority of the store"), "the guard on b");
+    }
+
+    @Test
     void aRebootThatTheFormerPrimaryRecordsAfterTheFailoverIsNamedAsTheCause() {
         event(900, "b", "LEADING", Map.of());
         event(60, "a", "ACQUIRE", renewed(63));

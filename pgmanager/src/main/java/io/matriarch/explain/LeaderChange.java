@@ -132,8 +132,14 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
      */
     private boolean lostMajority() {
         return decision().filter(LeaderChanges::isFence).filter(fence -> later.stream().anyMatch(event ->
-                LeaderChanges.is(event, Rule.FENCE_STORE_UNREACHABLE, Rule.STORE_UNREACHABLE) && !event.at().isBefore(began)
+                missesStore(event) && !event.at().isBefore(began)
                 && event.at().isBefore(fence.at().plus(fence.name().equals(GuardKill.EVENT) ? AFTER_GUARD : AFTER_FENCE)))).isPresent();
+    }
+
+    /** An agent whose guard has fenced first starts PostgreSQL as a standby, and reports the store as unreachable only after that start. */
+    private static boolean missesStore(JournalEvent event) {
+        return LeaderChanges.is(event, Rule.FENCE_STORE_UNREACHABLE, Rule.STORE_UNREACHABLE)
+                || (LeaderChanges.is(event, Rule.START_REPLICA) && event.facts().containsKey("store"));
     }
 
     /** Returns the first event of the outage in which the former leader stopped or fenced PostgreSQL, unless PostgreSQL had exited before. */

@@ -167,7 +167,7 @@ final class Picture {
         return String.join(", ", said) + (callbacks.isEmpty() ? "" : "; " + String.join(", ", callbacks));
     }
 
-    private static List<String> callbacks(LocalAgent agent) {
+    static List<String> callbacks(LocalAgent agent) {
         try {
             return Files.exists(Product.callbacks(agent)) ? Files.readAllLines(Product.callbacks(agent)).stream()
                     .map(line -> line.replace("master", "primary")).toList() : List.of();

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 final class Steps {
 
     private static final long PATIENCE_SECONDS = 90;
+    private static final String RELOAD = "on_reload replica";
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
 
     private final Site site;
@@ -57,6 +58,7 @@ final class Steps {
                 Pattern sign = Pattern.compile(step.substring((gone ? "await gone " : "await ").length()));
                 site.await(step, () -> picture.lines(blindToReplicas).stream().anyMatch(line -> sign.matcher(line).find()) != gone);
             }
+            case "reloads" -> reloads(step, member(step));
             case "store" -> site.store(words.get(1).equals("away"), List.of(picture.member("b"), picture.member("c")));
             case "off" -> member(step).killNode();
             case "start" -> member(step).start();
@@ -82,6 +84,19 @@ final class Steps {
 
     private LocalAgent member(String step) {
         return picture.member(String.valueOf(step.charAt(step.indexOf('$') + 1)));
+    }
+
+    /**
+     * A replica that starts before any member holds the leader lock gets its source by a reload; one that starts later needs none.
+     * This step requires {@code on_reload} if the server reports a reload, and removes it from the callbacks that are compared.
+     */
+    private void reloads(String step, LocalAgent agent) throws IOException {
+        if (agent.sql().ask("select pg_conf_load_time() > pg_postmaster_start_time()").orElseThrow().contains("t")) {
+            site.await(step, () -> Picture.callbacks(agent).contains(RELOAD));
+            List<String> others = new ArrayList<>(Picture.callbacks(agent));
+            others.remove(RELOAD);
+            Files.write(Product.callbacks(agent), others);
+        }
     }
 
     private static void kill(String signal, LocalAgent agent, String what) throws Exception {

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 class ReleasedClassesTest {
 
     private static final Pattern PUBLIC_TYPE = Pattern.compile("public .*?(?:class|interface) ([\\w.$]+).*\\{");
+    private static final Pattern OWN_TYPE = Pattern.compile("io\\.matriarch\\.[\\w.]*\\.[A-Z][\\w$]*");
 
     @ParameterizedTest
     @FieldSource("io.matriarch.harness.Releases#COMMITS")
@@ -49,6 +50,19 @@ class ReleasedClassesTest {
                     .forEach(member -> breaks.add(type + " has no default for " + member));
         });
         assertEquals("", String.join("\n", breaks));
+    }
+
+    /** A caller must be able to name the types of a member's parameters and result, even if they are marked {@code @Internal}. */
+    @ParameterizedTest
+    @FieldSource("io.matriarch.harness.Releases#COMMITS")
+    void everyTypeThatAPublicMemberNamesIsStillPublicAndInPlace(String release) throws IOException {
+        Set<String> named = new TreeSet<>();
+        for (Set<String> members : listed(release).values()) {
+            members.forEach(member -> OWN_TYPE.matcher(member).results().forEach(type -> named.add(type.group())));
+        }
+        assertTrue(named.size() > 100, "only " + named.size() + " types are named");
+        named.removeAll(members(javap(named)).keySet());
+        assertEquals(Set.of(), named, "gone, moved or not public");
     }
 
     @Test

@@ -7,7 +7,7 @@ import java.util.List;
 public final class Releases {
 
     /** The commits, oldest first. */
-    public static final List<String> COMMITS = List.of("1857a3f", "d3a07e19");
+    public static final List<String> COMMITS = List.of("1857a3f", "d3a07e19", "763e0d02");
 
     private Releases() {
     }

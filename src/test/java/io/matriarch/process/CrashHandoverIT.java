@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.harness.Releases;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
@@ -70,9 +69,8 @@ class CrashHandoverIT {
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES) // includes the build of the release
-    void anAgentOfTheLastReleaseIsNoCandidateButAcknowledgesTheCommitsOfTheSuccessor() throws Exception {
-        ReleasedProgram programs = ReleasedProgram.find(System.getProperty("matriarch.released", Releases.COMMITS.get(Releases.COMMITS.size() - 1)),
-                temp.toRealPath());
+    void anAgentOfAReleaseWithoutHandOverIsNoCandidateButAcknowledgesTheCommitsOfTheSuccessor() throws Exception {
+        ReleasedProgram programs = ReleasedProgram.find(System.getProperty("matriarch.released", "d3a07e19"), temp.toRealPath());
         try (RunningCluster running = start(programs.launch(),
                 agent -> ReleasedProgram.use(agent.site(), agent.name().equals("node1") ? programs.current() : programs.released()))) {
             LocalAgent old = running.cluster().agent("node1");

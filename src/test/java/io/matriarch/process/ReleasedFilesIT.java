@@ -55,6 +55,7 @@ class ReleasedFilesIT {
     private static final String FIRST_PROMOTION = """
             [1, 22154640, "no recovery target specified", "%s", "node1"]""";
 
+    /** The releases that began a timeline when their agent was restarted. */
     private static final Map<String, String> PROMOTED_AT = Map.of(
             "1857a3f", "2026-12-23T01:21:31.342622+00:00",
             "d3a07e19", "2026-12-26T12:20:02.993013+00:00");
@@ -90,8 +91,8 @@ class ReleasedFilesIT {
                 assertEquals("site_b", ask(site, "SELECT slot_name FROM pg_replication_slots"));
                 assertEquals(json.readTree(CONFIG), json.readTree(body(site, "/config")));
                 JsonNode history = json.readTree(body(site, "/history"));
-                assertEquals(1, history.size(), agent::errors); // neither start begins a timeline
-                assertEquals(json.readTree(FIRST_PROMOTION.formatted(PROMOTED_AT.get(release))), history.get(0));
+                String recordedHistory = PROMOTED_AT.containsKey(release) ? FIRST_PROMOTION.formatted(PROMOTED_AT.get(release)) : "";
+                assertEquals(json.readTree("[" + recordedHistory + "]"), history, agent::errors); // neither start begins a timeline
                 List<JsonNode> events = json.readTree(body(site, "/events")).findParents("event");
                 for (String line : recordedEvents) {
                     JsonNode recorded = json.readTree(line);

@@ -16,6 +16,7 @@ import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +59,29 @@ class GuardDutyTest {
                         "ArmGuard AdoptLeaderLock"),
                 on("a promotion arms by itself", GuardState.OFF, Situation.leading().postgres(replica()),
                         "ArmGuard BeginPromote"));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> aGuardFollowsTheLockToAnotherEpoch() {
+        Operation start = new Operation.StartPrimary(Duration.ofMinutes(5));
+        Operation restart = new Operation.Restart(Duration.ofMinutes(5));
+        return Stream.of(
+                on("during a promotion", UNDER_ANOTHER, promoting(), "ArmGuard"),
+                on("during a promotion, after an order without an answer", GuardState.UNKNOWN, promoting(), "ArmGuard"),
+                on("during a promotion under this lock", UNDER_THE_LOCK, promoting(), ""),
+                on("during a crash recovery", UNDER_ANOTHER, starting().running(start), "ArmGuard"),
+                on("during a restart", UNDER_ANOTHER, starting().running(restart), "ArmGuard"),
+                on("during a recovery that outlasts its operation", UNDER_ANOTHER, starting(), "ArmGuard"),
+                on("there, after an order without an answer", GuardState.UNKNOWN, starting(), "ArmGuard"),
+                on("a start awaits its guard's first answer itself", GuardState.UNKNOWN, starting().running(start), ""));
+    }
+
+    private static Situation promoting() {
+        return Situation.leading().postgres(replica()).running(new Operation.Promote());
+    }
+
+    private static Situation starting() {
+        return Situation.leading().postgres(Situation.silent(PostgresRole.PRIMARY));
     }
 
     @TestFactory

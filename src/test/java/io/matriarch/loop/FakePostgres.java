@@ -23,6 +23,7 @@ import java.util.function.BooleanSupplier;
 final class FakePostgres implements Postgres {
 
     final List<String> calls = new ArrayList<>();
+    final List<Revision> armed = new ArrayList<>();
     PostgresStatus status;
     Optional<LongTaskStatus> task = Optional.empty();
     boolean succeeds = true;
@@ -128,6 +129,7 @@ final class FakePostgres implements Postgres {
 
     @Override
     public boolean arm(LeaseId lease, Revision epoch) {
+        armed.add(epoch);
         return done("arm");
     }
 

@@ -69,13 +69,21 @@ final class GuardDuty {
                 new Effect.ReleaseLeaderLock(Optional.empty())), notes);
     }
 
-    /** The lock that the running primary lives under, or will once it is renewed. */
+    /** The lock that the primary lives under, or will once it is renewed. */
     private static Optional<LeaderLock> primaryUnder(Facts f, List<Effect> effects) {
-        if (f.holds() && f.postgres().isRunningPrimary()) {
+        if (f.holds() && needsWatch(f)) {
             return f.seen().lock().lock();
         }
         return effects.stream().filter(e -> e instanceof Effect.AdoptLeaderLock && f.postgres().mayWrite())
                 .map(e -> ((Effect.AdoptLeaderLock) e).lock()).findFirst();
+    }
+
+    /** Whether the holder's server writes or is about to. An operation that starts one awaits the guard's first answer itself. */
+    private static boolean needsWatch(Facts f) {
+        PostgresStatus postgres = f.postgres();
+        boolean promoting = f.running().filter(task -> task.operation() instanceof Operation.Promote).isPresent();
+        boolean recovering = postgres.mayWrite() && f.running().isEmpty();
+        return postgres.isRunningPrimary() || promoting || recovering || postgres.guard().watch() == GuardState.Watch.ARMED;
     }
 
     private static Decision first(Effect effect, Decision decision) {

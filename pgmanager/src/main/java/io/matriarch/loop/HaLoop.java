@@ -153,7 +153,7 @@ public final class HaLoop {
         Observation seen = round.seen;
         failsafe.keep(seen);
         holds.keep(seen);
-        boolean leased = lease.adjust(seen);
+        boolean leased = lease.retry(seen);
         if (seen.cluster().isPresent()) {
             session.publishIfDue(seen, round.decision.problem(), deadline.of(PUBLISH, seen.mayWrite()));
         }
@@ -205,9 +205,13 @@ public final class HaLoop {
         return next;
     }
 
+    private Observation observe() {
+        return observer.observe(desk.intent(), effector.peers(), memory, effector.cuts(), effector.synced());
+    }
+
     private Round round() {
-        Observation seen = observer.observe(desk.intent(), effector.peers(), memory, effector.cuts(),
-                effector.synced());
+        Observation first = observe();
+        Observation seen = lease.adjust(first) ? observe() : first;
         if (seen.cluster().isPresent()) {
             lastView = seen.cluster();
             viewSeen = seen.now();

@@ -27,7 +27,11 @@ final class LockLease {
 
     private final HaPorts ports;
     private final LeaderLockKeeper keeper;
+    private final Deadline deadline;
     private Optional<Change> change = Optional.empty();
+    /** Whether the lock has gone to another lease since the last observation. */
+    private boolean moved;
+    private boolean begunInThisTick;
     /** Etcd may have a least duration of its own, so each is tried once. */
     private Duration tried = Duration.ZERO;
 
@@ -38,9 +42,15 @@ final class LockLease {
     LockLease(HaPorts ports, LeaderLockKeeper keeper) {
         this.ports = ports;
         this.keeper = keeper;
+        this.deadline = new Deadline(ports.ticker(), keeper);
     }
 
-    /** Begins a change when one is due, or asks again for one whose outcome is unknown. True when the lock is on another lease now. */
+    /**
+     * Begins a change when one is due. It comes before the decision, so that no vote, operation or order to the guard
+     * rests on the epoch that ends here.
+     *
+     * @return whether the observation is outdated now
+     */
     boolean adjust(Observation seen) {
         Optional<LeaderLock> mine = keeper.hold().lock();
         if (change.filter(begun -> !mine.equals(Optional.of(begun.from))).isPresent()) {
@@ -49,19 +59,38 @@ final class LockLease {
         LeaseFit.Fitted fitted = keeper.fit().fitted(seen.settings());
         Duration wanted = fitted.lease();
         boolean due = change.isEmpty() && seen.lock().isValidAt(seen.now()) && mine.isPresent() && isOther(mine.get(), wanted);
-        if (due && !ports.postgres().wantsHold() && isWatchedForNoLonger(seen, mine.get(), wanted)) { // a new epoch would end the hold
+        boolean begins = due && isWatchedForNoLonger(seen, mine.get(), wanted);
+        if (begins) {
             tried = wanted;
+            begunInThisTick = true;
             begin(mine.get(), wanted, fitted.because().map(stall -> ": " + stall.text()).orElse(""));
+            ask(change.orElseThrow(), deadline.of(WRITE, seen.mayWrite()));
         } else if (due) {
             keeper.changesLease(false); // the lease stays, and counts whole
         }
-        change.ifPresent(this::ask);
-        Optional<LeaderLock> now = keeper.hold().lock();
-        boolean changed = mine.isPresent() && now.isPresent() && !now.equals(mine);
-        if (changed && seen.postgres().guard().watch() == GuardState.Watch.ARMED) {
-            ports.postgres().arm(now.get().lease(), now.get().epoch()); // or with the next tick, which comes at once
-        }
-        return changed;
+        return moveGuard(seen) || begins;
+    }
+
+    /** Ends a tick: asks again for an earlier tick's change whose outcome is unknown. True when the lock is on another lease now. */
+    boolean retry(Observation seen) {
+        change.filter(begun -> !begunInThisTick && keeper.hold().lock().equals(Optional.of(begun.from)))
+                .ifPresent(begun -> ask(begun, deadline.of(WRITE, seen.mayWrite())));
+        begunInThisTick = false;
+        return moved;
+    }
+
+    /**
+     * Gives the guard the new epoch, without which it ignores renewals. An operation may be about to start a primary,
+     * whose guard does not exist yet. Returns whether the guard got an order.
+     */
+    private boolean moveGuard(Observation seen) {
+        boolean startsPrimary = Observation.isBecomingPrimary(seen.task().filter(LongTaskStatus::isRunning))
+                && seen.settings().options().standby().isEmpty() && !seen.memory().paused();
+        boolean guarded = startsPrimary || seen.postgres().guard().watch() == GuardState.Watch.ARMED;
+        Optional<LeaderLock> lock = moved && guarded ? keeper.hold().lock() : Optional.empty();
+        moved = false;
+        lock.ifPresent(now -> ports.postgres().arm(now.lease(), now.epoch())); // if that fails, the rules repeat it
+        return lock.isPresent();
     }
 
     private boolean isOther(LeaderLock mine, Duration wanted) {
@@ -79,7 +108,7 @@ final class LockLease {
             begin(mine.get(), duration, ", for the next agent");
         }
         boolean longEnough = change.filter(begun -> begun.duration.compareTo(duration) >= 0).isPresent();
-        change.ifPresent(this::ask);
+        change.ifPresent(begun -> ask(begun, WRITE));
         Optional<LeaderLock> extended = keeper.hold().lock().filter(lock -> longEnough && !lock.equals(mine.get()));
         boolean guarded = seen.postgres().guard().watch() != GuardState.Watch.ARMED
                 || extended.filter(lock -> ports.postgres().arm(lock.lease(), lock.epoch())).isPresent();
@@ -98,7 +127,7 @@ final class LockLease {
     /** A guard takes an earlier deadline over only with an order; until then PostgreSQL could outlive a shorter lease. */
     private boolean isWatchedForNoLonger(Observation seen, LeaderLock mine, Duration wanted) {
         GuardState guard = seen.postgres().guard();
-        boolean quiet = !seen.memory().paused() && !seen.intent().leaves() && seen.task().filter(LongTaskStatus::isRunning).isEmpty();
+        boolean quiet = !seen.memory().paused() && !seen.intent().leaves() && seen.task().isEmpty();
         return quiet && switch (guard.watch()) {
             case NONE, OFF -> keeper.countAtMost(wanted);
             case ARMED -> !guard.mustBeArmed(mine.epoch()) && keeper.countAtMost(wanted) && ports.postgres().arm(mine.lease(), mine.epoch());
@@ -106,8 +135,8 @@ final class LockLease {
         };
     }
 
-    private void ask(Change begun) {
-        WriteResult result = ports.dcs().changeLease(begun.from, begun.to, begun.duration, WRITE);
+    private void ask(Change begun, Duration timeout) {
+        WriteResult result = ports.dcs().changeLease(begun.from, begun.to, begun.duration, timeout);
         if (result instanceof WriteResult.Applied applied) {
             done(begun, new LeaderLock(begun.from.holder(), begun.to, applied.revision()));
         } else if (result instanceof WriteResult.Rejected) {
@@ -122,6 +151,7 @@ final class LockLease {
 
     private void done(Change begun, LeaderLock lock) {
         keeper.acquired(lock, begun.sent, begun.duration);
+        moved = true;
         end();
         LOG.info("the leader lock lasts {} s from now on without being renewed{}", begun.duration.toMillis() / MILLIS, begun.why);
     }

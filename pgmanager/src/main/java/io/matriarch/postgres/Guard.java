@@ -163,11 +163,11 @@ final class Guard implements AutoCloseable {
         }
         synchronized (ordering) {
             intended = Optional.of(lock.value());
+            if (postmaster.isEmpty()) {
+                return launch.get().trouble().isEmpty(); // the order of a guard that is just starting stands
+            }
             standing = null;
             off = false;
-            if (postmaster.isEmpty()) {
-                return launch.get().trouble().isEmpty();
-            }
             GuardLaunch.Armed order = order(lock.value());
             boolean proven = told.epoch == lock.value();
             Watchdog watchdog = launch.get().watchdog();
@@ -302,7 +302,7 @@ final class Guard implements AutoCloseable {
     Optional<ProcessTable.Identity> awaitPostmaster(Process process) {
         Optional<GuardAnswer> answer = awaitStart(launch.orElseThrow(), process, START_MILLIS);
         synchronized (ordering) {
-            answer.ifPresent(this::acknowledged);
+            answer.filter(a -> !a.isArmed() || a.incarnation() >= incarnation).ifPresent(this::acknowledged); // unless a later order came
         }
         return answer.flatMap(a -> ProcessTable.look(a.postmaster()));
     }

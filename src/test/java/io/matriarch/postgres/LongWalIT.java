@@ -4,9 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.Operation;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +38,39 @@ class LongWalIT extends TwoMembers {
         Lsn flushed = Lsn.parse(a.ask("SELECT pg_current_wal_flush_lsn()"));
         Lsn end = endOfWal().orElseThrow();
         assertTrue(end.compareTo(flushed) >= 0 && end.value() / SEGMENT == flushed.value() / SEGMENT, end + " and " + flushed);
+    }
+
+    /** A promotion after a recovery to a time renames the parent's later segments. Their addresses and checksums stay valid. */
+    @Test
+    void laterSegmentsOfTheParentTimelineAreNotTakenForWal() throws Exception {
+        pair();
+        b.postgres.cut(new Revision(1), START).orElseThrow();
+        a.sql("SELECT pg_switch_wal(); INSERT INTO t VALUES (1)");
+        String later = a.ask("SELECT pg_walfile_name(pg_current_wal_flush_lsn())");
+        b.mustRun(new Operation.Promote());
+        assertTrue(b.postgres.fence(START));
+        Lsn end = b.look().walEnd();
+        WalSegments segments = new WalSegments(b.config.dataDir(), SEGMENT);
+        for (long at = end.value() + SEGMENT; segments.nameAt(new Timeline(1), new Lsn(at)).compareTo(later) <= 0; at += SEGMENT) {
+            Files.copy(a.config.dataDir().resolve("pg_wal").resolve(segments.nameAt(new Timeline(1), new Lsn(at))),
+                    segments.wal().resolve(segments.nameAt(new Timeline(2), new Lsn(at))), StandardCopyOption.REPLACE_EXISTING);
+        }
+
+        assertTrue(end.isKnown() && segments.isFilled(new Timeline(2), end.value() / SEGMENT + 1));
+        assertEquals(end, b.look().walEnd());
+    }
+
+    @Test
+    void theEndOfWalInAnUnknownFormatIsUnknown() throws Exception {
+        a.mustRun(new Operation.Bootstrap());
+        assertTrue(a.postgres.fence(START));
+        Lsn end = a.look().walEnd();
+        WalSegments segments = new WalSegments(a.config.dataDir(), SEGMENT);
+        try (FileChannel file = FileChannel.open(segments.wal().resolve(segments.nameAt(new Timeline(1), end)), StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.allocate(2).order(ByteOrder.nativeOrder()).putShort(0, (short) 0xD11F), 0);
+        }
+
+        assertEquals(Lsn.ZERO, a.look().walEnd());
     }
 
     @Test

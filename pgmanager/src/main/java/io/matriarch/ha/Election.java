@@ -240,7 +240,7 @@ final class Election {
             return Optional.empty();
         }
         boolean follows = source.map(Upstreams::address).equals(f.postgres().following());
-        Effect[] effects = follows ? new Effect[0] : new Effect[] {new Effect.Begin(new Operation.Follow(source))};
+        Effect[] effects = follows || Following.hasNotConnected(f) ? new Effect[0] : new Effect[] {new Effect.Begin(new Operation.Follow(source))};
         return Optional.of(f.decide(Rule.CATCH_UP_WITH_VOTER, "fetching the missing WAL from " + better,
                 PREPARING, effects));
     }

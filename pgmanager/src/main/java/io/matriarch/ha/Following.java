@@ -81,6 +81,12 @@ final class Following {
             if (!f.memory().backoff().isOver(f.now())) {
                 return f.decide(Rule.FOLLOW_BACKOFF, calmReason, Facts.SOON);
             }
+            if (hasNotConnected(f)) {
+                return awaitComparison(f, leader);
+            }
+            if (f.postgres().following().isEmpty() && f.memory().upkeep().refollowAt().isPresent()) {
+                return f.decide(Rule.AWAIT_COMPARISON, comparing(leader), Facts.CALM, new Effect.Begin(new Operation.Follow(wanted)));
+            }
             return f.decide(Rule.FOLLOW, "following a different leader because the leader is now " + leader,
                     Facts.CALM, new Effect.Begin(new Operation.Follow(wanted)));
         }
@@ -91,6 +97,21 @@ final class Following {
         }
         Optional<Decision> copy = f.postgres().connectable() ? SlotDuty.copy(f, leader) : Optional.empty();
         return copy.orElseGet(() -> upkeep(f, Rule.FOLLOWING, calmReason, pace(f)));
+    }
+
+    /** The next comparison comes with the next tick: soon while the leader is being promoted, and at once when the store changes. */
+    private static Decision awaitComparison(Facts f, MemberName leader) {
+        boolean isNew = f.memory().upkeep().notStreamingSince().filter(since -> f.now().since(since).compareTo(CHECK_AGAIN) >= 0).isEmpty();
+        return upkeep(f.note(m -> m.upkeep.refollowAt = Optional.of(f.now())), Rule.AWAIT_COMPARISON, comparing(leader), isNew ? Facts.SOON : Facts.CALM);
+    }
+
+    private static String comparing(MemberName leader) {
+        return "waiting until the local WAL is known to be in the history of " + leader;
+    }
+
+    /** Checks whether an attempt to follow has just ended without a connection. */
+    static boolean hasNotConnected(Facts f) {
+        return f.ended().flatMap(LongTaskStatus::outcome).filter(outcome -> outcome.kind() == LongTaskStatus.Outcome.Kind.NOT_CONNECTED).isPresent();
     }
 
     /** The switchover that is on: the leader stops for it, so that nobody streams from it any more. */

@@ -30,7 +30,9 @@ public record LongTaskStatus(Operation operation, Tick begun, Optional<Outcome> 
             /** The {@code pre_promote} script refused a {@link Operation.Promote}. */
             PRE_PROMOTE_FAILED,
             /** The server runs after a {@link Operation.Restart}, but was not ready in time. */
-            STILL_STARTING
+            STILL_STARTING,
+            /** A {@link Operation.Follow} has not connected, because the standby may have WAL that the upstream lacks. */
+            NOT_CONNECTED
         }
 
         public Outcome(boolean success, String message) {

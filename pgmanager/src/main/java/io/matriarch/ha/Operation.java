@@ -90,7 +90,7 @@ public sealed interface Operation {
         }
     }
 
-    /** Makes the running replica follow another upstream, by reload where the version can, settling a divergence. */
+    /** Makes the running replica follow another upstream by a reload, after comparing their WAL and settling a divergence. */
     record Follow(Optional<Upstream> upstream) implements Operation {
 
         /** How the outcome begins when the upstream cannot send what the replica needs next; then comes its name. */
@@ -102,11 +102,19 @@ public sealed interface Operation {
         }
     }
 
-    /** Promotes the running replica. Needs the permit; ends when writes are accepted. */
-    record Promote() implements Operation {
+    /**
+     * Promotes the running replica. Needs the permit; ends when writes are accepted.
+     *
+     * @param timeline the number that the new timeline must have; if it is unknown, PostgreSQL chooses
+     */
+    record Promote(Timeline timeline) implements Operation {
 
         /** The outcome when the user's command before the promotion failed; nothing was promoted then. */
         public static final String PRE_PROMOTE_FAILED = "Promotion cancelled because the pre-promote script failed";
+
+        public Promote() {
+            this(Timeline.UNKNOWN);
+        }
 
         @Override
         public String label() {

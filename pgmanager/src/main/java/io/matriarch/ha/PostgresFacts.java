@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.Lineage;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
@@ -19,6 +20,7 @@ public final class PostgresFacts {
     public Optional<String> systemIdentifier = Optional.empty();
     public Optional<ControlData> control = Optional.empty();
     public Lsn walEnd = Lsn.ZERO;
+    public Lineage lineage = Lineage.UNKNOWN;
 
     public PostgresState state = PostgresState.STOPPED;
     public PostgresRole role = PostgresRole.UNINITIALIZED;
@@ -64,6 +66,7 @@ public final class PostgresFacts {
         systemIdentifier = known.systemIdentifier();
         control = known.control();
         walEnd = known.walEnd();
+        lineage = known.lineage();
         state = known.state();
         role = known.role();
         mayWrite = known.mayWrite();
@@ -98,7 +101,7 @@ public final class PostgresFacts {
     }
 
     PostgresStatus done() {
-        return new PostgresStatus(new PostgresStatus.Data(dataDirectory, systemIdentifier, control, walEnd),
+        return new PostgresStatus(new PostgresStatus.Data(dataDirectory, systemIdentifier, control, walEnd, lineage),
                 new PostgresStatus.Server(state, role, mayWrite, alive, connectable, refusesAgent, startTime, serverVersion, pendingRestart, closed),
                 new PostgresStatus.Wal(timeline, flushed, received, replayed, replayedTimestamp, replayPaused, restores, replaysOwnLog, awaitsCheckpoint, outgrown),
                 new PostgresStatus.Replication(receiver, following, applicationName, replicas, slots, slotStates),

@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.Lineage;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
@@ -78,8 +79,14 @@ public record PostgresStatus(Data data, Server server, Wal wal, Replication repl
      * @param systemIdentifier when there is one
      * @param control          control data, read when PostgreSQL does not run
      * @param walEnd           the end of the WAL on the disk of a stopped primary; zero if it is unknown, and for any other server
+     * @param lineage          the timelines of the data
      */
-    public record Data(DataDirectory directory, Optional<String> systemIdentifier, Optional<ControlData> control, Lsn walEnd) {
+    public record Data(DataDirectory directory, Optional<String> systemIdentifier, Optional<ControlData> control, Lsn walEnd, Lineage lineage) {
+
+        /** A data directory whose history files have not been read. */
+        public Data(DataDirectory directory, Optional<String> systemIdentifier, Optional<ControlData> control, Lsn walEnd) {
+            this(directory, systemIdentifier, control, walEnd, Lineage.UNKNOWN);
+        }
 
         /** A data directory whose WAL has not been read. */
         public Data(DataDirectory directory, Optional<String> systemIdentifier, Optional<ControlData> control) {
@@ -178,6 +185,10 @@ public record PostgresStatus(Data data, Server server, Wal wal, Replication repl
 
     public Lsn walEnd() {
         return data.walEnd();
+    }
+
+    public Lineage lineage() {
+        return data.lineage();
     }
 
     public Closed closed() {

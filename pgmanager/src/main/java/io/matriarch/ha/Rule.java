@@ -175,6 +175,8 @@ public enum Rule {
     START_REPLICA, START_BACKOFF, STARTING_REPLICA, FOLLOW, FOLLOW_BACKOFF,
     /** The upstream is right and nothing streams: settle a divergence if there is one. */
     FOLLOW_AGAIN,
+    /** The replica has no source, because it may have WAL that the holder of the lock lacks. */
+    AWAIT_COMPARISON,
     /** The upstream is right and ready and nothing streams yet: have PostgreSQL try at once. */
     NUDGE,
     /** The upstream has removed the log that is needed next, and nothing else brings it: make the replica anew. */

@@ -75,7 +75,7 @@ public final class Divergence {
     }
 
     /** Where the timelines before this one were left. */
-    private static List<Map.Entry<Integer, Lsn>> past(TimelineHistory history, Timeline timeline) {
+    static List<Map.Entry<Integer, Lsn>> past(TimelineHistory history, Timeline timeline) {
         return history.entries().stream().filter(e -> e.timeline() < timeline.value())
                 .map(e -> Map.entry(e.timeline(), e.switchpoint())).toList();
     }

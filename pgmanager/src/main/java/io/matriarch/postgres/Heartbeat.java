@@ -89,6 +89,9 @@ final class Heartbeat implements AutoCloseable {
     });
     private Connection connection;
     private String hasReplayed = "";
+    /** The timeline of the data, and the start time of the standby that has reached it. */
+    private Timeline reached = Timeline.UNKNOWN;
+    private String reachedBy = "";
     private Future<Answer> pending;
     /** Process ids of the walsenders without a slot, as of the last answer. */
     private Set<String> slotless = Set.of();
@@ -251,12 +254,9 @@ final class Heartbeat implements AutoCloseable {
 
     private Facts facts(ResultSet row) throws SQLException {
         boolean inRecovery = row.getBoolean(1);
-        Optional<PostgresStatus.Receiver> receiver = receiver(row.getString(16));
+        Optional<PostgresStatus.Receiver> receiver = receiver(row.getString(16), lsn(row.getString(3)), row.getInt(20));
         Lsn received = lsn(row.getString(2));
-        Timeline timeline = inRecovery
-                ? receiver.map(PostgresStatus.Receiver::timeline).filter(Timeline::isKnown)
-                        .orElse(received(new Timeline(row.getInt(11)), row.getInt(20)))
-                : new Timeline(row.getInt(4));
+        Timeline timeline = inRecovery ? ofStandby(row.getString(8), new Timeline(row.getInt(11)), receiver, row.getInt(20)) : new Timeline(row.getInt(4));
         if (receiver.isPresent()) {
             received = received.max(receiver.get().written());
         }
@@ -277,22 +277,37 @@ final class Heartbeat implements AutoCloseable {
         return !startTime.equals(hasReplayed);
     }
 
-    /** Without a receiver only the files tell which timeline was received last: the control file lags behind. */
-    private Timeline received(Timeline recorded, int segmentBytes) {
+    /**
+     * Returns the timeline of the data. The control file lags behind, and the receiver names a timeline before it has received anything
+     * after the fork, so only the files show it.
+     */
+    private Timeline ofStandby(String startTime, Timeline recorded, Optional<PostgresStatus.Receiver> receiver, int segmentBytes) {
+        if (!startTime.equals(reachedBy) || reached.compareTo(recorded) < 0) {
+            reachedBy = startTime;
+            reached = recorded;
+        }
         try {
-            return new WalSegments(dataDir, segmentBytes).newestTimeline(recorded);
+            if (receiver.filter(r -> r.timeline().equals(reached)).isEmpty()) {
+                reached = new WalSegments(dataDir, segmentBytes).newestTimeline(reached);
+            }
         } catch (IOException e) {
             LOG.warn("cannot determine the newest timeline in {}: {}", dataDir, e.toString());
-            return recorded;
         }
+        return reached;
     }
 
-    private static Optional<PostgresStatus.Receiver> receiver(String text) {
+    /**
+     * A receiver begins at the start of a segment. That of a standby which has passed its source's fork fetches the same WAL again and
+     * again, so it counts as streaming only once it has reached the replay position.
+     */
+    private static Optional<PostgresStatus.Receiver> receiver(String text, Lsn replayed, int segmentBytes) {
         if (text == null || text.isEmpty()) {
             return Optional.empty();
         }
         String[] f = text.split(SEPARATOR, -1);
-        return Optional.of(new PostgresStatus.Receiver(f[0], Lsn.parse(f[1]), Lsn.parse(f[2]),
+        Lsn written = Lsn.parse(f[1]);
+        boolean repeats = written.isKnown() ? written.compareTo(replayed) < 0 : replayed.value() % segmentBytes != 0;
+        return Optional.of(new PostgresStatus.Receiver(repeats && f[0].equals("streaming") ? "starting" : f[0], written, Lsn.parse(f[2]),
                 new Timeline(Integer.parseInt(f[3])), f[4], Integer.parseInt(f[5]), isTrue(f[6])));
     }
 

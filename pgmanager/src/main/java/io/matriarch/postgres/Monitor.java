@@ -1,9 +1,11 @@
 package io.matriarch.postgres;
 
+import io.matriarch.cluster.Lineage;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.ha.Closed;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.Operation;
@@ -12,6 +14,7 @@ import io.matriarch.ha.StandbyNames;
 import io.matriarch.ha.Vitals;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -55,9 +58,28 @@ final class Monitor {
         volume.poll(running, known != null && !known.inRecovery());
         walEnd = Optional.empty();
         PostgresStatus seen = status(timeout, work);
-        PostgresStatus status = seen.with(facts -> facts.handover = handover.of(seen, walEnd, timeout));
+        PostgresStatus status = seen.with(facts -> {
+            facts.handover = handover.of(seen, walEnd, timeout);
+            facts.lineage = lineage(seen);
+        });
         Duration frozen = heartbeat.postmaster().frozenFor(running.filter(postmaster -> status.mayWrite()));
         return status.with(facts -> facts.vitals = Vitals.measured(volume.result(), volume.pending(), frozen));
+    }
+
+    private Lineage lineage(PostgresStatus status) {
+        Timeline timeline = status.timeline();
+        if (!timeline.isKnown()) {
+            return Lineage.UNKNOWN;
+        }
+        try {
+            boolean written = !dataDirectory.isFreshCopy() && (status.role() == PostgresRole.PRIMARY || new OwnTimelineFile(dataDirectory).names(timeline));
+            List<Timeline> above = new HistoryFiles(dataDirectory).above(timeline);
+            return new Lineage(timeline, dataDirectory.history(timeline).map(TimelineHistory::entries).orElse(List.of()), written,
+                    above.isEmpty() ? Timeline.UNKNOWN : above.get(above.size() - 1));
+        } catch (IOException e) {
+            LOG.warn("cannot read the timeline history files in {}: {}", dataDirectory.path(), e.toString());
+            return Lineage.UNKNOWN;
+        }
     }
 
     private PostgresStatus status(Duration timeout, Optional<Work> work) {

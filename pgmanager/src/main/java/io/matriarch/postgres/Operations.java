@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.config.DynamicNumber;
 import io.matriarch.ha.LongTaskStatus.Outcome;
 import io.matriarch.ha.Operation;
@@ -67,8 +68,8 @@ final class Operations {
             return startReplica(work, o.upstream(), o.timeout());
         } else if (operation instanceof Operation.Follow o) {
             return follow(work, o.upstream());
-        } else if (operation instanceof Operation.Promote) {
-            return promote(work);
+        } else if (operation instanceof Operation.Promote o) {
+            return promote(work, o.timeline());
         } else if (operation instanceof Operation.Stop o) {
             return stop(work, o);
         } else if (operation instanceof Operation.Restart o) {
@@ -97,7 +98,7 @@ final class Operations {
         return remote.map(r -> "bootstrapped clone from " + r).orElse("bootstrapped (without leader)");
     }
 
-    private String promote(Work work) throws OperationFailedException {
+    private String promote(Work work, Timeline granted) throws OperationFailedException {
         boolean allowed;
         try {
             allowed = parts.hooks.allowPromotion(work);
@@ -110,7 +111,7 @@ final class Operations {
             work.conclude(Outcome.Kind.PRE_PROMOTE_FAILED);
             throw new OperationFailedException(Operation.Promote.PRE_PROMOTE_FAILED);
         }
-        parts.starter.promote(work, patience());
+        parts.starter.promote(work, granted, patience());
         return "promoted";
     }
 
@@ -165,8 +166,12 @@ final class Operations {
             return "started without a source";
         }
         UpstreamServer upstream = upstream(source.get());
-        rejoin.settle(work, origin(upstream), upstream);
+        boolean mayConnect = rejoin.settle(work, origin(upstream), upstream);
         parts.rewind.archiveRest(work, settings.get().standbyCluster().isPresent());
+        if (!mayConnect) {
+            parts.starter.startReplica(work, ConfigurationFiles.Source.NOBODY, timeout);
+            return "started without a source";
+        }
         upstream.ensureSlot();
         boolean ready = parts.starter.startReplica(work, upstream.source(), timeout);
         pruneAsides(ready);
@@ -202,17 +207,23 @@ final class Operations {
         }
         UpstreamServer upstream = upstream(source.get());
         ConfigurationFiles.Source following = upstream.source();
-        reconfigure(following); // first: the slot is hardly ever missing, and the comparison hardly ever needed
+        if (rejoin.mayConfirmCommits(upstream)) {
+            disconnectUnlessFrom(following);
+        }
+        Rejoin.Step step = rejoin.compare(work, origin(upstream), upstream);
+        if (step == Rejoin.Step.WAIT) {
+            work.conclude(Outcome.Kind.NOT_CONNECTED);
+            return "not following " + upstream.name() + " yet";
+        }
+        if (step == Rejoin.Step.RESTART) {
+            halt(work, StopMode.FAST, patience());
+            return startReplica(work, source, patience());
+        }
+        reconfigure(following);
         if (streamsFrom(work, source.get())) {
             return "following " + upstream.name();
         }
         upstream.ensureSlot();
-        if (rejoin.hasDiverged(work, origin(upstream))) {
-            halt(work, StopMode.FAST, patience());
-            rejoin.settle(work, origin(upstream), upstream);
-            pruneAsides(parts.starter.startReplica(work, following, patience()));
-            return "brought back and following " + upstream.name();
-        }
         if (NextLog.isRemovedFrom(upstream, parts.sql, parts.dataDirectory.path())) {
             work.conclude(Outcome.Kind.WAL_REMOVED);
             return Operation.Follow.LOG_REMOVED + upstream.name();
@@ -220,7 +231,18 @@ final class Operations {
         return "following " + upstream.name();
     }
 
-    /** Whether it streams from there within a moment: then it has not diverged, and nobody needs to be asked about it. */
+    /** WAL that arrives from the former source after the comparison might lie beyond the fork. */
+    private void disconnectUnlessFrom(ConfigurationFiles.Source wanted) throws OperationFailedException {
+        Map<String, String> now = Conninfo.parse(sourceOnDisk().orElse(ConfigurationFiles.Source.NOBODY).conninfo());
+        Map<String, String> next = Conninfo.parse(wanted.conninfo());
+        boolean sameServer = next.get("host").equals(now.get("host")) && next.get("port").equals(now.get("port"));
+        if (!now.isEmpty() && !sameServer) {
+            writeSource(ConfigurationFiles.Source.NOBODY);
+            new ReceiverEnd(parts.server).await(QUESTION);
+        }
+    }
+
+    /** Whether it streams from there within a moment: then it has its slot, and the source has the WAL that it needs. */
     private boolean streamsFrom(Work work, Upstream source) throws OperationFailedException {
         String wanted = source.host() + ":" + source.port();
         long deadline = System.nanoTime() + TO_STREAM.toNanos();
@@ -230,7 +252,7 @@ final class Operations {
             boolean streams;
             try {
                 streams = parts.sql.ask("SELECT concat(sender_host, ':', sender_port) FROM pg_stat_wal_receiver"
-                        + " WHERE status = 'streaming'", QUESTION).equals(Optional.of(wanted));
+                        + " WHERE status = 'streaming' AND written_lsn >= pg_last_wal_replay_lsn()", QUESTION).equals(Optional.of(wanted));
             } catch (SQLException e) {
                 LOG.info("the local server does not report whether it streams: {}", e.getMessage());
                 return false;
@@ -244,15 +266,23 @@ final class Operations {
     }
 
     private void reconfigure(ConfigurationFiles.Source source) throws OperationFailedException {
+        boolean changed = writeSource(source);
+        parts.server.reload();
+        if (changed) {
+            parts.hooks.reloaded();
+        }
+        awaitSource(source.conninfo());
+    }
+
+    /** Returns whether a file has changed. */
+    private boolean writeSource(ConfigurationFiles.Source source) throws OperationFailedException {
         try {
+            if (!source.conninfo().isEmpty()) {
+                new OwnTimelineFile(parts.dataDirectory).delete();
+            }
             parts.files.stripAutoConf();
             var recorded = parts.control.read().map(ControlFile.Contents::limits).orElse(java.util.Map.of());
-            boolean changed = parts.files.write(settings.get(), settings.get().parameters().controlledFor(recorded), Optional.of(source));
-            parts.server.reload();
-            if (changed) {
-                parts.hooks.reloaded();
-            }
-            awaitSource(source.conninfo());
+            return parts.files.write(settings.get(), settings.get().parameters().controlledFor(recorded), Optional.of(source));
         } catch (IOException e) {
             throw new OperationFailedException("cannot change the source: " + e.getMessage(), e);
         }

@@ -1,6 +1,5 @@
 package io.matriarch.postgres;
 
-import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.ha.ControlData;
@@ -8,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -17,7 +18,6 @@ import org.slf4j.LoggerFactory;
 final class Rejoin {
 
     private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
-    private static final Duration QUESTION = Duration.ofSeconds(3);
     private static final Duration TO_CHECKPOINT = Duration.ofSeconds(10);
     private static final Duration TO_SETTLE = Duration.ofSeconds(2);
     /** Every question needs a new connection, and is put while the server is busy with its promotion. */
@@ -25,10 +25,12 @@ final class Rejoin {
 
     private final Operations.Parts parts;
     private final Supplier<ServerSettings> settings;
+    private final Comparison comparison;
 
     Rejoin(Operations.Parts parts, Supplier<ServerSettings> settings) {
         this.parts = parts;
         this.settings = settings;
+        this.comparison = new Comparison(parts.dataDirectory(), parts.control(), parts.sql());
     }
 
     /**
@@ -36,22 +38,28 @@ final class Rejoin {
      *
      * @param upstream whose history counts
      * @param source   the server to clone from where the data is of no use
+     * @return whether the data may be started with that source; if not, it is to be started without one and compared later
      */
-    void settle(Work work, UpstreamServer upstream, UpstreamServer source) throws OperationFailedException {
-        bringInto(work, upstream, source);
-        if (parts.dataDirectory().isFreshCopy()) {
-            upstream.writeRecord();
+    boolean settle(Work work, UpstreamServer upstream, UpstreamServer source) throws OperationFailedException {
+        try {
+            boolean mayConnect = bringInto(work, upstream, source);
+            if (parts.dataDirectory().isFreshCopy()) {
+                upstream.writeRecord();
+            }
+            return mayConnect || comparison.hasNoWal();
+        } catch (IOException e) {
+            throw new OperationFailedException("cannot compare the local WAL with that of " + upstream + ": " + e.getMessage(), e);
         }
     }
 
-    private void bringInto(Work work, UpstreamServer upstream, UpstreamServer source) throws OperationFailedException {
+    private boolean bringInto(Work work, UpstreamServer upstream, UpstreamServer source) throws OperationFailedException, IOException {
         ControlFile.Contents contents = parts.control().read().orElseThrow(() -> new OperationFailedException(
                 "the control file of " + parts.dataDirectory().path() + " cannot be read"));
         ControlData data = contents.data();
         if (parts.dataDirectory().isHalfRewound()) {
             LOG.warn("an earlier rewind was interrupted; reinitializing");
             replaceData(work, source, settings.get());
-            return;
+            return true;
         }
         boolean replica = Rewind.wasReplica(data);
         UpstreamServer.Identity other;
@@ -63,21 +71,22 @@ final class Rejoin {
             }
             work.goOn();
             LOG.info("{}; starting as the replica it was", e.getMessage());
-            return;
+            return !mayConfirmCommits(source);
         }
         if (!other.systemIdentifier().equals(data.systemIdentifier())) {
             throw new OperationFailedException("system identifier " + data.systemIdentifier() + " of " + parts.dataDirectory().path()
                     + " differs from " + other.systemIdentifier() + " of " + upstream + ": the data of another cluster");
         }
-        if (other.inRecovery() && !replica && !upstream.isRemote()) {
-            if (!data.isShutDownCleanly()) {
+        if (other.inRecovery() && !upstream.isRemote()) {
+            if (!replica && !data.isShutDownCleanly()) {
                 throw new OperationFailedException(upstream + " is still in recovery; cannot determine yet whether the local data has diverged");
             }
             // If the promotion never ends, this member may be the only successor. It is judged later, as a running replica.
-            LOG.info("{} is still in recovery; starting as a secondary without a comparison", upstream);
-            return;
+            boolean behind = comparison.isBehind(contents, upstream, other);
+            LOG.info("{} is still in recovery; starting as a secondary{}", upstream, behind ? "" : " without a source");
+            return behind;
         }
-        Divergence.Verdict verdict = parts.rewind().judge(contents, other);
+        Divergence.Verdict verdict = comparison.ofStopped(contents, upstream, other);
         LOG.info("local data: {} on timeline {} at {}; {} is on timeline {}: rewind {}", data.clusterState(), data.checkpointTimeline(),
                 data.checkpoint(), upstream.name(), other.timeline(), verdict);
         if (verdict == Divergence.Verdict.NEED) {
@@ -86,7 +95,15 @@ final class Rejoin {
             LOG.warn("timeline {} of {} differs from the local timeline with the same number; reinitializing",
                     other.timeline(), upstream.name());
             replaceData(work, source, settings.get());
+        } else if (replica && comparison.hasWalOutside(contents, other)) {
+            new AbandonedWal(parts.dataDirectory(), contents).removeOutside(other);
         }
+        return verdict != Divergence.Verdict.UNDECIDED || !mayConfirmCommits(source);
+    }
+
+    /** Checks whether the source would take the position that this member reports for a confirmation of commits. */
+    boolean mayConfirmCommits(UpstreamServer source) {
+        return settings.get().isSynchronous() && settings.get().standbyCluster().isEmpty() && source.leader().isEmpty();
     }
 
     /** A server that is about to be promoted tells its new timeline only afterwards. */
@@ -167,47 +184,50 @@ final class Rejoin {
         parts.creation().run(work, Optional.of(source), copying);
     }
 
-    /** Judges the running replica; an upstream that does not answer proves nothing, PostgreSQL will retry by itself. */
-    boolean hasDiverged(Work work, UpstreamServer upstream) throws OperationFailedException {
-        UpstreamServer.Identity other;
+    /** What a running standby has to do to follow a source. */
+    enum Step {
+        CONNECT,
+        /** Stay without a source, and compare again later. */
+        WAIT,
+        /** Stop, settle and start. */
+        RESTART
+    }
+
+    /**
+     * Compares the running standby with the server whose history counts.
+     *
+     * @param source the server that it is to stream from
+     */
+    Step compare(Work work, UpstreamServer upstream, UpstreamServer source) throws OperationFailedException {
         try {
-            other = upstream.identify();
-        } catch (OperationFailedException e) {
+            UpstreamServer.Identity other = upstream.identify();
+            return switch (comparison.ofRunning(upstream, other)) {
+                case BEHIND -> prepareHistory(upstream, other);
+                case AHEAD -> Step.WAIT;
+                case DIVERGED -> Step.RESTART;
+            };
+        } catch (OperationFailedException | SQLException | IOException e) {
             work.goOn();
-            LOG.info("{}; following it without a comparison", e.getMessage());
-            return false;
-        }
-        try {
-            Divergence.Verdict verdict = Divergence.judge(runningReplica(), other.timeline(), other.history());
-            boolean diverged = verdict == Divergence.Verdict.NEED || verdict == Divergence.Verdict.TWIN;
-            return diverged && (!other.inRecovery() || upstream.isRemote());
-        } catch (SQLException | IOException e) {
-            LOG.info("the local data cannot be judged: {}; following without a comparison", e.getMessage());
-            return false;
+            boolean waits = mayConfirmCommits(source);
+            LOG.info("{}; {}", e.getMessage(), waits ? "not following it without a comparison" : "following it without a comparison");
+            return waits ? Step.WAIT : Step.CONNECT;
         }
     }
 
-    private Divergence.Local runningReplica() throws SQLException, IOException {
-        try {
-            return openReplica();
-        } catch (SQLException e) {
-            ControlFile.Contents contents = parts.control().read().filter(read -> ClosedStandby.isCauseOf(e)).orElseThrow(() -> e);
-            ClosedStandby.State closed = ClosedStandby.State.of(parts.dataDirectory().path(), contents);
-            return replica(closed.timeline(), closed.position());
+    /** A standby that has the history file of an abandoned timeline keeps that as its recovery target until it is restarted. */
+    private Step prepareHistory(UpstreamServer upstream, UpstreamServer.Identity other) throws IOException {
+        ControlFile.Contents contents = parts.control().read().orElseThrow(() -> new IOException("the control file cannot be read"));
+        HistoryFiles files = new HistoryFiles(parts.dataDirectory());
+        boolean mayLagArchive = upstream.isRemote() && other.inRecovery();
+        for (Timeline known : files.above(WalOnDisk.dataTimeline(parts.dataDirectory().path(), contents))) {
+            TimelineHistory history = parts.dataDirectory().history(known).orElse(TimelineHistory.ABSENT);
+            if (!other.contains(known, history) && !mayLagArchive) {
+                return Step.RESTART;
+            }
         }
-    }
-
-    private Divergence.Local openReplica() throws SQLException, IOException {
-        String[] mine = parts.sql().ask("SELECT concat_ws(' ', greatest(c.timeline_id, r.min_recovery_end_timeline, w.received_tli),"
-                + " coalesce(pg_last_wal_replay_lsn(), '0/0'), pg_size_bytes(current_setting('wal_segment_size')))"
-                + " FROM pg_control_checkpoint() c CROSS JOIN pg_control_recovery() r"
-                + " LEFT JOIN pg_stat_wal_receiver w ON true", QUESTION).orElseThrow().split(" ");
-        return replica(new WalSegments(parts.dataDirectory().path(), Integer.parseInt(mine[2]))
-                .newestTimeline(new Timeline(Integer.parseInt(mine[0]))), Lsn.parse(mine[1]));
-    }
-
-    private Divergence.Local replica(Timeline timeline, Lsn replayed) {
-        return new Divergence.Local(Divergence.Kind.REPLICA, timeline, replayed, Optional.empty(),
-                parts.dataDirectory().history(timeline).orElse(TimelineHistory.ABSENT));
+        List<Timeline> wanted = new ArrayList<>(List.of(other.timeline()));
+        other.history().entries().forEach(entry -> wanted.add(new Timeline(entry.timeline())));
+        files.release(wanted);
+        return Step.CONNECT;
     }
 }

@@ -1,8 +1,5 @@
 package io.matriarch.postgres;
 
-import io.matriarch.cluster.Lsn;
-import io.matriarch.cluster.Timeline;
-import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.TaskProgress;
 import java.io.IOException;
@@ -18,7 +15,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Judges a stopped data directory against an upstream and brings it back into its history with pg_rewind. */
+/** Brings a stopped data directory back into the history of an upstream with pg_rewind. */
 final class Rewind {
 
     private static final Logger LOG = LoggerFactory.getLogger(Rewind.class);
@@ -41,15 +38,6 @@ final class Rewind {
         this.programs = programs;
     }
 
-    /** Judges the stopped data directory. */
-    Divergence.Verdict judge(ControlFile.Contents contents, UpstreamServer.Identity upstream) {
-        Divergence.Verdict verdict = local(contents).map(l -> Divergence.judge(l, upstream.timeline(), upstream.history(),
-                !upstream.inRecovery()))
-                .orElse(Divergence.Verdict.UNDECIDED);
-        // a base backup that was never started says of itself what its source was
-        return verdict == Divergence.Verdict.TWIN && dataDirectory.isFreshCopy() ? Divergence.Verdict.NOT_NEEDED : verdict;
-    }
-
     /** Whether the data was last in recovery: it cannot have acknowledged anything that others do not know. */
     static boolean wasReplica(ControlData data) {
         return (data.clusterState().equals("shut down in recovery") || data.clusterState().equals("in archive recovery"))
@@ -59,29 +47,6 @@ final class Rewind {
     /** Whether the data is what a primary left that did not stop by itself. */
     static boolean wasKilledPrimary(ControlData data) {
         return Set.of("in production", "shutting down", "in crash recovery").contains(data.clusterState());
-    }
-
-    private Optional<Divergence.Local> local(ControlFile.Contents contents) {
-        ControlData data = contents.data();
-        if (wasReplica(data)) {
-            return Optional.of(new Divergence.Local(Divergence.Kind.REPLICA, data.minRecoveryTimeline(), data.minRecoveryEnd(),
-                    Optional.empty(), history(data.minRecoveryTimeline())));
-        }
-        Divergence.Kind kind = wasKilledPrimary(data) ? Divergence.Kind.CRASHED_PRIMARY : switch (data.clusterState()) {
-            case "shut down", "shut down in recovery", "in archive recovery" -> Divergence.Kind.STOPPED_PRIMARY;
-            default -> null;
-        };
-        if (kind == null) {
-            return Optional.empty();
-        }
-        Optional<Lsn> end = new WalOnDisk(dataDirectory.path()).find(contents).filter(found -> found.timeline().equals(data.checkpointTimeline()))
-                .map(WalOnDisk.End::position);
-        return Optional.of(new Divergence.Local(kind, data.checkpointTimeline(), data.checkpoint(), end,
-                history(data.checkpointTimeline())));
-    }
-
-    private TimelineHistory history(Timeline timeline) {
-        return dataDirectory.history(timeline).orElse(TimelineHistory.ABSENT);
     }
 
     /** Why pg_rewind cannot be used; empty when it can. */

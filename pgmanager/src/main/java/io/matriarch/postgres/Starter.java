@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.config.HumanUnits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ final class Starter {
     private final LocalSql sql;
     private final RecoverySync sync;
     private final Supplier<ServerSettings> settings;
+    private final TimelineFiles timelines;
 
     Starter(DataDirectory dataDirectory, ConfigurationFiles files, ControlFile control, ServerProcess server, LocalSql sql,
             RecoverySync sync, Supplier<ServerSettings> settings) {
@@ -41,6 +43,7 @@ final class Starter {
         this.sql = sql;
         this.sync = sync;
         this.settings = settings;
+        this.timelines = new TimelineFiles(dataDirectory, control);
     }
 
     /**
@@ -67,6 +70,7 @@ final class Starter {
             Map<String, String> controlled = settings.get().parameters().controlled();
             files.write(settings.get(), controlled, Optional.empty());
             files.stripAutoConf();
+            timelines.beforeStartOfPrimary();
             work.askPermit();
             server.launch(work, arguments(controlled), true);
             boolean ready = server.awaitReady(work, timeout);
@@ -161,6 +165,7 @@ final class Starter {
             Map<String, Integer> recorded = control.read().map(ControlFile.Contents::limits).orElse(Map.of());
             Map<String, String> controlled = settings.get().parameters().controlledFor(recorded);
             configuration.write(controlled);
+            timelines.beforeStartOfStandby(files.sourceOnDisk().filter(source -> !source.conninfo().isEmpty()).isPresent());
             files.stripAutoConf();
             server.launch(work, arguments(controlled), false);
         } catch (IOException e) {
@@ -177,9 +182,12 @@ final class Starter {
      * Promotes; returns when writes are accepted. What has been received is replayed first, however long that takes; sessions
      * that block the replay are terminated. A promotion that makes no headway for {@code timeout} is killed: it might end, and write,
      * at any later moment.
+     *
+     * @param granted the number that the new timeline must have, if it is known
      */
-    void promote(Work work, Duration timeout) throws OperationFailedException {
+    void promote(Work work, Timeline granted, Duration timeout) throws OperationFailedException {
         try {
+            timelines.beforePromotion(granted);
             requestPromotion(work);
         } catch (IOException e) {
             throw new OperationFailedException("cannot ask for the promotion: " + e, e);
@@ -202,6 +210,7 @@ final class Starter {
                 }
                 work.pause(POLL);
             }
+            timelines.checkPromotion(granted);
         } catch (OperationFailedException e) {
             killLeftovers();
             throw e;

@@ -17,12 +17,14 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.postgresql.PGConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,8 @@ final class UpstreamServer {
     /** Short: the loop waits for the operation that asks, and a host that drops packets never refuses. */
     private static final Duration QUESTION = Duration.ofSeconds(1);
 
+    /** The size of the header of an XLogData message. */
+    private static final int WAL_DATA_HEADER = 25;
     private static final String REPLICATION = "replication";
     private static final String REWIND = "rewind";
 
@@ -57,6 +61,17 @@ final class UpstreamServer {
         Timeline timelineAt(Lsn point) {
             return history.entries().stream().filter(entry -> entry.switchpoint().compareTo(point) > 0).findFirst()
                     .map(entry -> new Timeline(entry.timeline())).orElse(timeline);
+        }
+
+        /** Returns where it left a timeline, or how far it is on its own; empty for a timeline outside its history. */
+        Optional<Lsn> endOf(Timeline other) {
+            return other.equals(timeline) ? Optional.of(position)
+                    : history.entries().stream().filter(entry -> entry.timeline() == other.value()).findFirst().map(TimelineHistory.Entry::switchpoint);
+        }
+
+        /** Checks whether a timeline with this history is its own or an ancestor of it. */
+        boolean contains(Timeline other, TimelineHistory itsHistory) {
+            return endOf(other).isPresent() && Divergence.past(itsHistory, other).equals(Divergence.past(history, other));
         }
     }
 
@@ -101,6 +116,21 @@ final class UpstreamServer {
             return new Identity(system, new Timeline(timeline), position, inRecovery, history);
         } catch (SQLException e) {
             throw new OperationFailedException("cannot ask " + this + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns some of its WAL from a position on; nothing if it does not have that WAL. */
+    byte[] readWal(Timeline timeline, Lsn position) throws IOException {
+        try (Connection connection = connectForReplication()) {
+            byte[] message = connection.unwrap(PGConnection.class).getCopyAPI()
+                    .copyDual("START_REPLICATION PHYSICAL " + position + " TIMELINE " + timeline).readFromCopy();
+            return message != null && message[0] == 'w' ? Arrays.copyOfRange(message, WAL_DATA_HEADER, message.length) : new byte[0];
+        } catch (SQLException e) {
+            if (String.valueOf(e.getSQLState()).startsWith("08")) {
+                throw new IOException("cannot read WAL from " + this + ": " + e.getMessage(), e);
+            }
+            LOG.info("{} does not send its WAL at {} on timeline {}: {}", this, position, timeline, e.getMessage());
+            return new byte[0];
         }
     }
 

@@ -39,8 +39,7 @@ final class WalOnDisk {
         ControlData data = control.data();
         WalSegments segments = new WalSegments(dataDir, control.walSegmentBytes());
         try {
-            Timeline newest = segments.newestTimeline(data.minRecoveryTimeline().compareTo(data.checkpointTimeline()) > 0
-                    ? data.minRecoveryTimeline() : data.checkpointTimeline());
+            Timeline newest = segments.newestTimeline(recordedTimeline(control));
             OptionalLong first = segments.first(newest, data.checkpoint());
             return first.isEmpty() ? Optional.empty() : find(segments, newest, first.getAsLong());
         } catch (IOException e) {
@@ -49,9 +48,20 @@ final class WalOnDisk {
         }
     }
 
+    /** Returns the newest timeline that the control file names or whose local WAL passes its fork. */
+    static Timeline dataTimeline(Path dataDir, ControlFile.Contents control) throws IOException {
+        return new WalSegments(dataDir, control.walSegmentBytes()).newestTimeline(recordedTimeline(control));
+    }
+
+    /** Returns the newest timeline that the control file names. */
+    static Timeline recordedTimeline(ControlFile.Contents control) {
+        ControlData data = control.data();
+        return data.minRecoveryTimeline().compareTo(data.checkpointTimeline()) > 0 ? data.minRecoveryTimeline() : data.checkpointTimeline();
+    }
+
     private static Optional<End> find(WalSegments segments, Timeline timeline, long first) throws IOException {
         long last = first;
-        while (segments.isFilled(timeline, last + 1)) {
+        while (segments.continues(timeline, last + 1)) {
             last++;
         }
         for (long segment = last; segment >= first; segment--) {

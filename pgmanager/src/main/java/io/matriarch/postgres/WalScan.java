@@ -20,6 +20,7 @@ final class WalScan implements AutoCloseable {
     private static final int SHORT_HEADER = 24;
     private static final int LONG_HEADER = 40;
     private static final int PAGE_FLAGS = 2;
+    private static final int PAGE_TIMELINE = 4;
     private static final int PAGE_ADDRESS = 8;
     private static final int PAGE_REMAINING = 16;
     private static final int PAGE_SIZE = 36;
@@ -41,6 +42,8 @@ final class WalScan implements AutoCloseable {
     private Optional<FileChannel> file = Optional.empty();
     /** The position of the next byte to read. */
     private long at;
+    /** The timeline in the header of the last page. It never decreases. */
+    private int pageTimeline;
 
     WalScan(WalSegments segments, Timeline timeline) {
         this.segments = segments;
@@ -51,6 +54,11 @@ final class WalScan implements AutoCloseable {
 
     /** Scans from the first record that begins in a segment or after it. Returns empty if there is no complete record. */
     Optional<WalOnDisk.End> from(long segment) throws IOException {
+        return from(segment, Long.MAX_VALUE);
+    }
+
+    /** The same, but stops at the first record that ends after {@code limit}. */
+    Optional<WalOnDisk.End> from(long segment, long limit) throws IOException {
         at = segment * segments.bytes();
         if (!skipContinuation()) {
             return Optional.empty();
@@ -58,7 +66,7 @@ final class WalScan implements AutoCloseable {
         long previous = 0;
         long end = 0;
         Result result = Result.VALID;
-        while ((result == Result.VALID || result == Result.OVERWRITTEN) && (at % PAGE != 0 || nextPage())) {
+        while (end <= limit && (result == Result.VALID || result == Result.OVERWRITTEN) && (at % PAGE != 0 || nextPage())) {
             long start = at;
             result = record(previous);
             if (result == Result.VALID) {
@@ -135,6 +143,10 @@ final class WalScan implements AutoCloseable {
         if (page.getLong(PAGE_ADDRESS) != at || (offset == 0 && page.getInt(PAGE_SIZE) != PAGE)) {
             return false;
         }
+        if (!WalSegments.isKnownFormat(page) || page.getInt(PAGE_TIMELINE) < pageTimeline) {
+            return false;
+        }
+        pageTimeline = page.getInt(PAGE_TIMELINE);
         at += offset == 0 ? LONG_HEADER : SHORT_HEADER;
         return true;
     }

@@ -2,15 +2,20 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineHistory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,6 +24,9 @@ import java.util.regex.Pattern;
 final class WalSegments {
 
     private static final Pattern SEGMENT = Pattern.compile("([0-9A-F]{8})([0-9A-F]{8})([0-9A-F]{8})");
+    /** {@code XLOG_PAGE_MAGIC} of PostgreSQL 13 to 18. Later versions give the page flags other numbers. */
+    private static final Set<Integer> KNOWN_MAGIC = Set.of(0xD106, 0xD10D, 0xD110, 0xD113, 0xD116, 0xD118);
+    private static final int PAGE_TIMELINE = 4;
     private static final int PAGE_ADDRESS = 8;
     private static final int HEADER = 16;
 
@@ -39,7 +47,7 @@ final class WalSegments {
         return bytes;
     }
 
-    /** The newest timeline that has both a history and a segment that is not left over from something else. */
+    /** Returns the timeline of the data: the newest one whose local WAL passes its fork, and at least the known one. */
     Timeline newestTimeline(Timeline known) throws IOException {
         TreeSet<Integer> timelines = new TreeSet<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(wal)) {
@@ -52,12 +60,35 @@ final class WalSegments {
         }
         for (int timeline : timelines.descendingSet()) {
             Timeline candidate = new Timeline(timeline);
-            boolean told = Files.exists(wal.resolve(historyName(timeline)));
-            if (told && first(candidate, Lsn.ZERO).isPresent()) {
+            if (passesFork(candidate)) {
                 return candidate;
             }
         }
         return known;
+    }
+
+    private boolean passesFork(Timeline timeline) throws IOException {
+        String history = DurableFiles.read(wal.resolve(historyName(timeline.value())));
+        List<TimelineHistory.Entry> forks = history == null ? List.of() : DataDirectory.parseHistory(history).entries();
+        if (forks.isEmpty()) {
+            return false;
+        }
+        long fork = forks.get(forks.size() - 1).switchpoint().value();
+        OptionalLong first = first(timeline, new Lsn(fork));
+        if (first.isEmpty()) {
+            return false;
+        }
+        if (!isKnownFormat(header(timeline, first.getAsLong()))) {
+            return true; // the records cannot be read, and WAL that may be needed must not be ignored or removed
+        }
+        try (WalScan scan = new WalScan(this, timeline)) {
+            return scan.from(first.getAsLong(), fork).filter(end -> end.position().value() > fork).isPresent();
+        }
+    }
+
+    /** Checks whether a page header is that of a PostgreSQL version whose WAL can be read here. */
+    static boolean isKnownFormat(ByteBuffer page) {
+        return KNOWN_MAGIC.contains(Short.toUnsignedInt(page.getShort(0)));
     }
 
     /** The first filled segment at or after a position. */
@@ -85,17 +116,38 @@ final class WalSegments {
 
     /** Whether a segment was begun: one that waits to be used again bears the address of its last use. */
     boolean isFilled(Timeline timeline, long segment) throws IOException {
-        Path file = wal.resolve(name(timeline, segment));
-        if (!Files.exists(file)) {
-            return false;
-        }
-        ByteBuffer header = ByteBuffer.allocate(HEADER).order(ByteOrder.nativeOrder());
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            while (header.hasRemaining() && channel.read(header) >= 0) {
+        return header(timeline, segment).getLong(PAGE_ADDRESS) == segment * bytes && segment > 0;
+    }
+
+    /**
+     * Checks whether a segment was begun on its timeline, as all are but that of the fork. A promotion renames the parent's later segments
+     * for reuse, and their addresses may stay valid.
+     */
+    boolean continues(Timeline timeline, long segment) throws IOException {
+        ByteBuffer header = header(timeline, segment);
+        return header.getLong(PAGE_ADDRESS) == segment * bytes && header.getInt(PAGE_TIMELINE) == timeline.value();
+    }
+
+    /** Returns zeros if the segment is missing. */
+    private ByteBuffer header(Timeline timeline, long segment) throws IOException {
+        return ByteBuffer.wrap(Arrays.copyOf(bytesAt(timeline, new Lsn(segment * bytes), HEADER), HEADER)).order(ByteOrder.nativeOrder());
+    }
+
+    /** Returns the WAL at a position, at most up to the end of its segment; nothing if that segment is not filled. */
+    byte[] read(Timeline timeline, Lsn position, int length) throws IOException {
+        return isFilled(timeline, position.value() / bytes) ? bytesAt(timeline, position, length) : new byte[0];
+    }
+
+    private byte[] bytesAt(Timeline timeline, Lsn position, int length) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate(length);
+        try (FileChannel channel = FileChannel.open(wal.resolve(nameAt(timeline, position)), StandardOpenOption.READ)) {
+            while (buffer.hasRemaining() && channel.read(buffer, position.value() % bytes + buffer.position()) >= 0) {
                 continue;
             }
+        } catch (NoSuchFileException e) {
+            return new byte[0];
         }
-        return !header.hasRemaining() && header.getLong(PAGE_ADDRESS) == segment * bytes;
+        return Arrays.copyOf(buffer.array(), buffer.position());
     }
 
     /** The segment that holds a position. */

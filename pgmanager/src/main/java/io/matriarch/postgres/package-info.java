@@ -14,11 +14,13 @@
  * {@link Premises}, {@link RecoverySync}, {@link CheckpointProgress}, {@link SlowArchive}, {@link OperationFailedException}
  * <li>New data (founded, or copied from another server): {@link Founding}, {@link ReplicaCreation}, {@link BaseBackup}, {@link ProgressOutput},
  * {@link CopyRoom}, {@link OuterDirectories}, {@link AbandonedDirectories}, {@link Mounts}, {@link Ruins}, {@link Orphans}
- * <li>Data that has left the history of the leader (is rewound or made anew): {@link Rejoin}, {@link Divergence},
+ * <li>Data that has left the history of the leader (is rewound or made anew): {@link Rejoin}, {@link Comparison}, {@link Divergence},
  * {@link CrashRecovery}, {@link Rewind}, {@link ReadyWal}
  * <li>Following (and being cut off from a former leader): {@link FollowedSource}, {@link UpstreamServer}, {@link ReceiverEnd},
  * {@link Cut}, {@link CutFile}
  * <li>The log of the server (in {@code pg_wal}): {@link WalOnDisk}, {@link WalScan}, {@link WalSegments}, {@link NextLog}
+ * <li>Timelines (their numbers, and WAL that the data has not reached): {@link TimelineFiles}, {@link HistoryFiles}, {@link AbandonedWal},
+ * {@link OwnTimelineFile}
  * <li>The hand-over after a crash: {@link CrashProbe}, {@link WalTailSender}, {@link WalTailFile}, {@link WalTailAppender}
  * <li>WAL that PostgreSQL will not archive (after a change of primary): {@link ArchiveBacklog}, {@link BacklogArchiver},
  * {@link ArchiveCommands}, {@link PredecessorWal}

@@ -1,0 +1,242 @@
+package io.matriarch.ha;
+
+import static io.matriarch.ha.Changes.OTHER_SYSTEM;
+import static io.matriarch.ha.Changes.PRIORITY;
+import static io.matriarch.ha.Changes.QUORUM;
+import static io.matriarch.ha.Changes.ago;
+import static io.matriarch.ha.Changes.facts;
+import static io.matriarch.ha.Changes.forkedAt;
+import static io.matriarch.ha.Changes.notRunning;
+import static io.matriarch.ha.Changes.promisedTo;
+import static io.matriarch.ha.Changes.remembering;
+import static io.matriarch.ha.Changes.shutDown;
+import static io.matriarch.ha.Changes.with;
+import static io.matriarch.ha.Situation.A;
+import static io.matriarch.ha.Situation.B;
+import static io.matriarch.ha.Situation.C;
+import static io.matriarch.ha.Situation.LEASE;
+import static io.matriarch.ha.Situation.NOW;
+import static io.matriarch.ha.Situation.replicaAt;
+import static io.matriarch.ha.Situation.report;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.cluster.LeaderLock;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.Revision;
+import io.matriarch.ha.HaMemory.Purpose;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** The conditions under which a server may write, vote or give up the lock, one at a time. */
+class WriterSafetyTest {
+
+    private static final LeaderLock LOCK = new LeaderLock(A, LEASE, new Revision(5));
+    private static final PostgresStatus ORPHANS = Situation.stopped(PostgresRole.PRIMARY, "in production", true);
+
+    private static void decides(Rule rule, Situation situation) {
+        assertEquals(rule, situation.decision().rule());
+    }
+
+    private static void fences(Situation situation) {
+        assertEquals(new Effect.Fence(), situation.decision().effects().stream().findFirst().orElse(null));
+    }
+
+    /** The last proof of a synchronous primary was sent so many seconds ago. */
+    private static Situation lapsed(int seconds) {
+        Situation situation = Situation.leading().synchronous(PRIORITY, A, 0, B).names("b");
+        situation.lock = new LockHold(Optional.of(LOCK), Optional.of(ago(1)),
+                Optional.of(new LockHold.Proof(LOCK, ago(seconds))));
+        return remembering(situation, m -> m.sync.protects = true);
+    }
+
+    @Test
+    void onlyARunningPrimaryThatItsStandbysProtectOutlivesItsLease() {
+        decides(Rule.LAPSE, lapsed(9));
+        List.of(lapsed(10), lapsed(3).lockedBy(B), lapsed(3).running(new Operation.Promote()),
+                lapsed(3).postgres(ORPHANS), lapsed(3).names(""), lapsed(3).synchronous(PRIORITY, A, 0),
+                lapsed(3).synchronous(PRIORITY, C, 0, B).postgres(Situation.silent(PostgresRole.PRIMARY)))
+                .forEach(WriterSafetyTest::fences);
+    }
+
+    @Test
+    void aLapsedLockIsTakenAgainOnlyForARunningPrimaryOfThisCluster() {
+        decides(Rule.ACQUIRE_IN_PLACE, lapsed(3).nobodyLeads());
+        decides(Rule.LAPSE, with(lapsed(3), s -> s.memory = facts(s).memory()).storeSilent());
+        decides(Rule.LAPSE, lapsed(3).nobodyLeads().postgres(Situation.silent(PostgresRole.PRIMARY)));
+        decides(Rule.LAPSE, with(lapsed(3).nobodyLeads(), s -> s.initialize = Optional.of(OTHER_SYSTEM)));
+    }
+
+    private static Situation promisedUntil(Tick until) {
+        return with(Situation.leading(), s -> s.lock = new LockHold(Optional.of(LOCK), Optional.of(ago(1)),
+                Optional.empty(), Optional.of(until)));
+    }
+
+    @Test
+    void aFailsafePromiseCoversNoPromotionAndEndsWithAnotherHolder() {
+        Tick later = NOW.plus(Duration.ofSeconds(1));
+        decides(Rule.LAPSE, promisedUntil(later));
+        List.of(promisedUntil(NOW), promisedUntil(later).lockedBy(B),
+                promisedUntil(later).running(new Operation.Promote())).forEach(WriterSafetyTest::fences);
+    }
+
+    private static Situation adopting() {
+        return Situation.agentBack().nobodyLeads().asked(Purpose.ADOPTION).answer(B, replicaAt(5000));
+    }
+
+    @Test
+    void aRestartedAgentKeepsItsPrimaryOnlyIfNothingShowsAnother() {
+        decides(Rule.ACQUIRE_IN_PLACE, adopting());
+        decides(Rule.ADOPTION_WAITS, adopting().postgres(Situation.silent(PostgresRole.PRIMARY)));
+        List.of(adopting().postgres(ORPHANS), adopting().lockedBy(B), adopting().running(new Operation.Promote()),
+                adopting().holdingUntil(NOW), forkedAt(adopting(), 5000), adopting().synchronous(QUORUM, B, 1, A, C),
+                with(adopting(), s -> s.initialize = Optional.of(OTHER_SYSTEM)),
+                adopting().answer(C, report(PostgresRole.PRIMARY, 5000, 1, Map.of())),
+                adopting().answer(C, report(PostgresRole.REPLICA, 5000, 2, Map.of())),
+                remembering(Situation.agentBack(), m -> m.adopted = Optional.of(LEASE)))
+                .forEach(WriterSafetyTest::fences);
+    }
+
+    private static Situation askedToVote(MemberName asker, long epoch) {
+        return with(Situation.following(), s -> s.intent = new OperatorIntent(false, Optional.empty(), Optional.empty(),
+                false, Optional.of(new OperatorIntent.CutRequest(new Revision(epoch), asker))));
+    }
+
+    private static boolean votes(Situation situation) {
+        return CutRules.decide(facts(situation)).isPresent();
+    }
+
+    @Test
+    void aMemberVotesOnlyForTheHolderThatTheStoreShowsAndOnlyWhileNothingElseRuns() {
+        assertTrue(votes(askedToVote(B, 6)));
+        assertTrue(votes(promisedTo(askedToVote(B, 6), Optional.of(B))));
+        List.of(askedToVote(B, 5), askedToVote(C, 6), askedToVote(B, 11), askedToVote(B, 6).storeSilent(),
+                askedToVote(A, 6).lockedBy(A), askedToVote(B, 6).postgres(Situation.primary()),
+                askedToVote(B, 6).postgres(Situation.directory(PostgresStatus.DataDirectory.EMPTY)),
+                askedToVote(B, 6).synchronous(QUORUM, B, 1, A, C), promisedTo(askedToVote(B, 6), Optional.of(C)),
+                askedToVote(B, 6).running(new Operation.Follow(Optional.empty())))
+                .forEach(situation -> assertFalse(votes(situation)));
+    }
+
+    private static Situation paused(PostgresStatus server) {
+        return Situation.unlocked().pausedCluster().postgres(server);
+    }
+
+    private static Situation toRestart(Situation situation) {
+        situation.intent = new OperatorIntent(false, Optional.of(new OperatorIntent.Restart(1, Duration.ofMinutes(1))),
+                Optional.empty(), false);
+        return situation;
+    }
+
+    @Test
+    void inAPauseOnlyTheClustersOwnLatestPrimaryTakesTheLock() {
+        Consumer<Situation> foreign = s -> s.initialize = Optional.of(OTHER_SYSTEM);
+        decides(Rule.ACQUIRE_IN_PLACE, paused(Situation.primary()));
+        List.of(paused(Situation.primary()).lockedBy(B), with(paused(Situation.primary()), foreign),
+                forkedAt(paused(Situation.primary()), 5000)).forEach(other -> decides(Rule.PAUSED_PRIMARY, other));
+        decides(Rule.ACQUIRE, toRestart(paused(shutDown())));
+        List.of(paused(shutDown()).lockedBy(B), with(paused(shutDown()), foreign), forkedAt(paused(shutDown()), 5000),
+                paused(shutDown()).synchronous(QUORUM, B, 1, A, C))
+                .forEach(other -> decides(Rule.PAUSED_STOPPED, toRestart(other)));
+    }
+
+    @Test
+    void inAPauseOnlyTheNamedCandidateIsPromoted() {
+        Supplier<Situation> named = () -> paused(Situation.replica()).failover(B, A);
+        decides(Rule.ACQUIRE, named.get());
+        List.of(paused(Situation.replica()), named.get().synchronous(PRIORITY, B, 0, C),
+                named.get().postgres(Situation.silent(PostgresRole.REPLICA)),
+                with(named.get(), s -> s.initialize = Optional.of(OTHER_SYSTEM)),
+                remembering(named.get(), m -> m.noRaceUntil = Optional.of(NOW.plus(Duration.ofSeconds(1)))))
+                .forEach(other -> decides(Rule.PAUSED_WAITS, other));
+        Supplier<Situation> holder = () -> Situation.leading().pausedCluster().postgres(Situation.replica());
+        decides(Rule.PAUSED_RELEASES, holder.get());
+        decides(Rule.LOCK_PENDING, holder.get().raced().holdingUntil(NOW));
+    }
+
+    @Test
+    void inAPauseNothingIsDoneUnderALockThatIsNotProven() {
+        Supplier<Situation> unproven = () -> Situation.leading().pausedCluster().holdingUntil(NOW);
+        decides(Rule.PAUSED_PRIMARY, unproven.get().failover(A, B));
+        decides(Rule.PAUSED_RELEASES, unproven.get().postgres(shutDown()).moving(B, Optional.empty()));
+        fences(Situation.leading().pausedCluster().postgres(ORPHANS));
+    }
+
+    @Test
+    void aStandbyThatIsNotConsistentOrDoesNotAnswerIsNotPromoted() {
+        PostgresStatus silent = Situation.silent(PostgresRole.REPLICA);
+        decides(Rule.PRIMARY_SILENT, Situation.leading().postgres(silent));
+        decides(Rule.RELEASE_INCONSISTENT,
+                Situation.leading().postgres(silent.with(f -> f.closed = Closed.INCONSISTENT)));
+    }
+
+    @Test
+    void onlyTheLeaderOfTheSyncKeyStartsAsAPrimary() {
+        decides(Rule.START_READONLY, Situation.leading().postgres(shutDown()).synchronous(QUORUM, B, 1, A, C));
+        decides(Rule.START_READONLY,
+                Situation.leading().postgres(Situation.stopped(PostgresRole.REPLICA, "shut down in recovery", false)));
+    }
+
+    private static boolean givesUp(Situation situation) {
+        return Recovery.giveUp(facts(situation.asked(Purpose.GIVE_UP)), Rule.GIVE_UP_START, "").isPresent();
+    }
+
+    @Test
+    void theLockIsGivenUpOnlyIfAnotherMemberCanBeElected() {
+        Supplier<Situation> quorum = () -> Situation.leading().synchronous(QUORUM, A, 1, B, C);
+        assertTrue(givesUp(quorum.get().answer(B, replicaAt(5000)).answer(C, replicaAt(5000))));
+        List.of(quorum.get().answer(B, replicaAt(5000)), Situation.leading().storeSilent(),
+                quorum.get().answer(B, replicaAt(5000)).answer(C, notRunning(replicaAt(5000))),
+                quorum.get().answer(B, replicaAt(5000)).answer(new MemberName("d"), replicaAt(5000)),
+                Situation.leading().synchronous(PRIORITY, A, 0, B).answer(C, replicaAt(5000)),
+                Situation.leading().answer(B, report(PostgresRole.PRIMARY, 5000, 1, Map.of())),
+                Situation.leading().postgres(Situation.replicaOnTimeline(2)).answer(B, replicaAt(5000)))
+                .forEach(situation -> assertFalse(givesUp(situation)));
+    }
+
+    /** The primary has stopped for a switchover to b, and the time to wait for b is over. */
+    private static Situation switching(PostgresStatus server, Purpose purpose, PeerReport ofB) {
+        return Situation.leading().postgres(server).moving(B, Optional.of(NOW)).asked(purpose).answer(B, ofB);
+    }
+
+    @Test
+    void aSwitchoverHandsOverOnlyToAMemberThatHasTheShutdownCheckpoint() {
+        for (Purpose purpose : List.of(Purpose.CATCH_UP, Purpose.SWITCHOVER)) {
+            decides(Rule.HAND_OVER, switching(shutDown(), purpose, replicaAt(6001)));
+            for (PeerReport unfit : List.of(replicaAt(6000), notRunning(replicaAt(6001)),
+                    report(PostgresRole.REPLICA, 6001, 1, Map.of("nofailover", true)))) {
+                assertNotEquals(Rule.HAND_OVER, switching(shutDown(), purpose, unfit).decision().rule());
+            }
+        }
+        decides(Rule.SWITCHOVER_FENCES, switching(ORPHANS, Purpose.CATCH_UP, replicaAt(6001)));
+    }
+
+    @Test
+    void aPrimaryThatWasKilledHandsOverOnlyForAnElection() {
+        PostgresStatus killed = Situation.stopped(PostgresRole.PRIMARY, "in production", false);
+        decides(Rule.SWITCHOVER_ABANDONED, switching(killed, Purpose.CATCH_UP, replicaAt(9000)));
+        decides(Rule.HAND_OVER_TO_ELECT,
+                switching(killed, Purpose.CATCH_UP, replicaAt(5000)).synchronous(QUORUM, A, 1, B, C));
+        decides(Rule.SWITCHOVER_ABANDONED,
+                switching(killed, Purpose.CATCH_UP, notRunning(replicaAt(5000))).synchronous(QUORUM, A, 1, B, C));
+    }
+
+    @Test
+    void aStartIsEndedForASwitchoverOnlyIfThatIsDueAndTheLockIsProven() {
+        Supplier<Situation> starting = () -> Situation.leading().postgres(Situation.silent(PostgresRole.PRIMARY))
+                .failover(A, B).asked(Purpose.SWITCHOVER).answer(B, replicaAt(5000));
+        assertEquals("Fence ReleaseLeaderLock",
+                RuleTable.told(Switchover.whileStarting(facts(starting.get())).orElseThrow()));
+        List.of(starting.get().scheduled("2027-01-01T00:00:00Z"), starting.get().holdingUntil(NOW),
+                starting.get().pausedCluster(), starting.get().postgres(Situation.silent(PostgresRole.REPLICA)))
+                .forEach(other -> assertEquals(Optional.empty(), Switchover.whileStarting(facts(other))));
+    }
+}

@@ -117,7 +117,7 @@ class ProcessIT {
         first.hangUp();
         first.await("the parameter is in force", () -> Optional.of(List.of("7MB")).equals(first.node().sql().ask("show work_mem")));
 
-        first.edit(text -> text.replace("\npostgresql:\n", "\npostgresql:\n  pg_ctl_timeout: soon\n").replace("7MB", "8MB"));
+        first.edit(text -> text.replace("\npostgresql:\n", "\npostgresql:\n  pg_ctl_timeout: soon\n").replace("work_mem: 7MB", "work_mem: 8MB"));
         first.hangUp();
         first.awaitWords("The configuration was not reloaded, the former one stays in effect: ");
         first.awaitWords("postgresql.pg_ctl_timeout: 'soon' is not valid");

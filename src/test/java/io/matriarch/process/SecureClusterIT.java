@@ -14,6 +14,7 @@ import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
+import io.matriarch.harness.TextEdits;
 import io.matriarch.raft.RemoteStore;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,17 +67,19 @@ class SecureClusterIT {
         }
         plan.account().own(place);
         doors.add(FreeAddresses.address());
-        String text = Files.readString(place.resolve("matriarch.yml")).replace("/etc/matriarch", place.toString())
-                .replace("/var/lib/matriarch/raft", site.dir().resolve("raft").toString())
-                .replace("/var/lib/postgresql/matriarch/main", site.dataDir().toString())
-                .replace("127.0.0.1:2379", doors.get(i).toString())
-                .replace("synchronous_mode: off", "synchronous_mode: quorum")
-                .replace("    ssl: on\n", "    ssl: on\n    unix_socket_directories: ''\n");
+        Map<String, String> moved = new HashMap<>(Map.of("/etc/matriarch", place.toString(),
+                "/var/lib/matriarch/raft", site.dir().resolve("raft").toString(),
+                "/var/lib/postgresql/matriarch/main", site.dataDir().toString(),
+                "127.0.0.1:2379", doors.get(i).toString(),
+                "synchronous_mode: off", "synchronous_mode: quorum",
+                "    ssl: on\n", "    ssl: on\n    unix_socket_directories: ''\n"));
         for (LocalAgent agent : cluster.agents()) {
             String host = agent.site().host() + ":";
-            text = text.replace(host + "5432", host + agent.site().postgresPort()).replace(host + "8008", host + agent.site().restPort())
-                    .replace(host + "2380", host + agent.site().raftPort());
+            moved.put(host + "5432", host + agent.site().postgresPort());
+            moved.put(host + "8008", host + agent.site().restPort());
+            moved.put(host + "2380", host + agent.site().raftPort());
         }
+        String text = TextEdits.replace(Files.readString(place.resolve("matriarch.yml")), moved);
         Files.writeString(site.configFile(), LongLease.in(text));
     }
 

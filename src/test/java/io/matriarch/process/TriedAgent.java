@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.harness.LongLease;
+import io.matriarch.harness.TextEdits;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.AgentSite;
 import io.matriarch.tools.drill.LocalAgent;
@@ -76,10 +77,10 @@ final class TriedAgent implements AutoCloseable {
     /** Makes it use the peer of another agent, and be of the same cluster with the same passwords. */
     TriedAgent join(TriedAgent other, String name) throws IOException {
         String passwords = Files.readString(other.site().configFile());
-        String text = passwords.replace(other.site().dir().toString(), site().dir().toString())
-                .replace(":" + other.site().postgresPort(), ":" + site().postgresPort())
-                .replace(":" + other.site().restPort(), ":" + site().restPort())
-                .replace("name: node1\n", "name: " + name + "\n")
+        String text = TextEdits.replace(passwords, Map.of(other.site().dir().toString(), site().dir().toString(),
+                        ":" + other.site().postgresPort(), ":" + site().postgresPort(),
+                        ":" + other.site().restPort(), ":" + site().restPort(),
+                        "name: node1\n", "name: " + name + "\n"))
                 .replaceFirst("  self_addr: .*\n  partner_addrs:.*\n", "  partner_addrs: ['" + other.site().host() + ":"
                         + other.site().raftPort() + "']\n");
         return edit(old -> text);

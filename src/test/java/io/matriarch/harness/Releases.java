@@ -1,7 +1,13 @@
 package io.matriarch.harness;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.matriarch.tools.drill.ServerAccount;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The released versions. The resources in {@code released/} hold the class list and the stored files of each. */
 public final class Releases {
@@ -14,6 +20,32 @@ public final class Releases {
 
     /** Returns the directories that {@code released/WriteFormats.java} filled, one for each release but the first, which had none of these formats. */
     public static List<Path> formats() {
-        return COMMITS.stream().skip(1).map(commit -> Path.of("src/test/resources/released", commit)).toList();
+        return COMMITS.stream().skip(1).map(Releases::file).toList();
+    }
+
+    /** Returns the releases for which {@code released/record-restore} ran. */
+    public static List<String> withBackups() {
+        return COMMITS.subList(COMMITS.indexOf("763e0d02"), COMMITS.size());
+    }
+
+    /** Returns a file or directory in {@code released/}. */
+    public static Path file(String name) {
+        return Path.of("src/test/resources/released", name);
+    }
+
+    /** Extracts an archive of {@code released/} into a directory. */
+    public static void unpack(String archive, Path directory) throws IOException, InterruptedException {
+        assertEquals(0, new ProcessBuilder("tar", "-C", directory.toString(), "-xJf", file(archive).toString()).inheritIO().start().waitFor());
+    }
+
+    /** Extracts an archive, and gives its files to the account of the servers. */
+    public static void unpackForServers(String archive, Path directory) throws IOException, InterruptedException {
+        unpack(archive, directory);
+        ServerAccount account = ServerAccount.choose();
+        try (Stream<Path> all = Files.walk(directory)) {
+            for (Path path : all.toList()) {
+                account.give(path);
+            }
+        }
     }
 }

@@ -9,11 +9,11 @@ import io.matriarch.contract.FreeAddresses;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
+import io.matriarch.harness.Releases;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.AgentSite;
 import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -74,7 +74,7 @@ class ReleasedFilesIT {
         try (TriedAgent agent = TriedAgent.in(dir, "node", AgentLaunch.find(account, dir, text -> { }))) {
             AgentSite site = agent.site();
             store = FreeAddresses.address().toString();
-            unpack(release, site.dir());
+            Releases.unpackForServers(release + ".tar.xz", site.dir());
             Path journal = site.dir().resolve("raft/events");
             List<String> recordedEvents = release.equals("1857a3f") ? List.of() : Files.readAllLines(journal); // that release kept no journal
             agent.edit(generated -> moved(site));
@@ -109,20 +109,6 @@ class ReleasedFilesIT {
                 assertEquals(7, call("kv/range", "{\"key\":\"" + encoded(SCOPE + "config") + "\"}").get("code").asInt(), "permission denied");
                 agent.terminate();
                 agent.awaitEnd();
-            }
-        }
-    }
-
-    private static void unpack(String release, Path dir) throws IOException, InterruptedException {
-        Process tar = new ProcessBuilder("tar", "-C", dir.toString(), "-xJ").redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        try (InputStream in = ReleasedFilesIT.class.getResourceAsStream("/released/" + release + ".tar.xz"); var out = tar.getOutputStream()) {
-            in.transferTo(out);
-        }
-        assertEquals(0, tar.waitFor());
-        ServerAccount account = ServerAccount.choose();
-        try (var all = Files.walk(dir)) {
-            for (Path path : all.toList()) {
-                account.give(path);
             }
         }
     }

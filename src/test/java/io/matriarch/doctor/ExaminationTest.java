@@ -158,6 +158,8 @@ class ExaminationTest {
             MemberName a = new MemberName("a");
             p.reports.put(a, new PeerReport(new Tick(0), true, PostgresRole.PRIMARY, new Lsn(0x3000060), new Timeline(2), false, Map.of()));
         }));
+        all.put(Check.TIMELINE_GRANTS, new Fault(WARNING, "an older agent runs on b, c, so two promotions can take the same timeline number",
+                p -> p.publish("a", "", Map.of(), Map.of("highest_timeline", 1))));
         all.put(Check.VERSIONS_MIXED, new Fault(HINT, "Matriarch (a: 0.1.0, b: 0.2.0, c: 0.1.0)", p -> p.plant("b", "program", "0.2.0")));
         all.put(Check.DATA_UNUSABLE, new Fault(CRITICAL, "Read-only file system", p -> p.plant("a", "disks.unwritable", "Read-only file system")));
         all.put(Check.POSTMASTER_SILENT, new Fault(CRITICAL, "accepts no new sessions: Read timed out",

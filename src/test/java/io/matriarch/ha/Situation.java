@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
@@ -15,7 +16,9 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.cluster.Versioned;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -53,6 +56,8 @@ public final class Situation {
     Lsn optime = new Lsn(5000);
     Optional<SyncState> sync = Optional.empty();
     Map<String, String> failsafe = Map.of();
+    Versioned<BackupState> backup = Versioned.absent();
+    Versioned<TimelineGrants> timelines = Versioned.absent();
     LockHold lock = LockHold.NONE;
     PostgresStatus postgres;
     final Map<MemberName, PeerReport> peers = new HashMap<>();
@@ -300,7 +305,7 @@ public final class Situation {
     public Observation seen() {
         ClusterView view = new ClusterView(new Revision(10), initialize, leader, members,
                 new DynamicConfig(config, configRevision, configWritten.orElse(configRevision)), failover, history,
-                new ClusterStatus(optime, Map.of(), List.of()), sync, failsafe);
+                new ClusterStatus(optime, Map.of(), List.of()), sync, failsafe, Optional.empty(), backup, Versioned.absent(), timelines);
         return new Observation(now, WALL, storeAnswers ? Optional.of(view) : Optional.empty(), lock, postgres, peers,
                 task, intent, settings, memory, cuts);
     }

@@ -13,6 +13,7 @@ import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.ha.CutVote;
@@ -58,6 +59,7 @@ class EffectorTest {
                 new Effect.WriteHistory(new TimelineHistory(true, java.util.List.of(new TimelineHistory.Entry(1,
                         new io.matriarch.cluster.Lsn(1), "", Optional.empty(), Optional.empty())))),
                 new Effect.ClearFailover(new Revision(9)), new Effect.Fence(),
+                new Effect.WriteTimelines(TimelineGrants.of("1", new Timeline(1), Situation.A), Revision.ABSENT, true),
                 new Effect.ArmGuard(Situation.LEASE, new Revision(5)), new Effect.DisarmGuard(),
                 new Effect.Begin(new Operation.Promote()), new Effect.CancelOperation(), new Effect.Nudge(),
                 new Effect.SyncSlots(java.util.List.of(new io.matriarch.ha.SlotStep.CreatePhysical("b"))), new Effect.ApplySettings(),

@@ -10,6 +10,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.WriteResult;
@@ -148,6 +149,11 @@ final class FakeDcs implements Dcs {
     @Override
     public WriteResult writeHistory(LeaderLock mine, TimelineHistory history, Duration timeout) {
         return write("writeHistory");
+    }
+
+    @Override
+    public WriteResult writeTimelines(LeaderLock mine, TimelineGrants grants, Revision expected, Duration timeout) {
+        return write("writeTimelines");
     }
 
     @Override

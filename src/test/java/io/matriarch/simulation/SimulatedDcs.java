@@ -11,6 +11,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.WriteResult;
@@ -114,6 +115,11 @@ class SimulatedDcs implements Dcs {
     @Override
     public WriteResult writeHistory(LeaderLock mine, TimelineHistory history, Duration timeout) {
         return real.writeHistory(mine, history, timeout);
+    }
+
+    @Override
+    public WriteResult writeTimelines(LeaderLock mine, TimelineGrants grants, Revision expected, Duration timeout) {
+        return real.writeTimelines(mine, grants, expected, timeout);
     }
 
     @Override

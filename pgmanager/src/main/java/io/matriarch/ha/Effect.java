@@ -8,6 +8,7 @@ import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.Internal;
 import java.time.Duration;
@@ -28,13 +29,14 @@ public sealed interface Effect {
                 || this instanceof AdoptLeaderLock || this instanceof SetStandbyNames || this instanceof UnblockReplay
                 || this instanceof ReleaseStandbyNames || this instanceof ArmGuard || this instanceof DisarmGuard
                 || this instanceof DropScheduledRestart || this instanceof RunCallback || this instanceof Exit
-                || this instanceof PrepareCopy || this instanceof DiscardCopy || this instanceof DiscardKept);
+                || this instanceof PrepareCopy || this instanceof DiscardCopy || this instanceof DiscardKept || this instanceof WriteTimelines);
     }
 
     /** Whether something rests on it that comes after it. A lasting trouble with one of the others must not keep the rest from being done. */
     default boolean isAwaited() {
         return !(this instanceof SyncSlots || this instanceof ApplySettings || this instanceof ArmGuard arm && !arm.awaited()
-                || this instanceof DisarmGuard disarm && !disarm.awaited() || this instanceof UnblockReplay);
+                || this instanceof DisarmGuard disarm && !disarm.awaited() || this instanceof UnblockReplay
+                || this instanceof WriteTimelines write && !write.awaited());
     }
 
     /**
@@ -151,6 +153,15 @@ public sealed interface Effect {
 
     /** Reads the local timeline history and writes the history key when it differs. */
     record WriteHistory(TimelineHistory known) implements Effect {
+    }
+
+    /**
+     * Writes the timeline key if it still has the revision {@code expected} and the lock is held.
+     *
+     * @param awaited whether nothing that follows may be done without it
+     */
+    @Internal
+    record WriteTimelines(TimelineGrants key, Revision expected, boolean awaited) implements Effect {
     }
 
     record ClearFailover(Revision expected) implements Effect {

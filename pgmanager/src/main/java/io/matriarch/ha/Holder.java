@@ -2,6 +2,7 @@ package io.matriarch.ha;
 
 import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.LeaderLock;
+import io.matriarch.cluster.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,11 @@ final class Holder {
         Optional<Decision> stalled = StallRules.decide(f);
         if (stalled.isPresent()) {
             return stalled.get();
+        }
+        if (postgres.isRunningPrimary() && Grants.isOutranked(f) && f.memory().backoff().isOver(f.now())) {
+            return f.decide(Rule.STOP_WITHOUT_GRANT, "stopping PostgreSQL to promote it again: timeline " + postgres.timeline()
+                    + " is not the last one granted to this member", Facts.CALM,
+                    new Effect.Begin(new Operation.Stop(Operation.StopMode.FAST, true, f.primaryStopTimeout())));
         }
         if (postgres.isRunningPrimary()) {
             return StallRules.paced(f, primary(f));
@@ -54,8 +60,9 @@ final class Holder {
                 m.noRaceUntil = Optional.of(f.now().plus(f.settings().ttl()));
                 m.hooks = m.hooks.withPrePromoteFailed(true);
             });
-            return f.decide(Rule.PRE_PROMOTE_FAILED, Operation.Promote.PRE_PROMOTE_FAILED, Facts.SOON, memory,
-                    new Effect.ReleaseLeaderLock(Optional.empty()));
+            List<Effect> effects = new ArrayList<>(Grants.giveBack(f));
+            effects.add(new Effect.ReleaseLeaderLock(Optional.empty()));
+            return new Decision(Rule.PRE_PROMOTE_FAILED, Operation.Promote.PRE_PROMOTE_FAILED, effects, memory, Facts.SOON);
         }
         if (f.memory().backoff().failures() >= PROMOTIONS_BEFORE_GIVING_UP && f.memory().backoff().isOver(f.now())) {
             Optional<Decision> released = Recovery.giveUp(f, Rule.GIVE_UP_PROMOTION,
@@ -72,9 +79,17 @@ final class Holder {
         if (first.isPresent()) {
             return first.get();
         }
+        if (f.view().isEmpty()) {
+            return f.decide(Rule.LOCK_PENDING, "waiting for the timeline key", Facts.SOON);
+        }
+        // PostgreSQL would continue that history, which then runs backwards. A member that lives on the archive would only fetch it again.
+        Timeline unreached = f.postgres().lineage().unreached();
+        if (unreached.isKnown() && !f.settings().nostream()) {
+            return f.decide(Rule.RESTART_BEFORE_PROMOTION, "restarting before the promotion: the local WAL does not reach timeline " + unreached,
+                    Facts.CALM, new Effect.Begin(new Operation.Restart(f.settings().pgCtlTimeout())));
+        }
         List<Effect> effects = new ArrayList<>(Election.keyOfPromotion(f));
-        effects.add(new Effect.ArmGuard(lock.lease(), lock.epoch()));
-        effects.add(new Effect.Begin(new Operation.Promote()));
+        effects.addAll(Grants.promotion(f, lock));
         f.view().flatMap(view -> view.failover()).map(FailoverRequest::modified)
                 .ifPresent(revision -> effects.add(new Effect.ClearFailover(revision)));
         String reason = f.memory().raced() ? "promoted self to leader by acquiring session lock"

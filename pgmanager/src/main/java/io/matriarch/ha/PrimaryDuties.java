@@ -41,6 +41,7 @@ final class PrimaryDuties {
             ClusterView view = f.view().get();
             restore(f, view, effects);
             memory = status(calm, f.postgres().flushed(), memory, effects);
+            Grants.recordTimeline(f).ifPresent(effects::add);
             memory = history(calm, view, memory, effects);
             memory = SlotDuty.attend(f, memory, effects);
             failsafe(f, view, effects);
@@ -98,7 +99,7 @@ final class PrimaryDuties {
     private static HaMemory history(Facts f, ClusterView view, HaMemory memory, List<Effect> effects) {
         TimelineHistory known = view.history();
         int timeline = f.postgres().timeline().value();
-        boolean stale = timeline > 1 ? RestoreFloor.clusterTimeline(view).value() != timeline
+        boolean stale = timeline > 1 ? RestoreFloor.toldTimeline(view).value() != timeline && !endsWithLocalFork(f, known)
                 : timeline == 1 && !known.entries().isEmpty();
         boolean due = memory.upkeep().historyAt().map(at -> f.now().since(at).compareTo(HISTORY_AGAIN) >= 0).orElse(true);
         if (!stale || !due) {
@@ -106,6 +107,17 @@ final class PrimaryDuties {
         }
         effects.add(new Effect.WriteHistory(known));
         return memory.with(m -> m.upkeep.historyAt = Optional.of(f.now()));
+    }
+
+    /** After a skipped number, the history key does not show the timeline, but only where its parent was left. */
+    private static boolean endsWithLocalFork(Facts f, TimelineHistory known) {
+        List<TimelineHistory.Entry> forks = f.postgres().lineage().forks();
+        if (forks.isEmpty() || known.entries().isEmpty()) {
+            return false;
+        }
+        TimelineHistory.Entry local = forks.get(forks.size() - 1);
+        TimelineHistory.Entry stored = known.entries().get(known.entries().size() - 1);
+        return local.timeline() == stored.timeline() && local.switchpoint().equals(stored.switchpoint());
     }
 
     private static void failsafe(Facts f, ClusterView view, List<Effect> effects) {

@@ -31,8 +31,8 @@ final class Recovery {
     }
 
     private static Decision startInPlace(Facts f) {
-        // a primary that the sync key does not name first has to be elected, and is promoted like any other
-        boolean wasPrimary = f.postgres().role() != PostgresRole.REPLICA && Election.isLeader(f);
+        // a primary that the sync key does not name first has to be elected, and is promoted like any other; so is one without the last grant
+        boolean wasPrimary = f.postgres().role() != PostgresRole.REPLICA && Election.isLeader(f) && !Grants.isOutranked(f);
         boolean tryOthers = f.settings().primaryStartTimeout().isZero() || f.memory().backoff().failures() > 0
                 || trouble(f).compareTo(f.settings().primaryStartTimeout()) > 0;
         if (!f.memory().backoff().isOver(f.now())) {

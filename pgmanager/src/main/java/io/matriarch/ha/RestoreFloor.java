@@ -22,8 +22,13 @@ final class RestoreFloor {
         return view.operation().value().flatMap(RestoreOperation::floor).filter(floor -> view.initialize().equals(Optional.of(floor.systemIdentifier())));
     }
 
-    /** Returns the timeline of the cluster, or unknown without a history key. That key alone is not enough, because a restore may skip numbers. */
+    /** Returns the timeline of the cluster, or unknown if the store does not show it. */
     static Timeline clusterTimeline(ClusterView view) {
+        return Grants.clusterTimeline(view);
+    }
+
+    /** Returns the least timeline that the history key and the last restore allow, or unknown without a history key. Numbers may be skipped. */
+    static Timeline toldTimeline(ClusterView view) {
         Timeline told = view.history().current();
         return of(view).map(Floor::timeline).filter(floor -> told.isKnown() && floor.compareTo(told) > 0).orElse(told);
     }

@@ -12,6 +12,7 @@ import io.matriarch.cluster.RestoreOperation.Kept;
 import io.matriarch.cluster.RestoreOperation.Step;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.ha.Operation.RestoreStep;
 import io.matriarch.ha.RestoreFiles.Copy;
@@ -206,7 +207,8 @@ final class RestoreRules {
     /** Returns the highest timeline that the old data may be on. Without a primary's report, a member may have been promoted unnoticed. */
     private static Timeline highest(Facts f, RestoreOperation restore) {
         ClusterView view = f.view().orElseThrow();
-        Timeline known = Stream.of(Stream.of(view.history().current(), f.postgres().timeline()), restore.former().map(Former::timeline).stream(),
+        Timeline known = Stream.of(Stream.of(view.history().current(), f.postgres().timeline(), f.postgres().lineage().highest()),
+                TimelineGrants.in(view).map(TimelineGrants::highest).stream(), restore.former().map(Former::timeline).stream(),
                 restore.floor().map(Floor::timeline).stream(), view.members().values().stream().flatMap(member -> member.record().timeline().stream()))
                 .flatMap(timelines -> timelines).max(Comparator.naturalOrder()).orElseThrow();
         return restore.former().isPresent() || !known.isKnown() ? known : new Timeline(known.value() + 1);

@@ -107,6 +107,10 @@ public enum Rule {
     ACQUIRED_AS_PRIMARY,
     /** The user's command before the promotion failed: the lock is given up for a while. */
     PRE_PROMOTE_FAILED,
+    /** The standby has the history file of a timeline that its WAL does not reach: a restart removes it. */
+    RESTART_BEFORE_PROMOTION,
+    /** A later timeline was granted than the one that the primary writes: it stops, and is promoted again. */
+    STOP_WITHOUT_GRANT,
     PROMOTE, PROMOTE_BACKOFF, GIVE_UP_PROMOTION,
     /** The watchdog device that is required cannot be used: whoever else can lead gets the lock. */
     WATCHDOG_UNUSABLE,

@@ -94,7 +94,8 @@ final class StaleData {
 
     /** A cluster on its first timeline has no history key. */
     private static Timeline clusterTimeline(ClusterView view) {
-        return view.history().present() ? RestoreFloor.clusterTimeline(view) : new Timeline(1);
+        Timeline known = RestoreFloor.clusterTimeline(view);
+        return known.isKnown() ? known : new Timeline(1);
     }
 
     private static Optional<String> byMembers(Facts f, Lsn end, Map<MemberName, PeerReport> answers) {

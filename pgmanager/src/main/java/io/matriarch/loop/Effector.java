@@ -15,6 +15,7 @@ import io.matriarch.ha.Observation;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.PeerReport;
+import io.matriarch.ha.Ungranted;
 import io.matriarch.postgres.Postgres;
 import io.matriarch.postgres.RestoreSite;
 import java.time.Duration;
@@ -268,6 +269,9 @@ final class Effector {
             return Optional.of(mine.map(lock -> changed(ports.dcs().writeSync(lock, e.sync(), e.expected(), timeout)))
                     .orElse(NO_LOCK));
         }
+        if (effect instanceof Effect.WriteTimelines e) {
+            return Optional.of(mine.map(lock -> changed(ports.dcs().writeTimelines(lock, e.key(), e.expected(), timeout))).orElse(NO_LOCK));
+        }
         if (effect instanceof Effect.DeleteSync e) {
             return Optional.of(mine.map(lock -> changed(ports.dcs().deleteSync(lock, e.expected(), timeout)))
                     .orElse(NO_LOCK));
@@ -284,7 +288,8 @@ final class Effector {
 
     private Outcome cut(Revision epoch, Observation seen) {
         cuts = Map.of();
-        Optional<CutVote> vote = ports.postgres().cut(epoch, CUT);
+        Optional<CutVote> vote = ports.postgres().cut(epoch, CUT).map(whole -> seen.cluster()
+                .map(view -> new Ungranted(view, seen.settings().me(), seen.postgres().lineage()).limit(whole)).orElse(whole));
         vote.ifPresent(v -> cuts = Map.of(seen.settings().me(), v));
         return Outcome.of(vote.isPresent(), "this member could not be cut for certain");
     }

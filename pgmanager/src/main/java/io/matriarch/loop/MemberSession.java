@@ -8,6 +8,7 @@ import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.ha.HaSettings;
 import io.matriarch.ha.LongTaskStatus;
@@ -15,6 +16,7 @@ import io.matriarch.ha.Observation;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.Tick;
+import io.matriarch.ha.Ungranted;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -135,6 +137,11 @@ final class MemberSession {
         Map<String, Object> extra = new TreeMap<>(card.extra(seen));
         extra.putAll(ports.settings().remarks());
         problem.ifPresent(text -> extra.put("problem", text));
+        extra.put(TimelineGrants.HIGHEST_FIELD, postgres.lineage().highest().value());
+        // A primary with the lock is about to record its timeline.
+        if (!seen.lock().isValidAt(seen.now()) && seen.cluster().filter(view -> new Ungranted(view, seen.settings().me(), postgres.lineage()).holds()).isPresent()) {
+            extra.put(TimelineGrants.UNGRANTED_FIELD, true);
+        }
         if (postgres.guard().trouble().isPresent()) {
             extra.put(MemberRecord.WATCHDOG_FAILED, true);
         }

@@ -16,6 +16,7 @@ import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.RestoreFiles;
 import io.matriarch.ha.StallClock;
 import io.matriarch.ha.Tick;
+import io.matriarch.ha.Ungranted;
 import io.matriarch.postgres.RestoreSite;
 import java.time.Duration;
 import java.util.Map;
@@ -35,6 +36,7 @@ final class Observer {
     private final LockLease lease;
     private final StallClock stalls = new StallClock();
     private Map<String, Object> config = Map.of();
+    private Optional<ClusterView> lastView = Optional.empty();
     private boolean mayWrite;
 
     Observer(HaPorts ports, LeaderLockKeeper keeper, LockLease lease) {
@@ -63,7 +65,9 @@ final class Observer {
         Tick now = ports.ticker().now();
         HaSettings settings = ports.settings().settings(config);
         OperatorIntent wanted = settings.failsafe() ? intent.withPromise(keeper.promise().given(settings.ttl())) : intent;
-        return new Observation(now, ports.wall().instant(), view, hold, stalls.complete(postgres, now, config, settings), peers, ports.postgres().task(),
+        lastView = view.isPresent() ? view : lastView;
+        PostgresStatus counted = lastView.map(known -> new Ungranted(known, settings.me(), postgres.lineage()).limit(postgres)).orElse(postgres);
+        return new Observation(now, ports.wall().instant(), view, hold, stalls.complete(counted, now, config, settings), peers, ports.postgres().task(),
                 wanted, settings, memory, cuts, ports.postgres().restoreSite().map(RestoreSite::files).orElse(RestoreFiles.NONE));
     }
 

@@ -123,7 +123,8 @@ public final class ClusterDocuments {
                 find(byKey, keys.sync()).map(ClusterDocuments::readSync),
                 find(byKey, keys.failsafe()).map(kv -> readFailsafe(kv.value())).orElse(Map.of()),
                 find(byKey, keys.hold()).flatMap(ClusterDocuments::readHold),
-                Versioned.read(find(byKey, keys.backup()), BackupState.class), Versioned.read(find(byKey, keys.operation()), RestoreOperation.class));
+                Versioned.read(find(byKey, keys.backup()), BackupState.class), Versioned.read(find(byKey, keys.operation()), RestoreOperation.class),
+                Versioned.read(find(byKey, keys.timeline()), TimelineGrants.class));
     }
 
     private static Optional<StoredKey> find(Map<String, StoredKey> byKey, String key) {

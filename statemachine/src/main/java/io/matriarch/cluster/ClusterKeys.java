@@ -75,6 +75,11 @@ public record ClusterKeys(String base) {
         return prefix() + "operation";
     }
 
+    /** The timeline numbers that promotions were granted. Patroni has no such key, and ignores it. */
+    public String timeline() {
+        return prefix() + "timeline";
+    }
+
     /** What the journals of all members start with. Patroni has no such keys, and ignores them. */
     public String events() {
         return prefix() + EVENTS;

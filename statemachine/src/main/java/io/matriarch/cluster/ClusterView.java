@@ -16,7 +16,15 @@ public record ClusterView(Revision revision, Optional<String> initialize, Option
                           SortedMap<MemberName, Member> members, DynamicConfig config,
                           Optional<FailoverRequest> failover, TimelineHistory history, ClusterStatus status,
                           Optional<SyncState> sync, Map<String, String> failsafe, Optional<Hold> hold,
-                          Versioned<BackupState> backup, Versioned<RestoreOperation> operation) {
+                          Versioned<BackupState> backup, Versioned<RestoreOperation> operation, Versioned<TimelineGrants> timelines) {
+
+    /** A view without the timeline key. */
+    public ClusterView(Revision revision, Optional<String> initialize, Optional<LeaderLock> leader, SortedMap<MemberName, Member> members,
+                       DynamicConfig config, Optional<FailoverRequest> failover, TimelineHistory history, ClusterStatus status,
+                       Optional<SyncState> sync, Map<String, String> failsafe, Optional<Hold> hold, Versioned<BackupState> backup,
+                       Versioned<RestoreOperation> operation) {
+        this(revision, initialize, leader, members, config, failover, history, status, sync, failsafe, hold, backup, operation, Versioned.absent());
+    }
 
     /** A view without backups. */
     public ClusterView(Revision revision, Optional<String> initialize, Optional<LeaderLock> leader, SortedMap<MemberName, Member> members,

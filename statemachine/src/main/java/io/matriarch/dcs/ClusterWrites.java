@@ -10,6 +10,7 @@ import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.Versioned;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command.DeleteRange;
@@ -143,10 +144,12 @@ final class ClusterWrites {
 
     Txn commitRestore(Dcs.RestoreCommit commit, LeaseId lease, Duration duration) {
         RestoreOperation operation = commit.operation();
+        RestoreOperation.Floor floor = operation.floor().orElseThrow();
         return new Txn(List.of(Compare.absent(leader()), Compare.modified(Bytes.of(keys.operation()), commit.expected().value())),
                 List.of(grant(lease, duration), put(leader(), operation.order().member().value(), lease), put(keys.operation(), Versioned.text(operation)),
-                        put(keys.initialize(), operation.floor().orElseThrow().systemIdentifier()), put(keys.status(), ClusterDocuments.status(commit.status())),
+                        put(keys.initialize(), floor.systemIdentifier()), put(keys.status(), ClusterDocuments.status(commit.status())),
                         put(keys.history(), ClusterDocuments.history(commit.history())), clearFailoverIfAsked(),
+                        put(keys.timeline(), Versioned.text(TimelineGrants.of(floor.systemIdentifier(), floor.timeline(), operation.order().member()))),
                         commit.sync().map(sync -> put(keys.sync(), ClusterDocuments.sync(sync))).orElseGet(() -> delete(Bytes.of(keys.sync())))),
                 List.of(read(leader())));
     }
@@ -162,7 +165,7 @@ final class ClusterWrites {
         Compare same = new Compare(Bytes.of(keys.initialize()), Bytes.EMPTY, Compare.Target.VALUE, Compare.Result.EQUAL, 0, Bytes.of(former));
         List<Op> ops = new ArrayList<>();
         for (String key : List.of(keys.config(), keys.failover(), keys.history(), keys.status(), keys.optimeLeader(), keys.sync(), keys.failsafe(),
-                keys.backup(), keys.operation())) {
+                keys.backup(), keys.operation(), keys.timeline())) {
             ops.add(delete(Bytes.of(key)));
         }
         ops.add(present.map(identifier -> put(keys.initialize(), identifier)).orElseGet(() -> delete(Bytes.of(keys.initialize()))));

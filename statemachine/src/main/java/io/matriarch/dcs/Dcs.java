@@ -10,6 +10,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.Internal;
 import java.time.Duration;
@@ -123,6 +124,11 @@ public interface Dcs extends LeaseRenewals, AutoCloseable {
     }
 
     WriteResult writeHistory(LeaderLock mine, TimelineHistory history, Duration timeout);
+
+    /** Replaces the timeline key if it still has the revision {@code expected}, and the lock is still held. */
+    default WriteResult writeTimelines(LeaderLock mine, TimelineGrants grants, Revision expected, Duration timeout) {
+        return new WriteResult.Rejected("this store keeps no timeline grants");
+    }
 
     /** Replaces the sync key when its revision is still {@code expected}; {@link Revision#ABSENT} creates it. */
     WriteResult writeSync(LeaderLock mine, SyncState sync, Revision expected, Duration timeout);

@@ -14,6 +14,7 @@ import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.StoredKey;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.dcs.ReplicatedStore.Consistency;
@@ -256,6 +257,11 @@ public final class StoreDcs implements Dcs {
     @Override
     public WriteResult writeHistory(LeaderLock mine, TimelineHistory history, Duration timeout) {
         return writeAsHolder(writes.asHolder(mine, keys.history(), ClusterDocuments.history(history)), timeout);
+    }
+
+    @Override
+    public WriteResult writeTimelines(LeaderLock mine, TimelineGrants grants, Revision expected, Duration timeout) {
+        return writeAsHolder(writes.record(keys.timeline(), grants, expected, Optional.of(mine)), timeout);
     }
 
     @Override

@@ -1,0 +1,294 @@
+package io.matriarch.ha;
+
+import static io.matriarch.ha.Situation.A;
+import static io.matriarch.ha.Situation.B;
+import static io.matriarch.ha.Situation.C;
+import static io.matriarch.ha.Situation.SYSTEM;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupState;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.Lineage;
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Member;
+import io.matriarch.cluster.Member.MemberRecord;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SyncState;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineGrants;
+import io.matriarch.cluster.TimelineGrants.Grant;
+import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.cluster.Versioned;
+import io.matriarch.ha.LongTaskStatus.Outcome;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Which number a promotion takes, who may go on writing, and how data on an ungranted timeline counts. */
+class GrantsTest {
+
+    private static final long EPOCH = 5;
+    private static final Revision KEY = new Revision(8);
+    private static final TimelineGrants FOUNDED_BY_A = TimelineGrants.of(SYSTEM, timeline(1), A);
+    private static final TimelineGrants FOUNDED_BY_B = TimelineGrants.of(SYSTEM, timeline(1), B);
+
+    @Test
+    void aPromotionIsGrantedTheNextNumberFirst() {
+        Decision decision = promoting(FOUNDED_BY_B).decision();
+
+        assertEquals("WriteTimelines ArmGuard BeginPromote", RuleTable.told(decision));
+        assertEquals(new Effect.WriteTimelines(FOUNDED_BY_B.with(new Grant(timeline(2), A, EPOCH)), KEY, true),
+                decision.effects().get(0));
+        assertEquals(2, promotedTo(promoting(FOUNDED_BY_B)));
+    }
+
+    @Test
+    void theNumberExceedsAllThatAreKnown() {
+        assertEquals(3, promotedTo(promoting(FOUNDED_BY_B.with(grant(2, C)))), "a grant that nobody saw used");
+        assertEquals(6, promotedTo(publishing(promoting(FOUNDED_BY_B), C, Map.of("highest_timeline", 5))));
+        assertEquals(5, promotedTo(promoting(FOUNDED_BY_B).vote(C, 4, 100)));
+        Situation withHistory = promoting(FOUNDED_BY_B);
+        withHistory.history = new TimelineHistory(true, List.of(fork(1, 100), fork(2, 200)));
+        assertEquals(4, promotedTo(withHistory));
+    }
+
+    @Test
+    void numbersInTheRepositoryAreSkippedUnlessTheyAreFarAhead() {
+        Situation situation = promoting(FOUNDED_BY_B);
+        situation.backup = repository(SYSTEM, 7, 102);
+        assertEquals(8, promotedTo(situation));
+        assertEquals(List.of(timeline(102)), Grants.ignored(view(situation)));
+
+        situation.backup = repository("7000000000000000002", 7);
+        assertEquals(2, promotedTo(situation), "the repository of another cluster");
+    }
+
+    @Test
+    void anUnusedGrantOfThePresentLockIsUsedAndNoOther() {
+        Situation again = promoting(FOUNDED_BY_B.with(new Grant(timeline(2), A, EPOCH)));
+        assertEquals("ArmGuard BeginPromote", RuleTable.told(again.decision()));
+        assertEquals(2, promotedTo(again));
+
+        assertEquals(3, promotedTo(again.postgres(Situation.replicaOnTimeline(2))), "it has been used");
+        assertEquals(3, promotedTo(promoting(FOUNDED_BY_B.with(grant(2, A)))), "it is of an earlier lock");
+    }
+
+    @Test
+    void aRefusalByPrePromoteGivesTheNumberBack() {
+        Situation situation = promoting(FOUNDED_BY_B.with(new Grant(timeline(2), A, EPOCH)));
+        situation.task = Optional.of(new LongTaskStatus(new Operation.Promote(timeline(2)), Situation.NOW,
+                Optional.of(new Outcome(false, "refused", Outcome.Kind.PRE_PROMOTE_FAILED))));
+
+        assertEquals(List.of(new Effect.WriteTimelines(FOUNDED_BY_B, KEY, false),
+                new Effect.ReleaseLeaderLock(Optional.empty())), situation.decision().effects());
+    }
+
+    @Test
+    void noNumberIsSkippedWhileAMemberIsPatroniOrAnOlderAgent() {
+        Situation situation = publishing(promoting(FOUNDED_BY_B.with(grant(2, B))), C, Map.of());
+
+        assertEquals("ArmGuard BeginPromote", RuleTable.told(situation.decision()));
+        assertEquals(0, promotedTo(situation));
+    }
+
+    @Test
+    void anAbsentForeignOrUnreadableKeyDoesNotPreventAPromotion() {
+        Situation situation = promoting(TimelineGrants.of("7000000000000000002", timeline(9), B));
+        assertEquals(2, promotedTo(situation));
+        situation.timelines = Versioned.absent();
+        assertEquals(2, promotedTo(situation));
+        situation.timelines = new Versioned<>(Optional.empty(), KEY);
+        assertEquals("ArmGuard BeginPromote", RuleTable.told(situation.decision()));
+    }
+
+    @Test
+    void aStandbyWithAHistoryFileThatItHasNotReachedIsRestartedFirst() {
+        Situation situation = promoting(FOUNDED_BY_B);
+        situation.postgres(situation.postgres.with(
+                facts -> facts.lineage = new Lineage(timeline(1), List.of(), false, timeline(2))));
+
+        assertEquals(Rule.RESTART_BEFORE_PROMOTION, situation.decision().rule());
+        assertEquals("BeginRestart", RuleTable.told(situation.decision()));
+    }
+
+    @Test
+    void aPrimaryRecordsItsGrantedTimelineOnce() {
+        TimelineGrants granted = FOUNDED_BY_B.with(grant(3, A));
+        assertEquals(Optional.of(granted.runningOn(timeline(3))), written(leadingOn(3, granted)));
+        assertEquals(Optional.empty(), written(leadingOn(3, granted.runningOn(timeline(3)))));
+    }
+
+    @Test
+    void afterASkippedNumberTheKeyGivesTheTimelineAndTheHistoryKeyIsLeftAlone() {
+        Situation situation = leadingOn(3, FOUNDED_BY_B.with(grant(3, A)).runningOn(timeline(3)));
+        assertEquals("WriteHistory", RuleTable.told(situation.decision()));
+
+        situation.history = new TimelineHistory(true, List.of(fork(1, 4000)));
+
+        assertEquals("", RuleTable.told(situation.decision()));
+        assertEquals(timeline(3), Grants.clusterTimeline(view(situation)));
+    }
+
+    @Test
+    void aRunningPrimaryIsGrantedItsTimelineIfTheKeyDoesNotKnowBetter() {
+        TimelineGrants adopted = TimelineGrants.of(SYSTEM, timeline(2), A);
+        assertEquals(Optional.of(adopted), written(leadingOn(2, FOUNDED_BY_B)), "promoted by hand in a pause");
+        Situation lostStore = leadingOn(2, FOUNDED_BY_B);
+        lostStore.timelines = Versioned.absent();
+        assertEquals(Optional.of(adopted), written(lostStore));
+
+        Situation byOlderAgent = leadingOn(2, FOUNDED_BY_B.with(grant(2, C)));
+        byOlderAgent.history = new TimelineHistory(true, List.of(fork(1, 4000)));
+        assertEquals(Rule.LEADING, byOlderAgent.decision().rule());
+        assertEquals(Optional.of(adopted), written(byOlderAgent));
+
+        Situation recoveredToATime = leadingOn(2, TimelineGrants.of(SYSTEM, timeline(7), B));
+        assertEquals(Optional.of(new TimelineGrants(SYSTEM, timeline(7), timeline(2), adopted.grants())),
+                written(recoveredToATime));
+    }
+
+    @Test
+    void aPrimaryWritesOnlyUnderTheLastGrant() {
+        TimelineGrants overtaken = FOUNDED_BY_A.with(grant(2, B));
+        assertEquals(Rule.STOP_WITHOUT_GRANT, leadingOn(1, overtaken).decision().rule());
+        assertEquals(Rule.STOP_WITHOUT_GRANT, leadingOn(2, overtaken).decision().rule(), "a twin");
+        assertEquals(Rule.LEADING, leadingOn(1, overtaken).pausedCluster().decision().rule());
+        assertEquals(Rule.LEADING, publishing(leadingOn(1, overtaken), C, Map.of()).decision().rule());
+
+        PostgresStatus stopped = Situation.stopped(PostgresRole.PRIMARY, "shut down", false);
+        assertEquals(Rule.START_READONLY, leadingOn(1, overtaken).postgres(stopped).decision().rule());
+        assertEquals(Rule.START_PRIMARY, leadingOn(1, FOUNDED_BY_A).postgres(stopped).decision().rule());
+    }
+
+    @Test
+    void dataOnAnUngrantedTimelineCountsUpToItsFork() {
+        Situation situation = upgraded(Situation.unlocked(), FOUNDED_BY_B);
+        Ungranted ungranted = new Ungranted(view(situation), A, lineage(2, true));
+
+        assertEquals(vote(1, 4000), ungranted.limit(vote(2, 5000)));
+        PostgresStatus counted = ungranted.limit(Situation.replicaOnTimeline(2));
+        assertEquals(vote(1, 4000), vote(counted.timeline().value(), counted.position().value()));
+
+        Lineage twice = new Lineage(timeline(3), List.of(fork(1, 3000), fork(2, 4000)), true, Timeline.UNKNOWN);
+        assertEquals(vote(1, 3000), new Ungranted(view(situation), A, twice).limit(vote(3, 5000)));
+    }
+
+    @Test
+    void aTimelineThatWasGrantedToAnotherCountsOnlyIfItWasReceived() {
+        ClusterView view = view(upgraded(Situation.unlocked(), FOUNDED_BY_B.with(grant(2, C))));
+
+        assertFalse(new Ungranted(view, A, lineage(2, false)).holds());
+        assertTrue(new Ungranted(view, A, lineage(2, true)).holds());
+        assertFalse(new Ungranted(view, C, lineage(2, true)).holds());
+    }
+
+    @Test
+    void aTimelineFromBeforeTheKeyCounts() {
+        ClusterView view = view(upgraded(Situation.unlocked(), TimelineGrants.of(SYSTEM, timeline(3), B)));
+
+        assertFalse(new Ungranted(view, A, lineage(2, true)).holds());
+    }
+
+    @Test
+    void everyTimelineCountsWhileTheKeyMayHaveMissedAPromotion() {
+        Situation olderAgent = publishing(upgraded(Situation.unlocked(), FOUNDED_BY_B), C, Map.of());
+        Situation laterHistory = upgraded(Situation.unlocked(), FOUNDED_BY_B);
+        laterHistory.history = new TimelineHistory(true, List.of(fork(1, 4000)));
+        Situation otherElected = upgraded(Situation.unlocked(), FOUNDED_BY_B);
+        otherElected.sync = Optional.of(new SyncState(Optional.of(C), 0, Set.of(A), new Revision(7)));
+        Situation noneGranted = upgraded(Situation.unlocked(), FOUNDED_BY_B);
+        for (MemberName name : List.of(B, C)) {
+            publishing(noneGranted, name, Map.of("highest_timeline", 2, "ungranted_timeline", true));
+        }
+
+        for (Situation situation : List.of(olderAgent, laterHistory, otherElected, noneGranted)) {
+            assertEquals(vote(2, 5000), new Ungranted(view(situation), A, lineage(2, false)).limit(vote(2, 5000)));
+        }
+    }
+
+    @Test
+    void aStandbyClusterEndsAllGrants() {
+        Situation situation = leadingOn(1, FOUNDED_BY_A);
+
+        Effect effect = Grants.suspend(new Facts(situation.seen(), situation.memory)).orElseThrow();
+
+        situation.timelines = new Versioned<>(Optional.of(((Effect.WriteTimelines) effect).key()), KEY);
+        assertFalse(new Ungranted(view(situation), A, lineage(4, false)).holds());
+    }
+
+    private static Situation promoting(TimelineGrants key) {
+        return upgraded(Situation.leading().postgres(Situation.replica()).raced(), key);
+    }
+
+    private static Situation leadingOn(int timeline, TimelineGrants key) {
+        return upgraded(Situation.leading(), key).postgres(Situation.primary().with(facts -> {
+            facts.timeline = timeline(timeline);
+            facts.lineage = lineage(timeline, true);
+        }));
+    }
+
+    private static Situation upgraded(Situation situation, TimelineGrants key) {
+        situation.timelines = new Versioned<>(Optional.of(key), KEY);
+        List.of(A, B, C).forEach(name -> publishing(situation, name, Map.of("highest_timeline", 1)));
+        return situation;
+    }
+
+    private static Situation publishing(Situation situation, MemberName name, Map<String, Object> fields) {
+        MemberRecord r = situation.members.get(name).record();
+        situation.members.put(name, new Member(name, new Revision(4), new MemberRecord(r.connUrl(), r.apiUrl(),
+                r.state(), r.role(), r.version(), r.xlogLocation(), r.receiveLsn(), r.replayLsn(),
+                r.replicationState(), r.timeline(), r.pause(), r.tags(), fields)));
+        return situation;
+    }
+
+    private static Versioned<BackupState> repository(String system, int... timelines) {
+        List<BackupCatalog.Branch> branches = Arrays.stream(timelines)
+                .mapToObj(number -> new BackupCatalog.Branch(timeline(number), Situation.WALL, false, List.of()))
+                .toList();
+        BackupCatalog catalog = new BackupCatalog(system, 1 << 24, List.of(), branches, List.of());
+        return new Versioned<>(Optional.of(BackupState.EMPTY.with(state -> state.catalog = Optional.of(catalog))), KEY);
+    }
+
+    private static int promotedTo(Situation situation) {
+        List<Effect> effects = situation.decision().effects();
+        return ((Operation.Promote) ((Effect.Begin) effects.get(effects.size() - 1)).operation()).timeline().value();
+    }
+
+    private static Optional<TimelineGrants> written(Situation situation) {
+        return situation.decision().effects().stream().filter(Effect.WriteTimelines.class::isInstance)
+                .map(effect -> ((Effect.WriteTimelines) effect).key()).findFirst();
+    }
+
+    private static ClusterView view(Situation situation) {
+        return situation.seen().cluster().orElseThrow();
+    }
+
+    private static Lineage lineage(int timeline, boolean written) {
+        return new Lineage(timeline(timeline), timeline == 1 ? List.of() : List.of(fork(1, 4000)), written,
+                Timeline.UNKNOWN);
+    }
+
+    private static TimelineHistory.Entry fork(int parent, long position) {
+        return new TimelineHistory.Entry(parent, new Lsn(position), "", Optional.empty(), Optional.empty());
+    }
+
+    private static Grant grant(int timeline, MemberName member) {
+        return new Grant(timeline(timeline), member, EPOCH - 1);
+    }
+
+    private static CutVote vote(int timeline, long position) {
+        return new CutVote(new Revision(EPOCH), timeline(timeline), new Lsn(position));
+    }
+
+    private static Timeline timeline(int number) {
+        return new Timeline(number);
+    }
+}

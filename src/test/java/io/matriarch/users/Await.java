@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Waits for conditions, with a bound. */
-final class Await {
+public final class Await {
 
     /** What a healthy cluster does on a busy machine is done by then. */
     static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -15,7 +15,7 @@ final class Await {
     private Await() {
     }
 
-    static boolean until(BooleanSupplier condition, Duration patience) {
+    public static boolean until(BooleanSupplier condition, Duration patience) {
         return found(() -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty(), patience).isPresent();
     }
 
@@ -26,7 +26,7 @@ final class Await {
         }
     }
 
-    static <T> Optional<T> found(Supplier<Optional<T>> look, Duration patience) {
+    public static <T> Optional<T> found(Supplier<Optional<T>> look, Duration patience) {
         long deadline = System.nanoTime() + patience.toNanos();
         Optional<T> found = look.get();
         while (found.isEmpty() && System.nanoTime() - deadline < 0) {
@@ -36,7 +36,7 @@ final class Await {
         return found;
     }
 
-    static void pause(long millis) {
+    public static void pause(long millis) {
         try {
             Thread.sleep(millis);
         } catch (InterruptedException e) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Chance of one seed and one purpose: what is drawn for one purpose does not change when another one is added. */
-final class Chance {
+public final class Chance {
 
     private final Random random;
 
@@ -14,26 +14,26 @@ final class Chance {
         this.random = new Random(seed);
     }
 
-    static Chance of(long seed, String purpose) {
+    public static Chance of(long seed, String purpose) {
         return new Chance(seed * 1_000_003L + purpose.hashCode() * 7_919L);
     }
 
     /** Whether something happens that happens so many times in a hundred. */
-    boolean percent(int share) {
+    public boolean percent(int share) {
         return random.nextInt(100) < share;
     }
 
     /** From 0 up to and without the bound. */
-    int below(int bound) {
+    public int below(int bound) {
         return random.nextInt(bound);
     }
 
     @SafeVarargs
-    final <T> T pick(T... from) {
+    public final <T> T pick(T... from) {
         return from[random.nextInt(from.length)];
     }
 
-    <T> T pick(List<T> from) {
+    public <T> T pick(List<T> from) {
         return from.get(random.nextInt(from.size()));
     }
 

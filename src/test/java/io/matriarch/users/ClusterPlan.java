@@ -9,20 +9,20 @@ import java.util.Map;
 import java.util.Set;
 
 /** A cluster as its user plans it, and what he then expects to see. */
-final class ClusterPlan {
+public final class ClusterPlan {
 
     final long seed;
-    final Path dir;
-    final Path binDir;
-    final List<MemberPlan> members = new ArrayList<>();
+    public final Path dir;
+    public final Path binDir;
+    public final List<MemberPlan> members = new ArrayList<>();
     String scope = "main";
-    Login superuser = new Login("postgres", "change-me-too");
-    Login replication = new Login("replicator", "change-me-as-well");
+    public Login superuser = new Login("postgres", "change-me-too");
+    public Login replication = new Login("replicator", "change-me-as-well");
     Login rest = new Login("matriarch", "change-me");
     /** Whose certificates the REST API has; null without TLS. */
-    Path restAuthority;
+    public Path restAuthority;
     /** What stands before a command that is to run as the members' user. */
-    final List<String> prefix = new ArrayList<>();
+    public final List<String> prefix = new ArrayList<>();
     boolean synchronous;
     /** Where commits wait as long as no synchronous standby is there. */
     boolean strict;
@@ -37,7 +37,7 @@ final class ClusterPlan {
     final List<Deed> deeds = new ArrayList<>();
     final List<Workload> workloads = new ArrayList<>();
     /** What has to be on the disk before the first start. */
-    final List<Runnable> preparations = new ArrayList<>();
+    public final List<Runnable> preparations = new ArrayList<>();
     /** What is done once, when the cluster is up. */
     final List<Deed> firstDeeds = new ArrayList<>();
     /** The events that follow all others. */
@@ -52,19 +52,19 @@ final class ClusterPlan {
     }
 
     /** Puts a value into the files of all members. */
-    void setAll(Object value, String... path) {
+    public void setAll(Object value, String... path) {
         members.forEach(member -> member.set(value, path));
     }
 
     /** Puts a value into {@code bootstrap.dcs}, which all files have alike. */
-    void setShared(Object value, String... path) {
+    public void setShared(Object value, String... path) {
         List<String> whole = new ArrayList<>(List.of("bootstrap", "dcs"));
         whole.addAll(List.of(path));
         setAll(value, whole.toArray(String[]::new));
     }
 
     /** A parameter of PostgreSQL for all members, which the servers then have to have. */
-    void parameter(String name, Typed value) {
+    public void parameter(String name, Typed value) {
         setShared(value, "postgresql", "parameters", name);
         parameters.put(name, value);
     }

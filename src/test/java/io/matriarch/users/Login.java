@@ -1,5 +1,5 @@
 package io.matriarch.users;
 
 /** A name with its password. */
-record Login(String user, String password) {
+public record Login(String user, String password) {
 }

@@ -8,24 +8,24 @@ import java.util.List;
 import java.util.Map;
 
 /** One member as its user sets it up: where it is, and its configuration file. */
-final class MemberPlan {
+public final class MemberPlan {
 
-    final int index;
+    public final int index;
     /** Everything it has, as this process sees it. */
-    final Path dir;
+    public final Path dir;
     /** The same as its own processes see it, which differs for a container. */
     Path seenDir;
-    String name;
-    String host = "127.0.0.1";
-    int postgresPort;
-    int restPort;
-    int raftPort;
+    public String name;
+    public String host = "127.0.0.1";
+    public int postgresPort;
+    public int restPort;
+    public int raftPort;
     /** The data directory below {@link #dir}. */
-    String data = "data";
+    public String data = "data";
     final Map<String, Object> config = new LinkedHashMap<>();
     final Map<String, String> environment = new LinkedHashMap<>();
     /** What stands before the command of the agent. */
-    final List<String> prefix = new ArrayList<>();
+    public final List<String> prefix = new ArrayList<>();
 
     MemberPlan(int index, Path dir, List<Integer> ports) {
         this.index = index;
@@ -38,15 +38,15 @@ final class MemberPlan {
     }
 
     /** The data directory as this process sees it. */
-    Path dataDir() {
+    public Path dataDir() {
         return dir.resolve(data);
     }
 
-    Path configFile() {
+    public Path configFile() {
         return dir.resolve("matriarch.yml");
     }
 
-    Path log() {
+    public Path log() {
         return dir.resolve("agent.log");
     }
 
@@ -67,7 +67,7 @@ final class MemberPlan {
     }
 
     /** Puts a value into the file. Sections on the way are made. */
-    void set(Object value, String... path) {
+    public void set(Object value, String... path) {
         section(List.of(path).subList(0, path.length - 1)).put(path[path.length - 1], value);
     }
 

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /** The cluster that the README describes, with small files, before anything is drawn. */
-final class OrdinaryPlan {
+public final class OrdinaryPlan {
 
     private OrdinaryPlan() {
     }
 
-    static ClusterPlan of(long seed, Path dir, Path binDir, int size) {
+    public static ClusterPlan of(long seed, Path dir, Path binDir, int size) {
         ClusterPlan plan = new ClusterPlan(seed, dir, binDir);
         List<Integer> ports = FreePorts.find(3 * size);
         for (int i = 0; i < size; i++) {
@@ -23,7 +23,7 @@ final class OrdinaryPlan {
     }
 
     /** Writes what follows from names, hosts, ports, paths and logins into the files. */
-    static void write(ClusterPlan plan) {
+    public static void write(ClusterPlan plan) {
         for (MemberPlan member : plan.members) {
             member.set(plan.scope, "scope");
             member.set(member.name, "name");

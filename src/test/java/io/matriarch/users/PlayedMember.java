@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** One member as processes on this machine. */
-final class PlayedMember {
+public final class PlayedMember {
 
     private final MemberPlan plan;
     private final ServerAccount account;
@@ -27,7 +27,7 @@ final class PlayedMember {
     private boolean wanted;
     private volatile boolean frozen;
 
-    PlayedMember(ClusterPlan cluster, MemberPlan plan, ServerAccount account, HttpClient client, Runnable repaired) {
+    public PlayedMember(ClusterPlan cluster, MemberPlan plan, ServerAccount account, HttpClient client, Runnable repaired) {
         this.repaired = repaired;
         this.plan = plan;
         this.account = account;
@@ -37,24 +37,24 @@ final class PlayedMember {
         this.rest = new Rest(client, scheme + host + ":" + plan.restPort, cluster.rest);
     }
 
-    MemberPlan plan() {
+    public MemberPlan plan() {
         return plan;
     }
 
-    String name() {
+    public String name() {
         return plan.name;
     }
 
-    Server sql() {
+    public Server sql() {
         return sql;
     }
 
-    Rest rest() {
+    public Rest rest() {
         return rest;
     }
 
     /** Writes the configuration file as it is planned now. */
-    void writeConfig() {
+    public void writeConfig() {
         try {
             Files.writeString(plan.configFile(), YamlText.of(plan.config));
             account.own(plan.dir);
@@ -65,7 +65,7 @@ final class PlayedMember {
         }
     }
 
-    synchronized void start() {
+    public synchronized void start() {
         wanted = true;
         repaired.run();
         List<String> command = new ArrayList<>(List.of("setsid"));
@@ -95,12 +95,17 @@ final class PlayedMember {
     }
 
     /** The installation that is played. */
-    static String home() {
+    public static String home() {
         return System.getProperty("matriarch.users.home", System.getProperty("matriarch.home"));
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return agent != null && agent.isAlive();
+    }
+
+    /** Returns the process of the agent that was started last. */
+    public synchronized Process agent() {
+        return agent;
     }
 
     /** SIGTERM, as {@code systemctl stop} sends it. @return whether it ended in time */
@@ -197,7 +202,7 @@ final class PlayedMember {
     }
 
     /** The last sentence of its agent that is about trouble: an error if there is one, else a warning. */
-    String trouble() {
+    public String trouble() {
         List<String> lines = read(plan.log()).lines().toList();
         for (String severity : List.of("ERROR", "CRITICAL|WARNING")) {
             List<String> said = lines.stream().filter(line -> line.matches("^\\S+ \\S+ (" + severity + "):.*")).toList();

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** The processes below one directory: by what their environment, command or working directory says. */
-final class Processes {
+public final class Processes {
 
     private static final Path PROC = Path.of("/proc");
     private static final int ROUNDS = 500;
@@ -46,7 +46,7 @@ final class Processes {
     }
 
     /** The one whose parent is none of them. */
-    static Optional<Long> postmaster(Path dataDir) {
+    public static Optional<Long> postmaster(Path dataDir) {
         List<Long> servers = servers(dataDir);
         return servers.stream().filter(pid -> ProcessHandle.of(pid).flatMap(ProcessHandle::parent)
                 .filter(parent -> servers.contains(parent.pid())).isEmpty()).findFirst();
@@ -65,12 +65,12 @@ final class Processes {
         throw new IllegalStateException("cannot be killed: " + of(dir, dataDir));
     }
 
-    static void kill(long pid) {
+    public static void kill(long pid) {
         ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
     }
 
     /** Sends a signal by its name to all at once; those that have ended meanwhile do not count. */
-    static void signal(String name, List<Long> pids) {
+    public static void signal(String name, List<Long> pids) {
         if (!pids.isEmpty()) {
             List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", "kill -" + name + " \"$@\" 2>/dev/null", "kill"));
             pids.forEach(pid -> command.add(Long.toString(pid)));
@@ -79,7 +79,7 @@ final class Processes {
     }
 
     /** What a short program says, both streams. Its exit code is the first word. */
-    static String run(List<String> command) {
+    public static String run(List<String> command) {
         try {
             Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
             process.getOutputStream().close();
@@ -128,7 +128,7 @@ final class Processes {
         }
     }
 
-    static Optional<Object> inode(Path path) {
+    public static Optional<Object> inode(Path path) {
         try {
             return Optional.ofNullable(Files.getAttribute(path, "unix:ino"))
                     .map(ino -> List.of(ino, attribute(path)));

@@ -15,7 +15,7 @@ import java.util.Base64;
 import java.util.Map;
 
 /** The REST API of one member. Any thread. */
-final class Rest {
+public final class Rest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -31,9 +31,9 @@ final class Rest {
     }
 
     /** @param status 0 when nobody answers */
-    record Reply(int status, String text) {
+    public record Reply(int status, String text) {
 
-        JsonNode json() {
+        public JsonNode json() {
             try {
                 return JSON.readTree(text);
             } catch (JsonProcessingException e) {
@@ -42,11 +42,11 @@ final class Rest {
         }
     }
 
-    Reply get(String path) {
+    public Reply get(String path) {
         return send(HttpRequest.newBuilder(URI.create(url + path)).timeout(Duration.ofSeconds(3)).GET());
     }
 
-    Reply send(String method, String path, Map<String, ?> body) {
+    public Reply send(String method, String path, Map<String, ?> body) {
         try {
             return send(HttpRequest.newBuilder(URI.create(url + path)).timeout(Await.PATIENCE).header("Authorization", authorization)
                     .method(method, HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body))));

@@ -11,19 +11,19 @@ import java.util.Optional;
 import java.util.Properties;
 
 /** Questions to one PostgreSQL, over a connection that is kept while it works. Any thread, one at a time. */
-final class Server implements AutoCloseable {
+public final class Server implements AutoCloseable {
 
     private final String url;
     private final Login login;
     private Connection connection;
 
-    Server(String host, int port, Login login) {
+    public Server(String host, int port, Login login) {
         this.url = "jdbc:postgresql://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port + "/postgres";
         this.login = login;
     }
 
     /** A new connection, which the caller closes; an answer may take so many seconds. */
-    Connection connect(Login as, int seconds) throws SQLException {
+    public Connection connect(Login as, int seconds) throws SQLException {
         return DriverManager.getConnection(url, properties(as, seconds));
     }
 
@@ -46,12 +46,12 @@ final class Server implements AutoCloseable {
         return properties;
     }
 
-    Connection connect(int seconds) throws SQLException {
+    public Connection connect(int seconds) throws SQLException {
         return connect(login, seconds);
     }
 
     /** The first column of all rows; empty when the server does not answer, or not with rows. */
-    synchronized Optional<List<String>> ask(String sql) {
+    public synchronized Optional<List<String>> ask(String sql) {
         try {
             if (connection == null) {
                 connection = connect(3);
@@ -70,12 +70,12 @@ final class Server implements AutoCloseable {
     }
 
     /** The only value; empty when there is none. */
-    Optional<String> value(String sql) {
+    public Optional<String> value(String sql) {
         return ask(sql).filter(rows -> !rows.isEmpty() && rows.get(0) != null).map(rows -> rows.get(0));
     }
 
     /** Does something, as long as it takes. @return what the server says against it */
-    Optional<String> execute(String... sql) {
+    public Optional<String> execute(String... sql) {
         try (Connection own = connect(60); Statement statement = own.createStatement()) {
             for (String each : sql) {
                 statement.execute(each);
@@ -86,7 +86,7 @@ final class Server implements AutoCloseable {
         }
     }
 
-    boolean isPrimary() {
+    public boolean isPrimary() {
         return value("select pg_is_in_recovery()").filter("f"::equals).isPresent();
     }
 
@@ -100,7 +100,7 @@ final class Server implements AutoCloseable {
         connection = null;
     }
 
-    static void drop(Connection connection) {
+    public static void drop(Connection connection) {
         if (connection != null) {
             try {
                 connection.abort(Runnable::run);

@@ -15,23 +15,27 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** Certificates between the peers and on the REST API, made by the program itself. */
-final class TlsChoices {
+public final class TlsChoices {
 
     private TlsChoices() {
     }
 
     static List<Choice> all() {
         return List.of(
-                Choice.late("TLS between peers", 15, (plan, chance) -> {
-                    certificates(plan);
-                    files(plan, "raft", "raft", "raft-ca.crt");
-                }),
-                Choice.late("TLS on the REST API", 15, (plan, chance) -> {
-                    certificates(plan);
-                    files(plan, "restapi", "node", "ca.crt");
-                    files(plan, "ctl", "node", "ca.crt");
-                    plan.restAuthority = plan.dir.resolve("tls/ca.crt");
-                }));
+                Choice.late("TLS between peers", 15, (plan, chance) -> betweenPeers(plan)),
+                Choice.late("TLS on the REST API", 15, (plan, chance) -> onRestApi(plan)));
+    }
+
+    public static void betweenPeers(ClusterPlan plan) {
+        certificates(plan);
+        files(plan, "raft", "raft", "raft-ca.crt");
+    }
+
+    public static void onRestApi(ClusterPlan plan) {
+        certificates(plan);
+        files(plan, "restapi", "node", "ca.crt");
+        files(plan, "ctl", "node", "ca.crt");
+        plan.restAuthority = plan.dir.resolve("tls/ca.crt");
     }
 
     private static void files(ClusterPlan plan, String section, String name, String authority) {
@@ -59,7 +63,7 @@ final class TlsChoices {
     }
 
     /** A client that believes the plan's own authority. */
-    static HttpClient.Builder trusting(Path authority) {
+    public static HttpClient.Builder trusting(Path authority) {
         try (InputStream in = Files.newInputStream(authority)) {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);

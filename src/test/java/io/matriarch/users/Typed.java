@@ -6,10 +6,10 @@ package io.matriarch.users;
  * @param yaml what stands in the file; a text of several lines is written as a block
  * @param text what it stands for
  */
-record Typed(String yaml, String text) {
+public record Typed(String yaml, String text) {
 
     /** Without quotes: {@code 0}, {@code off}, {@code 128MB}. */
-    static Typed plain(String text) {
+    public static Typed plain(String text) {
         return new Typed(text, text);
     }
 

@@ -1,0 +1,210 @@
+package io.matriarch.chaos;
+
+import io.matriarch.tls.TlsException;
+import io.matriarch.tools.drill.NamespaceNetwork;
+import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.Shell;
+import io.matriarch.users.Await;
+import io.matriarch.users.ClusterPlan;
+import io.matriarch.users.MemberPlan;
+import io.matriarch.users.PlayedMember;
+import io.matriarch.users.TlsChoices;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Three nodes and a repository in network namespaces, with their clients. A JVM can have one at a time. */
+final class ChaosCluster implements AutoCloseable {
+
+    private static final Duration STARTUP = Duration.ofMinutes(5);
+    private static final long SUPERVISION_MILLIS = 5;
+    private static final Pattern HAS_BACKUP = Pattern.compile("(?m)^matriarch_backups\\S* [1-9]");
+
+    private final Mode mode;
+    private final Options options;
+    private final Path dir;
+    private final NamespaceNetwork network;
+    private final Repository repository;
+    private final List<Node> nodes = new CopyOnWriteArrayList<>();
+    private final Timeline timeline = new Timeline();
+    private final Ledger ledger;
+    private final Clients clients;
+    private final Thread onExit = new Thread(this::remove);
+    private volatile boolean closed;
+
+    /** Creates the network. {@link #start} does the rest, so that the logs of a failed start can be kept. */
+    ChaosCluster(Mode mode, Options options) throws IOException {
+        this.mode = mode;
+        this.options = options;
+        this.ledger = new Ledger(mode, ChaosPlan.LOOP_WAIT.plus(options.longestLease()).plusSeconds(1));
+        this.clients = new Clients(nodes, ledger, timeline);
+        this.network = NamespaceNetwork.create(ChaosPlan.NODES + 1);
+        this.repository = new Repository(new Namespace(network.prefix(ChaosPlan.NODES)), network.host(ChaosPlan.NODES));
+        this.dir = Files.createTempDirectory(Path.of("/dev/shm"), "chaos");
+        Runtime.getRuntime().addShutdownHook(onExit);
+    }
+
+    /** Returns when the clients write and the first backup exists. */
+    void start() throws IOException, TlsException {
+        ServerAccount account = ServerAccount.choose();
+        account.own(dir);
+        ClusterPlan plan = ChaosPlan.of(dir, options, mode, network);
+        if (options.hasBackups()) {
+            repository.serve(plan);
+        }
+        plan.prefix.addAll(account.prefix());
+        plan.preparations.forEach(Runnable::run);
+        HttpClient http = TlsChoices.trusting(plan.restAuthority).version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(Duration.ofSeconds(2)).build();
+        for (MemberPlan planned : plan.members) {
+            Files.createSymbolicLink(Files.createDirectory(planned.dir).resolve("bin"), plan.binDir);
+            PlayedMember member = new PlayedMember(plan, planned, account, http,
+                    () -> timeline.note("  the agent of " + planned.name + " starts"));
+            member.writeConfig();
+            nodes.add(new Node(member));
+        }
+        Clients.background(this::supervise);
+        await("two replicas", () -> isTrueOnPrimary(
+                "select count(distinct client_addr) = 2 from pg_stat_replication where state = 'streaming'"));
+        await("the schema", this::createSchema);
+        clients.start();
+        if (options.hasBackups()) {
+            await("the first backup", () -> primary()
+                    .filter(node -> HAS_BACKUP.matcher(node.rest().get("/metrics").text()).find()).isPresent());
+        }
+    }
+
+    private boolean createSchema() {
+        primary().flatMap(node -> node.sql().execute(String.join(";", Clients.SCHEMA)))
+                .ifPresent(error -> timeline.note("the schema was not created: " + error));
+        return isTrueOnPrimary("select to_regproc('put') is not null");
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        BooleanSupplier failed = () -> nodes.stream().anyMatch(node -> !node.unexpectedExits().isEmpty());
+        if (!Await.until(() -> failed.getAsBoolean() || condition.getAsBoolean(), STARTUP) || failed.getAsBoolean()) {
+            throw new IllegalStateException("the new cluster did not get " + what + "; " + troubles());
+        }
+        timeline.note("the cluster has " + what);
+    }
+
+    private void supervise() {
+        List<LogTail> logs = new ArrayList<>();
+        for (Node node : nodes) {
+            logs.add(new LogTail(node.member().plan().log(), node.name()));
+            logs.add(new LogTail(node.postgresLog(), node.name()));
+        }
+        while (!closed) {
+            logs.forEach(log -> log.readInto(timeline));
+            nodes.forEach(Node::supervise);
+            Await.pause(SUPERVISION_MILLIS);
+        }
+    }
+
+    Mode mode() {
+        return mode;
+    }
+
+    Options options() {
+        return options;
+    }
+
+    List<Node> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    Node node(String name) {
+        return nodes.stream().filter(node -> node.name().equals(name)).findFirst().orElseThrow();
+    }
+
+    List<Node> others(Node node) {
+        return nodes.stream().filter(other -> other != node).toList();
+    }
+
+    Repository repository() {
+        return repository;
+    }
+
+    Timeline timeline() {
+        return timeline;
+    }
+
+    Ledger ledger() {
+        return ledger;
+    }
+
+    Clients clients() {
+        return clients;
+    }
+
+    /** Asks the servers, which takes seconds if one of them is frozen. */
+    Optional<Node> primary() {
+        return nodes.stream().filter(node -> node.sql().isPrimary()).findFirst();
+    }
+
+    boolean isTrueOnPrimary(String query) {
+        return primary().flatMap(node -> node.sql().value(query)).filter("t"::equals).isPresent();
+    }
+
+    /** Returns the last error or warning of each agent. */
+    String troubles() {
+        return nodes.stream().map(node -> node.name() + ": " + node.member().trouble())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Copies the timeline, the logs and the state of each member to a directory. */
+    void keepEvidence(Path kept) throws IOException {
+        Files.createDirectories(kept);
+        Files.write(kept.resolve("timeline.log"), timeline.lines());
+        for (Node node : nodes) {
+            MemberPlan plan = node.member().plan();
+            copy(plan.configFile(), kept.resolve(node.name() + ".yml"));
+            copy(plan.log(), kept.resolve(node.name() + "-agent.log"));
+            copy(node.postgresLog(), kept.resolve(node.name() + "-postgres.log"));
+            String files = Shell.output(List.of("sh", "-c",
+                    "cd \"$1\" && ls -l . .. pg_wal pg_wal/archive_status && tail -n 50 pg_wal/*.history",
+                    "sh", plan.dataDir().toString()));
+            Files.write(kept.resolve(node.name() + "-state.txt"), List.of(node.rest().get("/patroni").text(),
+                    node.rest().get("/cluster").text(), String.join("\n", node.namespace().titles()), files));
+        }
+        copy(dir.resolve("s3.log"), kept.resolve("s3.log"));
+    }
+
+    private static void copy(Path file, Path copy) throws IOException {
+        if (Files.exists(file)) {
+            Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    private synchronized void remove() {
+        closed = true;
+        clients.close();
+        try {
+            for (Node node : nodes) {
+                node.keepDown();
+                node.powerOff();
+                node.sql().close();
+            }
+            repository.stop();
+        } finally {
+            network.close();
+            Shell.must(List.of("rm", "-rf", dir.toString()));
+        }
+    }
+
+    @Override
+    public void close() {
+        remove();
+        Runtime.getRuntime().removeShutdownHook(onExit);
+    }
+}

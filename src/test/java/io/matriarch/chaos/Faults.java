@@ -1,0 +1,191 @@
+package io.matriarch.chaos;
+
+import io.matriarch.users.Chance;
+import io.matriarch.users.PlayedMember;
+import io.matriarch.users.Processes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** All faults and operations. One that is added to {@link #ALL} takes part in every story. */
+final class Faults {
+
+    private static final String GUARD = "^\\S*(bash \\S*)?matriarch-guard";
+    private static final String PORTS = "{ " + ChaosPlan.POSTGRES_PORT + ", " + ChaosPlan.REST_PORT + ", "
+            + ChaosPlan.RAFT_PORT + " }";
+
+    static final Fault POWER_OFF = new Fault("power off", 4, (cluster, node, chance) -> {
+        node.keepDown();
+        node.powerOff();
+        return true;
+    });
+    static final Fault FREEZE_NODE = new Fault("freeze node", 4, (cluster, node, chance) -> {
+        noteFrozenGuard(cluster, node);
+        node.namespace().freeze();
+        node.onHealing(node.namespace()::thaw);
+        return true;
+    });
+    static final Fault ISOLATE = partition("partition both ways", 5, "input ip saddr PEERS", "output ip daddr PEERS");
+    static final Fault CUT_REPLICATION = portPartition("partition replication", ChaosPlan.POSTGRES_PORT);
+    static final Fault KILL_POSTMASTER = kill("postmaster", 3, Faults::postmaster);
+    static final Fault KILL_BACKEND = kill("backend", 1, titled("^postgres: .* app postgres "));
+    static final Fault KILL_REWIND = kill("rewind", 0, titled("^\\S*(pg_rewind|postgres --single)"));
+    static final Fault FREEZE_WALSENDER = freeze("walsender", 1, titled("^postgres: .*walsender "));
+    static final Fault FREEZE_POSTGRES = freeze("postgres", 1, titled("^\\S*postgres:? "));
+    static final Fault SWITCHOVER = new Fault("switchover", 3, Faults::switchover);
+    static final Fault REPOSITORY_REFUSES = repository("backup repository refuses", Repository::refuse);
+    static final Fault REPOSITORY_HANGS = repository("backup repository hangs", Repository::hang);
+
+    static final List<Fault> ALL = List.of(
+            POWER_OFF, KILL_POSTMASTER, KILL_BACKEND, KILL_REWIND,
+            new Fault("reboot", 2, (cluster, node, chance) -> {
+                node.powerOff();
+                return true;
+            }),
+            endAgent("kill agent", 3, "KILL"),
+            endAgent("stop agent", 1, "TERM"),
+            endAgent("restart agent", 1, "USR1"),
+            kill("guard", 1, titled(GUARD)),
+            kill("checkpointer", 1, titled("^postgres: .*checkpointer")),
+            FREEZE_NODE, FREEZE_WALSENDER, FREEZE_POSTGRES,
+            freeze("agent", 3, Node::agent),
+            freeze("postmaster", 1, Faults::postmaster),
+            freeze("walreceiver", 1, titled("^postgres: .*walreceiver")),
+            freeze("startup", 1, titled("^postgres: .*startup")),
+            new Fault("freeze guard", 1, (cluster, node, chance) -> {
+                noteFrozenGuard(cluster, node);
+                return freeze(node, titled(GUARD).apply(node));
+            }),
+            ISOLATE, CUT_REPLICATION,
+            partition("partition inbound packets", 1, "input ip saddr PEERS"),
+            partition("partition outbound packets", 1, "output ip daddr PEERS"),
+            partition("partition inbound connections", 2, "input ip saddr PEERS tcp dport " + PORTS),
+            partition("partition outbound connections", 2, "output ip daddr PEERS tcp dport " + PORTS),
+            partition("partition one link", 2, "input ip saddr PEER", "output ip daddr PEER"),
+            portPartition("partition raft", ChaosPlan.RAFT_PORT),
+            portPartition("partition rest", ChaosPlan.REST_PORT),
+            REPOSITORY_REFUSES, REPOSITORY_HANGS, SWITCHOVER,
+            new Fault("restart postgres", 1, (cluster, node, chance) -> post(cluster, node, "/restart", Map.of())),
+            new Fault("backup now", 1, (cluster, node, chance) -> command(cluster, node, "backup", "now")));
+
+    /** Writes up to 3 MB of WAL in one transaction. This is load, not a fault. */
+    static final Fault BATCH = new Fault("batch", 0, (cluster, node, chance) -> {
+        cluster.clients().batch(node, Clients.STOCK_ROWS / 10 * (1 + chance.below(10)));
+        return true;
+    });
+    /** Undoes the faults of one node while the others last. */
+    static final Fault HEAL = new Fault("heal", 0, (cluster, node, chance) -> {
+        node.heal();
+        return true;
+    });
+
+    private Faults() {
+    }
+
+    private static Function<Node, List<Long>> titled(String regex) {
+        return node -> node.namespace().processes(regex);
+    }
+
+    private static List<Long> postmaster(Node node) {
+        return Processes.postmaster(node.member().plan().dataDir()).stream().toList();
+    }
+
+    /** Kills one of the processes. */
+    private static Fault kill(String what, int weight, Function<Node, List<Long>> processes) {
+        return new Fault("kill " + what, weight, (cluster, node, chance) -> {
+            List<Long> found = processes.apply(node);
+            if (!found.isEmpty()) {
+                Processes.kill(chance.pick(found));
+            }
+            return !found.isEmpty();
+        });
+    }
+
+    /** Ends the agent. In half of the cases it stays down until the healing. */
+    private static Fault endAgent(String name, int weight, String signal) {
+        return new Fault(name, weight, (cluster, node, chance) -> {
+            boolean running = !node.agent().isEmpty();
+            if (chance.percent(50)) {
+                node.keepDown();
+            }
+            node.endAgent(signal);
+            return running;
+        });
+    }
+
+    private static Fault freeze(String what, int weight, Function<Node, List<Long>> processes) {
+        return new Fault("freeze " + what, weight, (cluster, node, chance) -> freeze(node, processes.apply(node)));
+    }
+
+    private static boolean freeze(Node node, List<Long> processes) {
+        Processes.signal("STOP", processes);
+        node.onHealing(node.namespace()::thaw);
+        return !processes.isEmpty();
+    }
+
+    /** Precedes the freeze, so that its remedy follows the thaw. */
+    private static void noteFrozenGuard(ChaosCluster cluster, Node node) {
+        long from = System.nanoTime();
+        node.onHealing(() -> cluster.ledger().guardWasFrozen(node.name(), from, System.nanoTime()));
+    }
+
+    /** Drops packets between members; clients reach every node. PEERS are both other nodes, and PEER is one. */
+    private static Fault partition(String name, int weight, String... matches) {
+        return new Fault(name, weight, (cluster, node, chance) -> {
+            List<String> peers = cluster.others(node).stream().map(Node::host).toList();
+            String peer = chance.pick(peers);
+            List<String> rules = new ArrayList<>();
+            for (String match : matches) {
+                rules.add(match.replace("PEERS", "{ " + String.join(", ", peers) + " }").replace("PEER", peer)
+                        + " drop");
+            }
+            node.namespace().filter(rules);
+            node.onHealing(node.namespace()::clearFilter);
+            return true;
+        });
+    }
+
+    private static Fault portPartition(String name, int port) {
+        return partition(name, 1, "input ip saddr PEERS tcp dport " + port, "input ip saddr PEERS tcp sport " + port,
+                "output ip daddr PEERS tcp dport " + port, "output ip daddr PEERS tcp sport " + port);
+    }
+
+    /** The round heals the repository after the nodes, because they must recover without it. */
+    private static Fault repository(String name, Consumer<Repository> failure) {
+        return new Fault(name, 1, (cluster, node, chance) -> {
+            failure.accept(cluster.repository());
+            return true;
+        });
+    }
+
+    /** Asks the node for a switchover, to itself if it is a replica that the mode allows as a candidate. */
+    private static boolean switchover(ChaosCluster cluster, Node node, Chance chance) {
+        String leader = cluster.clients().lastPrimary();
+        Map<String, Object> body = new HashMap<>(Map.of("leader", leader));
+        boolean anyReplica = cluster.mode() == Mode.ASYNC || cluster.mode() == Mode.QUORUM;
+        if (anyReplica && !leader.equals(node.name())) {
+            body.put("candidate", node.name());
+        }
+        return post(cluster, node, "/switchover", body);
+    }
+
+    /** Sends a request, which the cluster may refuse. */
+    private static boolean post(ChaosCluster cluster, Node node, String path, Map<String, Object> body) {
+        Clients.background(() -> cluster.timeline()
+                .note("  " + path + " on " + node.name() + ": " + node.rest().send("POST", path, body)));
+        return true;
+    }
+
+    /** Runs a command on the node, which may fail. */
+    private static boolean command(ChaosCluster cluster, Node node, String... words) {
+        List<String> command = node.namespace().command(PlayedMember.home() + "/bin/matriarch", "-c",
+                node.member().plan().configFile().toString());
+        command.addAll(List.of(words));
+        Clients.background(() -> cluster.timeline()
+                .note("  " + List.of(words) + " on " + node.name() + ": exit code " + Processes.run(command)));
+        return true;
+    }
+}

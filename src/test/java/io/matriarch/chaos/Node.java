@@ -1,0 +1,120 @@
+package io.matriarch.chaos;
+
+import io.matriarch.chaos.Violation.Kind;
+import io.matriarch.users.PlayedMember;
+import io.matriarch.users.Processes;
+import io.matriarch.users.Rest;
+import io.matriarch.users.Server;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/** One machine of the cluster, with a supervisor that restarts its agent as the systemd unit does. */
+final class Node {
+
+    private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
+
+    private final PlayedMember member;
+    private final Namespace namespace;
+    private final Deque<Runnable> remedies = new ArrayDeque<>();
+    private final List<Violation> exits = new ArrayList<>();
+    private boolean exitExpected;
+    private boolean keptDown;
+    private boolean running;
+    private long startAt = System.nanoTime();
+
+    Node(PlayedMember member) {
+        this.member = member;
+        this.namespace = new Namespace(member.plan().prefix);
+    }
+
+    String name() {
+        return member.name();
+    }
+
+    String host() {
+        return member.plan().host;
+    }
+
+    PlayedMember member() {
+        return member;
+    }
+
+    Namespace namespace() {
+        return namespace;
+    }
+
+    Server sql() {
+        return member.sql();
+    }
+
+    Rest rest() {
+        return member.rest();
+    }
+
+    Path postgresLog() {
+        return Path.of(member.plan().dataDir() + "-postgres.log");
+    }
+
+    /** Starts the agent if that is due. */
+    synchronized void supervise() {
+        if (running && !member.isAlive()) {
+            running = false;
+            startAt = System.nanoTime() + RESTART_DELAY.toNanos();
+            if (!exitExpected) {
+                exits.add(new Violation(Kind.AGENT_EXITED, "the agent of " + name() + " exited with code "
+                        + member.agent().exitValue() + ": " + member.trouble()));
+            }
+        }
+        if (!running && !keptDown && System.nanoTime() - startAt >= 0) {
+            member.start();
+            running = true;
+            exitExpected = false;
+        }
+    }
+
+    /** Returns the exits that no fault explains. */
+    synchronized List<Violation> unexpectedExits() {
+        return List.copyOf(exits);
+    }
+
+    /** Returns the process of the agent, if it runs. */
+    synchronized List<Long> agent() {
+        return member.isAlive() ? List.of(member.agent().pid()) : List.of();
+    }
+
+    /** Sends the agent a signal after which it exits. */
+    synchronized void endAgent(String signal) {
+        exitExpected = true;
+        Processes.signal(signal, agent());
+    }
+
+    /** Kills every process, as a loss of power does. */
+    synchronized void powerOff() {
+        exitExpected = true;
+        namespace.killAll();
+    }
+
+    /** Starts no agent until the node is healed. */
+    synchronized void keepDown() {
+        keptDown = true;
+    }
+
+    /** Registers what undoes a fault. */
+    void onHealing(Runnable remedy) {
+        remedies.push(remedy);
+    }
+
+    /** Undoes the faults of this node, the last one first. */
+    void heal() {
+        while (!remedies.isEmpty()) {
+            remedies.pop().run();
+        }
+        synchronized (this) {
+            keptDown = false;
+        }
+    }
+}

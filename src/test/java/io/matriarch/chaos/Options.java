@@ -1,0 +1,56 @@
+package io.matriarch.chaos;
+
+import io.matriarch.harness.Program;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The system properties {@code matriarch.chaos.*}, which testing.md describes.
+ *
+ * @param rounds for each seed and mode
+ * @param limit no round begins after this time
+ * @param lease the leader lease at the start
+ * @param stories the names to draw from; empty for all
+ * @param without words that exclude each fault with that word in its name
+ */
+record Options(List<Long> seeds, List<Mode> modes, int first, int rounds, Duration limit, Duration lease,
+        List<String> stories, List<String> without, Path binDir, Path keep) {
+
+    private static final String PREFIX = "matriarch.chaos.";
+
+    static Options fromProperties() {
+        List<Mode> modes = list("modes", "async,sync,strict,quorum").stream()
+                .map(name -> Mode.valueOf(name.toUpperCase(Locale.ROOT))).toList();
+        return new Options(list("seeds", "1").stream().map(Long::valueOf).toList(), modes,
+                Integer.parseInt(text("first", "1")), Integer.parseInt(text("rounds", "2")),
+                Duration.ofMinutes(Long.parseLong(text("minutes", "1440"))),
+                Duration.parse("PT" + text("lease", "2.5") + "S"), list("stories", ""), list("without", ""),
+                Path.of(text("bin", Program.POSTGRES.path().getParent().toString())),
+                Path.of(text("keep", "target/chaos")));
+    }
+
+    /** Checks whether a fault, or the feature of that name, takes part. */
+    boolean allows(String name) {
+        return without.stream().noneMatch(name::contains);
+    }
+
+    /** Returns the limit to which the freezes of a node lengthen its lease. */
+    Duration longestLease() {
+        return lease.plusMillis(1500);
+    }
+
+    boolean hasBackups() {
+        return allows("backup");
+    }
+
+    private static String text(String name, String otherwise) {
+        return System.getProperty(PREFIX + name, otherwise);
+    }
+
+    private static List<String> list(String name, String otherwise) {
+        return Arrays.stream(text(name, otherwise).split(",")).filter(word -> !word.isBlank()).toList();
+    }
+}

@@ -1,0 +1,176 @@
+package io.matriarch.chaos;
+
+import static io.matriarch.chaos.Step.Target.ACTOR;
+import static io.matriarch.chaos.Step.Target.BYSTANDER;
+import static io.matriarch.chaos.Step.Target.FIRST_ACTOR;
+import static io.matriarch.chaos.Step.Target.FIRST_REPLICA;
+import static io.matriarch.chaos.Step.Target.OLD_PRIMARY;
+import static io.matriarch.chaos.Step.Target.PRIMARY;
+import static io.matriarch.chaos.Step.Target.SECOND_REPLICA;
+import static io.matriarch.chaos.Step.after;
+import static io.matriarch.chaos.Step.at;
+
+import io.matriarch.chaos.Step.Target;
+import io.matriarch.users.Chance;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Draws the steps of a round: two or three faults, of which the first brings about the moments for the others. */
+final class Stories {
+
+    private static final int MOST_FAULTS = 3;
+    private static final List<Plot> ALL = List.of(
+            new Plot("election", 4, Stories::election),
+            new Plot("drain", 3, Stories::drain),
+            new Plot("crash", 2, Stories::crash),
+            new Plot("rewind", 3, Stories::rewind),
+            new Plot("twin", 3, Stories::twin),
+            new Plot("repository", 2, Stories::repository),
+            new Plot("random", 3, Stories::random));
+
+    private final Chance chance;
+    private final Options options;
+    private final List<Step> steps = new ArrayList<>();
+
+    private record Plot(String name, int weight, Consumer<Stories> steps) {
+    }
+
+    record Story(String name, List<Step> steps) {
+    }
+
+    private Stories(Chance chance, Options options) {
+        this.chance = chance;
+        this.options = options;
+    }
+
+    static Story draw(Chance chance, Options options) {
+        List<Plot> urn = new ArrayList<>();
+        for (Plot plot : ALL) {
+            boolean wanted = options.stories().isEmpty() || options.stories().contains(plot.name());
+            if (wanted && (!plot.name().equals("repository") || options.allows(Faults.REPOSITORY_HANGS.name()))) {
+                urn.addAll(Collections.nCopies(plot.weight(), plot));
+            }
+        }
+        if (urn.isEmpty()) {
+            throw new IllegalArgumentException("matriarch.chaos.stories leaves none of the stories "
+                    + ALL.stream().map(Plot::name).toList());
+        }
+        Plot plot = chance.pick(urn);
+        Stories story = new Stories(chance, options);
+        plot.steps().accept(story);
+        if (story.steps.stream().filter(step -> isFault(step.fault())).count() < MOST_FAULTS && chance.percent(50)) {
+            story.steps.add(after(story.later(), story.anyFault(), story.anyNode()));
+        }
+        story.steps.removeIf(step -> !options.allows(step.fault().name()));
+        return new Story(plot.name(), List.copyOf(story.steps));
+    }
+
+    /** Checks whether a step counts as a fault; load and healing do not. */
+    static boolean isFault(Fault fault) {
+        return Faults.ALL.contains(fault);
+    }
+
+    /** The primary is lost, and the election of its successor is disturbed. */
+    private void election() {
+        losePrimary();
+        Moment moment = chance.pick(Moment.VOTE, Moment.PROMOTION, Moment.NEW_TIMELINE, Moment.FIRST_COMMIT);
+        steps.add(at(moment, soon(), anyFault(), chance.pick(ACTOR, ACTOR, BYSTANDER)));
+        steps.add(after(later(), Faults.HEAL, OLD_PRIMARY));
+    }
+
+    /** A switchover is disturbed. */
+    private void drain() {
+        switchOver();
+        Moment moment = chance.pick(Moment.DRAIN, Moment.DRAINED, Moment.HAND_OVER, Moment.PROMOTION);
+        steps.add(at(moment, soon(), anyFault(), chance.pick(ACTOR, ACTOR, OLD_PRIMARY, BYSTANDER)));
+    }
+
+    /** PostgreSQL crashes with WAL that the replicas lack, and the recovery or the hand-over is disturbed. */
+    private void crash() {
+        steps.add(after(0, Faults.BATCH, OLD_PRIMARY));
+        if (chance.percent(40)) {
+            steps.add(after(soon(), Faults.FREEZE_WALSENDER, OLD_PRIMARY));
+        }
+        steps.add(after(300 + soon(), chance.pick(Faults.KILL_POSTMASTER, Faults.KILL_BACKEND), OLD_PRIMARY));
+        steps.add(at(Moment.CRASH, soon(), anyFault(), anyNode()));
+    }
+
+    /** The former primary returns with WAL that its successor lacks, and its rewind is disturbed. */
+    private void rewind() {
+        steps.add(after(0, Faults.ISOLATE, OLD_PRIMARY));
+        steps.add(after(0, Faults.BATCH, OLD_PRIMARY));
+        steps.add(at(Moment.FIRST_COMMIT, soon(), Faults.HEAL, OLD_PRIMARY));
+        Moment moment = chance.pick(Moment.REWIND, Moment.REWIND, Moment.REWOUND);
+        if (moment == Moment.REWIND && chance.percent(25)) {
+            steps.add(at(moment, soon(), Faults.KILL_REWIND, ACTOR));
+        } else {
+            steps.add(at(moment, soon(), anyFault(), chance.pick(ACTOR, PRIMARY)));
+        }
+    }
+
+    /** The successor is lost before any member has seen its timeline, and returns when the next primary fails. */
+    private void twin() {
+        switchOver();
+        steps.add(at(Moment.PROMOTION, 0, Faults.ISOLATE, ACTOR));
+        steps.add(after(0, Faults.BATCH, ACTOR));
+        if (chance.percent(70)) {
+            steps.add(at(Moment.FIRST_COMMIT, later(), chance.pick(Faults.POWER_OFF, Faults.ISOLATE), ACTOR));
+            steps.add(after(0, Faults.HEAL, FIRST_ACTOR));
+        } else {
+            steps.add(at(Moment.FIRST_COMMIT, later(), Faults.HEAL, FIRST_ACTOR));
+        }
+    }
+
+    /** The primary changes while the repository does not deliver. */
+    private void repository() {
+        steps.add(after(0, chance.pick(Faults.REPOSITORY_REFUSES, Faults.REPOSITORY_HANGS), OLD_PRIMARY));
+        if (chance.percent(50)) {
+            losePrimary();
+        } else {
+            switchOver();
+        }
+        steps.add(at(chance.pick(Moment.PROMOTION, Moment.FIRST_COMMIT), soon(), anyFault(), anyNode()));
+    }
+
+    private void random() {
+        steps.add(after(0, Faults.BATCH, OLD_PRIMARY));
+        steps.add(after(soon(), anyFault(), anyNode()));
+        steps.add(after(later(), anyFault(), anyNode()));
+    }
+
+    private void losePrimary() {
+        steps.add(after(0, Faults.BATCH, OLD_PRIMARY));
+        steps.add(after(soon(), chance.pick(Faults.POWER_OFF, Faults.ISOLATE, Faults.FREEZE_NODE), OLD_PRIMARY));
+    }
+
+    private void switchOver() {
+        if (chance.percent(50)) {
+            steps.add(after(0, Faults.BATCH, OLD_PRIMARY));
+        }
+        steps.add(after(0, Faults.SWITCHOVER, chance.pick(FIRST_REPLICA, SECOND_REPLICA)));
+    }
+
+    private Fault anyFault() {
+        List<Fault> urn = new ArrayList<>();
+        for (Fault fault : Faults.ALL) {
+            if (options.allows(fault.name())) {
+                urn.addAll(Collections.nCopies(fault.weight(), fault));
+            }
+        }
+        return chance.pick(urn);
+    }
+
+    private Target anyNode() {
+        return chance.pick(OLD_PRIMARY, PRIMARY, FIRST_REPLICA, SECOND_REPLICA);
+    }
+
+    private int soon() {
+        return chance.pick(0, 0, chance.below(100), chance.below(500));
+    }
+
+    private int later() {
+        return chance.below(2000);
+    }
+}

@@ -1,0 +1,29 @@
+package io.matriarch.chaos;
+
+/** A broken promise. */
+record Violation(Kind kind, String text) {
+
+    enum Kind {
+        /** An acknowledged commit is missing, and the replication mode does not allow that. */
+        LOST_COMMIT,
+        /** Two primaries acknowledged commits at the same time. */
+        TWO_PRIMARIES,
+        /** No commit is acknowledged after healing, directly or through one of the routers. */
+        NO_WRITES,
+        /** A member does not stream and replay, or does not get its role back. */
+        NO_REPLAY,
+        ROWS_DIFFER,
+        /** {@code pg_amcheck} fails. */
+        CORRUPTION,
+        SLOT_MISSING,
+        /** The primary does not archive its WAL although the repository works. */
+        NO_ARCHIVING,
+        /** An agent exited without a signal from the test. */
+        AGENT_EXITED
+    }
+
+    @Override
+    public String toString() {
+        return kind + ": " + text;
+    }
+}

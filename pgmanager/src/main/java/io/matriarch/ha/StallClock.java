@@ -17,8 +17,6 @@ public final class StallClock {
 
     /** A member does not take the lock from a stalled primary for this long after its own volume has stalled. */
     private static final Duration RECENT = Duration.ofMinutes(10);
-    /** Observations are at most about four seconds apart while the agent runs. */
-    private static final Duration LONGEST_GAP = Duration.ofSeconds(6);
 
     private Optional<Tick> observedAt = Optional.empty();
     private Lsn position = Lsn.ZERO;
@@ -29,7 +27,7 @@ public final class StallClock {
     /** Returns the status with its vitals completed. {@code config} is the dynamic configuration. */
     public PostgresStatus complete(PostgresStatus seen, Tick now, Map<String, Object> config, HaSettings settings) {
         Vitals measured = seen.vitals();
-        boolean interrupted = observedAt.filter(at -> now.since(at).compareTo(LONGEST_GAP) <= 0).isEmpty();
+        boolean interrupted = observedAt.filter(at -> now.since(at).compareTo(Vitals.LONGEST_GAP) <= 0).isEmpty();
         boolean advanced = seen.connectable() && !seen.position().equals(position);
         observedAt = Optional.of(now);
         position = advanced ? seen.position() : position;

@@ -48,7 +48,7 @@ final class SyncCandidates {
                 .thenComparing(name -> rank(connected.get(name)))
                 .thenComparing(name -> connected.get(name).flushed(), Comparator.reverseOrder())
                 .thenComparing(Comparator.naturalOrder()));
-        return candidates;
+        return StalledStandbys.without(f, candidates);
     }
 
     /** Streaming rows of members; of two rows of one name the one that is further. */

@@ -4,6 +4,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -22,16 +23,24 @@ import java.util.Set;
  * @param unsure     a write of the sync key was not seen to succeed; it may still come into effect.
  *                   So it is in the beginning, since an earlier agent may have written
  * @param naming     under which names the members stream
+ * @param waits      the standbys that had not flushed what the primary had sent, when last seen
  */
 public record SyncMemory(Optional<SyncState> known, String names, Optional<Tick> since, Lsn mark,
                          Set<MemberName> ready, boolean protects, Round round, boolean warned,
-                         Optional<Tick> foreign, boolean unsure, Naming naming) {
+                         Optional<Tick> foreign, boolean unsure, Naming naming, Map<MemberName, FlushWait> waits) {
 
     public static final SyncMemory NONE = new SyncMemory(Optional.empty(), "", Optional.empty(), Lsn.ZERO, Set.of(), false, Round.NONE,
             false, Optional.empty(), true, Naming.PLAIN);
 
     public SyncMemory {
         ready = Set.copyOf(ready);
+        waits = Map.copyOf(waits);
+    }
+
+    /** The memory while no standby is waited for. */
+    public SyncMemory(Optional<SyncState> known, String names, Optional<Tick> since, Lsn mark, Set<MemberName> ready, boolean protects, Round round,
+                      boolean warned, Optional<Tick> foreign, boolean unsure, Naming naming) {
+        this(known, names, since, mark, ready, protects, round, warned, foreign, unsure, naming, Map.of());
     }
 
     /** The memory of members that stream under their plain names. */
@@ -54,6 +63,7 @@ public record SyncMemory(Optional<SyncState> known, String names, Optional<Tick>
         Optional<Tick> foreign;
         boolean unsure;
         Naming naming;
+        Map<MemberName, FlushWait> waits;
 
         Draft(SyncMemory old) {
             known = old.known;
@@ -67,10 +77,11 @@ public record SyncMemory(Optional<SyncState> known, String names, Optional<Tick>
             foreign = old.foreign;
             unsure = old.unsure;
             naming = old.naming;
+            waits = old.waits;
         }
 
         SyncMemory done() {
-            return new SyncMemory(known, names, since, mark, ready, protects, round, warned, foreign, unsure, naming);
+            return new SyncMemory(known, names, since, mark, ready, protects, round, warned, foreign, unsure, naming, waits);
         }
     }
 

@@ -47,7 +47,8 @@ final class SyncReplication {
         if (f.memory().sync().unsure() && f.settings().sync().isOn()) {
             return Optional.of(confirm(f));
         }
-        return f.settings().sync().isOn() ? on(f) : off(f);
+        return f.settings().sync().isOn() ? on(f).or(() -> StalledStandbys.nextCheck(f).map(left -> new Move(List.of(), f.memory(), List.of(), left)))
+                : off(f);
     }
 
     /**
@@ -195,8 +196,9 @@ final class SyncReplication {
     private static Move move(Facts f, SyncStep step, StandbyNames names) {
         if (step instanceof SyncStep.Names change) {
             String text = change.rule().text();
-            return text.equals(names.text()) ? Move.waiting(f) : set(f, text,
-                    List.of(Note.info("Assigning synchronous_standby_names to " + (text.isEmpty() ? "None" : text))));
+            List<Note> notes = new ArrayList<>(StalledStandbys.notes(f, change.rule()));
+            notes.add(Note.info("Assigning synchronous_standby_names to " + (text.isEmpty() ? "None" : text)));
+            return text.equals(names.text()) ? Move.waiting(f) : set(f, text, notes);
         }
         return step instanceof SyncStep.Key key ? write(f, key) : Move.waiting(f);
     }
@@ -247,6 +249,7 @@ final class SyncReplication {
         f.view().ifPresent(view -> sync.known = view.sync());
         foreign(f, sync);
         PostgresStatus postgres = f.postgres();
+        sync.waits = StalledStandbys.observe(f, sync.waits);
         if (postgres.isRunningPrimary()) {
             names(f, sync);
             sync.protects = f.settings().sync().isOn() && sync.known.filter(key ->

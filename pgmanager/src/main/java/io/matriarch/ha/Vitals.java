@@ -20,6 +20,8 @@ public record Vitals(VolumeState lastWrite, Duration writePending, Duration post
     /** After this time the result of the previous write no longer counts. */
     static final Duration SLOW_AFTER = Duration.ofSeconds(2);
     static final Duration HANGS_AFTER = Duration.ofSeconds(5);
+    /** Observations are at most about four seconds apart while the agent runs. */
+    static final Duration LONGEST_GAP = Duration.ofSeconds(6);
 
     /** Returns the measurements of the probes. {@link StallClock} adds the rest. */
     public static Vitals measured(VolumeState lastWrite, Duration writePending, Duration postmasterFrozen) {

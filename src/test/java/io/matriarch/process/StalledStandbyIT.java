@@ -3,20 +3,15 @@ package io.matriarch.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.matriarch.harness.LoopVolume;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.PatientSql;
 import io.matriarch.tools.drill.Replication;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
@@ -35,32 +30,20 @@ class StalledStandbyIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private final Map<LocalAgent, LoopVolume> volumes = new HashMap<>();
+    private ClusterOnVolumes volumes;
     private RunningCluster running;
 
     @BeforeAll
-    void start(@TempDir Path temp) throws IOException {
-        LoopVolume.assumeAvailable();
-        Path dir = temp.toRealPath();
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        AgentLaunch launch = AgentLaunch.find(usual.account(), dir, text -> { });
-        LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), launch,
-                LocalNetwork.loopback(), Replication.SYNC, "");
-        running = RunningCluster.start(plan, agent -> volumes.put(agent, LoopVolume.under(agent.site().dir(), 1024)));
-        running.writeSlowly();
+    void start(@TempDir Path dir) throws IOException {
+        volumes = ClusterOnVolumes.start(dir, Replication.SYNC);
+        running = volumes.running();
         running.waitForSlowCommits();
     }
 
     @AfterAll
     void stop() throws IOException {
-        try {
-            if (running != null) {
-                running.close();
-            }
-        } finally {
-            for (LoopVolume volume : volumes.values()) {
-                volume.close();
-            }
+        if (volumes != null) {
+            volumes.close();
         }
     }
 
@@ -75,7 +58,7 @@ class StalledStandbyIT {
         LocalAgent healthy = running.cluster().agents().stream().filter(agent -> agent != primary && agent != stalled)
                 .findFirst().orElseThrow();
 
-        volumes.get(stalled).freeze();
+        volumes.of(stalled).freeze();
         try {
             long began = System.nanoTime();
             running.await("the replacement", () -> standbys(primary).equals(Set.of(healthy.name())));
@@ -85,7 +68,7 @@ class StalledStandbyIT {
             running.await("commits wait for the healthy replica only", () -> !PatientSql
                     .run(primary.sql(), "SHOW synchronous_standby_names").get(0).contains(stalled.name()));
         } finally {
-            volumes.get(stalled).thaw();
+            volumes.of(stalled).thaw();
         }
         running.awaitWhole();
         assertEquals(primary, running.primary());

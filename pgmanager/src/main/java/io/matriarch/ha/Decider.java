@@ -1,6 +1,7 @@
 package io.matriarch.ha;
 
 import io.matriarch.cluster.LeaderLock;
+import io.matriarch.cluster.MemberName;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -49,6 +50,7 @@ public final class Decider {
                 .or(() -> Shutdown.decide(f))
                 .or(() -> Founding.afterBootstrap(f))
                 .or(() -> RestoreRules.decide(f))
+                .or(() -> UnfinishedPromotion.decide(f))
                 .or(() -> RunningTask.decide(f))
                 .or(() -> WrongCluster.decide(f))
                 .or(() -> Founding.withoutData(f))
@@ -58,7 +60,7 @@ public final class Decider {
 
     private static Decision byLock(Facts f) {
         if (f.holds()) {
-            return Holder.decide(f);
+            return UnfinishedPromotion.afterRefusal(f, Holder.decide(f));
         }
         if (f.view().isEmpty()) {
             return StoreAway.decide(f);
@@ -69,7 +71,8 @@ public final class Decider {
                     f.memory().with(m -> m.adopted = Optional.of(own.get().lease())), new Effect.AdoptLeaderLock(own.get()));
         }
         if (f.otherLeader().isPresent()) {
-            return Following.decide(f, f.otherLeader().get());
+            MemberName holder = f.otherLeader().get();
+            return UnfinishedPromotion.startFormerPrimary(f, holder).orElseGet(() -> Following.decide(f, holder));
         }
         if (f.leader().isPresent()) {
             return f.decide(Rule.LOCK_PENDING, "waiting for proof of the leader lock or for its expiry", Facts.SOON);

@@ -79,6 +79,7 @@ final class StallRules {
         }
         List<Note> notes = new ArrayList<>();
         Decision decision = successor(f, answers.get(), notes).map(name -> handOver(f, name))
+                .or(() -> UnfinishedPromotion.endStalled(f, answers.get()))
                 .orElseGet(() -> waiting(f, "no other member can take over"));
         return Facts.noting(decision, notes);
     }

@@ -24,10 +24,12 @@ import java.util.Set;
  *                   So it is in the beginning, since an earlier agent may have written
  * @param naming     under which names the members stream
  * @param waits      the standbys that had not flushed what the primary had sent, when last seen
+ * @param formerVoters who else has every commit, while this member holds the lock and has not been promoted
  */
 public record SyncMemory(Optional<SyncState> known, String names, Optional<Tick> since, Lsn mark,
                          Set<MemberName> ready, boolean protects, Round round, boolean warned,
-                         Optional<Tick> foreign, boolean unsure, Naming naming, Map<MemberName, FlushWait> waits) {
+                         Optional<Tick> foreign, boolean unsure, Naming naming, Map<MemberName, FlushWait> waits,
+                         Set<MemberName> formerVoters) {
 
     public static final SyncMemory NONE = new SyncMemory(Optional.empty(), "", Optional.empty(), Lsn.ZERO, Set.of(), false, Round.NONE,
             false, Optional.empty(), true, Naming.PLAIN);
@@ -35,12 +37,13 @@ public record SyncMemory(Optional<SyncState> known, String names, Optional<Tick>
     public SyncMemory {
         ready = Set.copyOf(ready);
         waits = Map.copyOf(waits);
+        formerVoters = Set.copyOf(formerVoters);
     }
 
-    /** The memory while no standby is waited for. */
+    /** The memory while no standby is waited for and no promotion is under way. */
     public SyncMemory(Optional<SyncState> known, String names, Optional<Tick> since, Lsn mark, Set<MemberName> ready, boolean protects, Round round,
                       boolean warned, Optional<Tick> foreign, boolean unsure, Naming naming) {
-        this(known, names, since, mark, ready, protects, round, warned, foreign, unsure, naming, Map.of());
+        this(known, names, since, mark, ready, protects, round, warned, foreign, unsure, naming, Map.of(), Set.of());
     }
 
     /** The memory of members that stream under their plain names. */
@@ -64,6 +67,7 @@ public record SyncMemory(Optional<SyncState> known, String names, Optional<Tick>
         boolean unsure;
         Naming naming;
         Map<MemberName, FlushWait> waits;
+        Set<MemberName> formerVoters;
 
         Draft(SyncMemory old) {
             known = old.known;
@@ -78,10 +82,11 @@ public record SyncMemory(Optional<SyncState> known, String names, Optional<Tick>
             unsure = old.unsure;
             naming = old.naming;
             waits = old.waits;
+            formerVoters = old.formerVoters;
         }
 
         SyncMemory done() {
-            return new SyncMemory(known, names, since, mark, ready, protects, round, warned, foreign, unsure, naming, waits);
+            return new SyncMemory(known, names, since, mark, ready, protects, round, warned, foreign, unsure, naming, waits, formerVoters);
         }
     }
 

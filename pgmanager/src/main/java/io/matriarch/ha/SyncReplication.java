@@ -250,6 +250,7 @@ final class SyncReplication {
         foreign(f, sync);
         PostgresStatus postgres = f.postgres();
         sync.waits = StalledStandbys.observe(f, sync.waits);
+        sync.formerVoters = UnfinishedPromotion.formerVoters(f, sync.formerVoters);
         if (postgres.isRunningPrimary()) {
             names(f, sync);
             sync.protects = f.settings().sync().isOn() && sync.known.filter(key ->

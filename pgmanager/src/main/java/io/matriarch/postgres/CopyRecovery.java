@@ -35,6 +35,8 @@ final class CopyRecovery {
     private static final Duration FOR_NEXT_SEGMENT = Duration.ofSeconds(15);
     /** How long a standby may stay closed before it is asked to promote itself at the end of the archive. */
     private static final Duration TO_OPEN = Duration.ofSeconds(10);
+    /** After how long without anything to replay the kept data of an undo counts as a standby that cannot open. */
+    private static final Duration IDLE = Duration.ofSeconds(3);
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS'+00'").withZone(ZoneOffset.UTC);
     private static final List<String> NOT_REACHED = List.of("recovery ended before configured recovery target was reached",
             "requested recovery stop point is before consistent recovery point");
@@ -125,8 +127,14 @@ final class CopyRecovery {
 
     private boolean await(Route route) throws OperationFailedException, IOException {
         long began = System.nanoTime();
+        long busy = began;
         boolean asked = false;
         while (server.isAlive()) {
+            if (route.target().kind() != TargetKind.KEPT || !server.isIdleStandby()) {
+                busy = System.nanoTime();
+            } else if (System.nanoTime() - busy > IDLE.toNanos()) {
+                return true; // a promotion now would take a timeline that the cluster has used, and could not be aborted
+            }
             if (!asked && route.target().kind() == TargetKind.LATEST && System.nanoTime() - began > TO_OPEN.toNanos()) {
                 asked = server.promoteAtEndOfWal();
             }
@@ -211,6 +219,18 @@ final class CopyRecovery {
             return new Recovered(backup, Lsn.parse(row.getString(1)), Optional.ofNullable(row.getObject(2, OffsetDateTime.class)).map(OffsetDateTime::toInstant),
                     target.libpqHost(), target.port(), target.login().username(), unusable, List.of((String[]) row.getArray(4).getArray()));
         }
+    }
+
+    /** Describes kept data that has replayed its WAL and accepts no connections. */
+    Recovered inspectClosed() throws OperationFailedException {
+        ClosedStandby.State state = ClosedStandby.State.of(data, server.control()
+                .orElseThrow(() -> new OperationFailedException("the control file of " + data + " cannot be read")));
+        if (!state.consistent()) {
+            throw new OperationFailedException("the kept data " + data + " lacks WAL up to " + state.position() + " to become consistent; choose another member");
+        }
+        LOG.info("the kept data cannot open before its promotion, because a transaction with many subtransactions was running; its databases are not queried");
+        Connections.Target target = server.target();
+        return new Recovered("", state.position(), Optional.empty(), target.libpqHost(), target.port(), target.login().username(), List.of(), List.of());
     }
 
     static void pause(Duration time) throws OperationFailedException {

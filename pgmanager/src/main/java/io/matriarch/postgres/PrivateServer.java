@@ -94,8 +94,19 @@ final class PrivateServer {
 
     /** Returns empty while the server accepts no connections. */
     Optional<Connection> connect() throws SQLException {
-        boolean open = new DataDirectory(data).pidFileLine(8).filter(List.of("ready", "standby")::contains).isPresent();
-        return open ? Optional.of(connect(target().database())) : Optional.empty();
+        return isOpen() ? Optional.of(connect(target().database())) : Optional.empty();
+    }
+
+    /** Checks whether the startup process of a standby is asleep, as it is after it has replayed all of its WAL. */
+    boolean isIdleStandby() throws IOException {
+        return control().filter(contents -> contents.data().clusterState().equals("in archive recovery")).isPresent() && processes().stream()
+                .filter(process -> ProcessTable.commandLine(process.pid()).matches("postgres: (.*: )?startup\\b.*"))
+                .anyMatch(startup -> ProcessTable.progress(startup).filter(ProcessTable.Progress::sleeps).isPresent());
+    }
+
+    /** Checks whether the server accepts connections. */
+    boolean isOpen() {
+        return new DataDirectory(data).pidFileLine(8).filter(List.of("ready", "standby")::contains).isPresent();
     }
 
     Connection connect(String database) throws SQLException {

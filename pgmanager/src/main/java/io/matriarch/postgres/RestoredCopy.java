@@ -59,7 +59,7 @@ final class RestoredCopy {
             }
             if (order.target().kind() == TargetKind.KEPT) {
                 recovery.run(new CopyRecovery.Route(order.target(), Timeline.UNKNOWN, "", Lsn.ZERO, Lsn.ZERO, Optional.empty()));
-                return recovery.inspect("");
+                return server.isOpen() ? recovery.inspect("") : recovery.inspectClosed();
             }
             Repository repository = PgBackRest.of(settings, programs)
                     .orElseThrow(() -> new OperationFailedException("the dynamic configuration has no valid section backup"));
@@ -182,6 +182,17 @@ final class RestoredCopy {
         }
     }
 
+    /** A standby that accepts no connections opens once it is promoted. */
+    private void promoteClosed() throws OperationFailedException, IOException {
+        boolean asked = server.promoteAtEndOfWal();
+        while (!server.isOpen()) {
+            if (!asked || !server.isAlive()) {
+                throw new OperationFailedException("the copy was not promoted: " + server.errors());
+            }
+            CopyRecovery.pause(POLL);
+        }
+    }
+
     /** Promotes the ready copy to a timeline above {@code highest}, gives the agents' roles their present passwords, and shuts it down. */
     void promote(Timeline highest) throws OperationFailedException, IOException {
         for (int timeline = 2; timeline <= highest.value(); timeline++) { // PostgreSQL takes the first number without a history file
@@ -189,6 +200,9 @@ final class RestoredCopy {
                 DurableFiles.write(historyFile(data, timeline), Optional.ofNullable(DurableFiles.read(historyFile(directory.live().path(), timeline)))
                         .orElse("# This number is reserved for a timeline that a restore gave up.\n"), false);
             }
+        }
+        if (!server.isOpen()) {
+            promoteClosed();
         }
         try (Connection connection = server.connect(server.target().database())) {
             endRecovery(connection);

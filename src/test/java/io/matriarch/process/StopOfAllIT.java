@@ -38,6 +38,7 @@ class StopOfAllIT {
                 replicas.forEach(LocalAgent::terminate);
                 assertFalse(primary.awaitExit(CHECKPOINT_MILLIS), primary::lastWords);
                 replicas.forEach(replica -> assertTrue(replica.isAlive(), replica::lastWords));
+                replicas.forEach(replica -> assertTrue(replica.lastWords().contains("to finish its checkpoint"), replica::lastWords));
             } finally {
                 Freeze.thaw(checkpointer);
             }

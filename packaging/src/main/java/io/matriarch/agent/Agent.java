@@ -4,6 +4,7 @@ import io.matriarch.agent.doctor.ConfigurationRemarks;
 import io.matriarch.agent.doctor.MemberDoctor;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.Credentials;
@@ -31,6 +32,7 @@ import io.matriarch.loop.StatusBoard;
 import io.matriarch.loop.Ticker;
 import io.matriarch.postgres.LocalPostgres;
 import io.matriarch.postgres.PostgresSetupException;
+import io.matriarch.postgres.StopProgress;
 import io.matriarch.postgres.UnledStart;
 import io.matriarch.rest.Measurement;
 import io.matriarch.rest.RestPorts;
@@ -141,10 +143,14 @@ final class Agent {
                 new HttpPeerProbe(ticker, memberTls), now -> new ConfigurationRemarks(FileModes.readable(file, now.restapi()), AgentSettings.complaints(file, environment),
                 figures.ends(now.restapi())), postgres::problem));
         backups = new BackupKeeper(board, dcs, dynamic -> postgres.server().flatMap(server -> server.backups().under(dynamic)), ticker, InstantSource.system());
+        StopProgress stop = new StopProgress(dataDirectory);
         settings.remarkOn(() -> {
             Map<String, Object> remarks = new HashMap<>(doctor.remarks());
             remarks.putAll(backups.attend());
             remarks.putAll(routing.published(config.postgresql().connectAddress().host()));
+            if (stop.advances(postgres.port().task(), ticker.now())) {
+                remarks.put(Member.MemberRecord.CHECKPOINT_ADVANCES, true);
+            }
             return remarks;
         });
         RestPorts ports = new RestPorts(board, ticker, InstantSource.system(), dcs,

@@ -184,14 +184,23 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
      * @param replayWait        the last wait for the candidate of a switchover to replay its WAL
      * @param crash             the hand-over after a crash
      * @param haltedSince       since when the store has shown a free lock together with a restore that lets no member become primary
+     * @param primaryStoppingAt when this agent, which is going down, last saw the primary stopping
      */
     public record Upkeep(Optional<Tick> statusAt, Lsn statusWritten, Applied applied,
                          Map<String, Object> config, Optional<Tick> historyAt, Optional<Tick> notStreamingSince,
                          Optional<Tick> nudgedAt, Optional<Tick> refollowAt, long restartTried,
                          long reinitializeTried, Optional<Gap> leftBehind, Optional<Ahead> ahead, Optional<ReplayWait> replayWait, CrashMemory crash,
-                         Optional<Tick> haltedSince) {
+                         Optional<Tick> haltedSince, Optional<Tick> primaryStoppingAt) {
 
         public static final Upkeep NONE = new Draft().done();
+
+        /** The upkeep of a member that waits for no stopping primary. */
+        public Upkeep(Optional<Tick> statusAt, Lsn statusWritten, Applied applied, Map<String, Object> config, Optional<Tick> historyAt,
+                      Optional<Tick> notStreamingSince, Optional<Tick> nudgedAt, Optional<Tick> refollowAt, long restartTried, long reinitializeTried,
+                      Optional<Gap> leftBehind, Optional<Ahead> ahead, Optional<ReplayWait> replayWait, CrashMemory crash, Optional<Tick> haltedSince) {
+            this(statusAt, statusWritten, applied, config, historyAt, notStreamingSince, nudgedAt, refollowAt, restartTried, reinitializeTried, leftBehind,
+                    ahead, replayWait, crash, haltedSince, Optional.empty());
+        }
 
         /** The upkeep of a member that waits for no candidate. */
         public Upkeep(Optional<Tick> statusAt, Lsn statusWritten, Applied applied, Map<String, Object> config, Optional<Tick> historyAt,
@@ -224,6 +233,7 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
             Optional<ReplayWait> replayWait = Optional.empty();
             CrashMemory crash = CrashMemory.NONE;
             Optional<Tick> haltedSince = Optional.empty();
+            Optional<Tick> primaryStoppingAt = Optional.empty();
 
             private Draft() {
             }
@@ -244,11 +254,12 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
                 replayWait = known.replayWait;
                 crash = known.crash;
                 haltedSince = known.haltedSince;
+                primaryStoppingAt = known.primaryStoppingAt;
             }
 
             private Upkeep done() {
                 return new Upkeep(statusAt, statusWritten, applied, config, historyAt, notStreamingSince, nudgedAt, refollowAt,
-                        restartTried, reinitializeTried, leftBehind, ahead, replayWait, crash, haltedSince);
+                        restartTried, reinitializeTried, leftBehind, ahead, replayWait, crash, haltedSince, primaryStoppingAt);
             }
         }
     }

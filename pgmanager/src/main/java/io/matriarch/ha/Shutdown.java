@@ -23,8 +23,10 @@ final class Shutdown {
 
     private static final Duration PATIENCE = Duration.ofSeconds(12);
     private static final Duration RELEASE_PATIENCE = Duration.ofSeconds(13);
-    /** The default {@code checkpoint_timeout}. A Patroni member behind a stalled consumer never finishes its stop. */
+    /** Without reported progress. A Patroni member behind a stalled consumer never finishes its stop. */
     private static final Duration PRIMARY_PATIENCE = Duration.ofMinutes(5);
+    /** The longest lease by default: the primary does not outlive a store that is silent for longer. */
+    private static final Duration STORE_PATIENCE = Duration.ofSeconds(10);
 
     private Shutdown() {
     }
@@ -95,11 +97,26 @@ final class Shutdown {
             return f.decide(Rule.SHUTDOWN_RELEASES, "Leader key released", Facts.SOON,
                     f.memory().with(m -> m.drop(f.lease())), new Effect.ReleaseLeaderLock(status), exit);
         }
+        return awaitPrimary(f).orElseGet(() -> f.decide(Rule.SHUTDOWN_ENDS, "shutting down", Facts.SOON, exit));
+    }
+
+    /** The time for a stopping primary begins anew whenever it reports progress. */
+    private static Optional<Decision> awaitPrimary(Facts f) {
+        if (f.view().isEmpty()) {
+            return f.memory().upkeep().primaryStoppingAt().filter(seen -> f.now().since(seen).compareTo(STORE_PATIENCE) < 0)
+                    .map(seen -> f.decide(Rule.SHUTDOWN_AWAITS_PRIMARY, "waiting for the store to show whether the primary has stopped", Facts.SOON));
+        }
         Optional<Member> stopping = f.otherLeader().flatMap(f::member)
                 .filter(leader -> leader.record().state().equals(PostgresState.STOPPING.wire()));
-        if (stopping.isPresent() && f.now().since(f.memory().shutdownSince().orElseThrow()).compareTo(PRIMARY_PATIENCE) < 0) {
-            return f.decide(Rule.SHUTDOWN_AWAITS_PRIMARY, "waiting for the primary (" + stopping.get().name() + ") to stop", Facts.SOON);
+        boolean advances = stopping.filter(leader -> leader.record().extra().containsKey(Member.MemberRecord.CHECKPOINT_ADVANCES)).isPresent();
+        Tick since = advances ? f.now() : f.memory().shutdownSince().orElseThrow();
+        if (stopping.isEmpty() || f.now().since(since).compareTo(PRIMARY_PATIENCE) >= 0) {
+            return Optional.empty();
         }
-        return f.decide(Rule.SHUTDOWN_ENDS, "shutting down", Facts.SOON, exit);
+        String reason = "waiting for the primary (" + stopping.get().name() + ") to " + (advances ? "finish its checkpoint" : "stop");
+        return Optional.of(f.decide(Rule.SHUTDOWN_AWAITS_PRIMARY, reason, Facts.SOON, f.memory().with(m -> {
+            m.shutdownSince = Optional.of(since);
+            m.upkeep.primaryStoppingAt = Optional.of(f.now());
+        })));
     }
 }

@@ -11,7 +11,7 @@
  * <li>What the doctor asks (on sessions of its own): {@link PostgresFactFinder}, {@link ServerLook}, {@link BackupTool}
  * <li>Long operations (one at a time, on a thread of their own): {@link OperationRunner}, {@link Work}, {@link Operations},
  * {@link Starter}, {@link Drain}, {@link DrainFlagSession}, {@link ClientSessions}, {@link LateWalSenders},
- * {@link Premises}, {@link RecoverySync}, {@link CheckpointProgress}, {@link SlowArchive}, {@link OperationFailedException}
+ * {@link Premises}, {@link RecoverySync}, {@link CheckpointProgress}, {@link StopProgress}, {@link SlowArchive}, {@link OperationFailedException}
  * <li>New data (founded, or copied from another server): {@link Founding}, {@link ReplicaCreation}, {@link BaseBackup}, {@link ProgressOutput},
  * {@link CopyRoom}, {@link OuterDirectories}, {@link AbandonedDirectories}, {@link Mounts}, {@link Ruins}, {@link Orphans}
  * <li>Data that has left the history of the leader (is rewound or made anew): {@link Rejoin}, {@link Comparison}, {@link Divergence},

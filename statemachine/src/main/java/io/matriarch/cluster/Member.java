@@ -31,6 +31,8 @@ public record Member(MemberName name, Revision modified, MemberRecord record) {
 
         /** Present and true where a required watchdog cannot be used; Patroni says so in its REST interface alone. */
         public static final String WATCHDOG_FAILED = "watchdog_failed";
+        /** Present while the checkpoint of a long stop makes progress. */
+        public static final String CHECKPOINT_ADVANCES = "checkpoint_advances";
 
         public MemberRecord {
             tags = Collections.unmodifiableMap(new LinkedHashMap<>(tags));

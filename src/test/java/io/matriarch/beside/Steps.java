@@ -108,8 +108,9 @@ final class Steps {
     }
 
     private int ask(String program, List<String> words, String answers) throws Exception {
-        List<String> command = new ArrayList<>(List.of(site.product().program(program).toString(), "-c",
-                site.cluster().agent(0).site().configFile().toString()));
+        // a removal is applied by the agent of the node on which it ran, and the sequence starts that of a first
+        LocalAgent node = words.get(0).equals("remove") ? picture.member("a") : site.cluster().agent(0);
+        List<String> command = new ArrayList<>(List.of(site.product().program(program).toString(), "-c", node.site().configFile().toString()));
         command.addAll(words);
         return code(Map.of("LC_ALL", "C.UTF-8", "COLUMNS", "200"), command, answers);
     }

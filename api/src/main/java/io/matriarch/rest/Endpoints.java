@@ -53,7 +53,8 @@ final class Endpoints {
         ClusterReader cluster = new ClusterReader(ports.board(), ports.ticker(), ports.dcs());
         this.access = new AccessRules(config, cluster::remembered);
         this.sites = new CrossSite(config);
-        this.document = new StatusText(new StatusDocument(ports.version(), ports.scope(), ports.name(), ports.program()));
+        this.document = new StatusText(new StatusDocument(ports.version(), ports.scope(), ports.name(), ports.program(),
+                () -> ports.board().isRemovalPending()));
         this.probes = new ProbeLog(started);
         this.operators = new OperatorEvents(ports);
         ports.console().ifPresent(console -> console.serve(config));

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** The body of {@code GET /patroni} and of every health check: what this member says of itself. Pure. */
 public final class StatusDocument {
@@ -26,9 +27,15 @@ public final class StatusDocument {
     private final String scope;
     private final String name;
     private final Optional<String> program;
+    private final BooleanSupplier removalPending;
 
     /** @param program version of this program; empty when that is not told */
     public StatusDocument(String version, String scope, String name, Optional<String> program) {
+        this(version, scope, name, program, () -> false);
+    }
+
+    StatusDocument(String version, String scope, String name, Optional<String> program, BooleanSupplier removalPending) {
+        this.removalPending = removalPending;
         this.program = program;
         this.version = version;
         this.scope = scope;
@@ -63,9 +70,12 @@ public final class StatusDocument {
     }
 
     /** What this program says beyond Patroni's fields. */
-    private static Map<String, Object> own(String version, Optional<NodeStatus> status, Tick now) {
+    private Map<String, Object> own(String version, Optional<NodeStatus> status, Tick now) {
         Map<String, Object> own = new LinkedHashMap<>();
         own.put("version", version);
+        if (removalPending.getAsBoolean()) {
+            own.put("removal_pending", true);
+        }
         status.map(NodeStatus::lease).ifPresent(lease -> {
             own.put("leader_lease", lease.lease().toMillis() / MILLIS);
             lease.because().ifPresent(stall -> own.put("leader_lease_reason", stall.text()));

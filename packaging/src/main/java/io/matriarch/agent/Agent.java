@@ -120,6 +120,9 @@ final class Agent {
         peers = new HttpPeerProbe(ticker, memberTls);
         peers.logInWith(login(config));
         board = new StatusBoard(keeper::hold);
+        if (LateRemoval.isNoted(config)) {
+            board.announceRemoval();
+        }
         systemd = new SystemdNotices(environment);
         AgentSettings settings = new AgentSettings(config, file, environment, this::reconfigure, systemd);
         SecureRandom chance = new SecureRandom();
@@ -265,6 +268,9 @@ final class Agent {
                             Duration.ofSeconds(config.postgresql().tools().pgCtlTimeoutSeconds())));
             postgres.clearRuins();
             forReaders.ifPresent(this::startForReaders);
+            if (forReaders.isEmpty() && !board.isRemovalPending() && postgres.server().filter(LocalPostgres::isRunning).isEmpty()) {
+                RemovalElsewhere.await(config, dcs);
+            }
             LateRemoval.carryOut(config, dcs, postgres.port());
             admitted = true;
         } catch (StartupException e) {

@@ -23,7 +23,7 @@ final class LateRemoval {
     private static final Logger LOG = LoggerFactory.getLogger(LateRemoval.class);
     private static final Duration WRITE = Duration.ofSeconds(2);
     /** The lock of a leader that was killed lasts for a while after the group has come back. */
-    private static final int TRIES = 20;
+    private static final int TRIES = 30;
     private static final long PAUSE_MILLIS = 500;
 
     private LateRemoval() {

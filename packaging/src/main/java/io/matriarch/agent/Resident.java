@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
  *
  * @param scope name of its cluster; empty where it does not say
  * @param name  its own name; empty where it does not say, as older versions of Patroni
+ * @param removalPending whether it has yet to apply a {@link LateRemoval}
  */
-record Resident(Optional<String> scope, Optional<String> name) {
+record Resident(Optional<String> scope, Optional<String> name, boolean removalPending) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Resident.class);
     /** A machine that runs takes a connection at once, however busy it is. */
@@ -77,10 +78,11 @@ record Resident(Optional<String> scope, Optional<String> name) {
             }
             JsonNode document = body == null ? null : new ObjectMapper().readTree(body.readNBytes(MOST_BYTES));
             return document == null || !document.hasNonNull("role") ? Optional.empty()
-                    : Optional.of(new Resident(text(document, "scope"), text(document, "name")));
+                    : Optional.of(new Resident(text(document, "scope"), text(document, "name"),
+                            document.path("matriarch").path("removal_pending").asBoolean(false)));
         } catch (SocketTimeoutException e) {
             LOG.debug("{} does not respond", connection.getURL(), e);
-            return Optional.of(new Resident(Optional.empty(), Optional.empty()));
+            return Optional.of(new Resident(Optional.empty(), Optional.empty(), false));
         } finally {
             connection.disconnect();
         }

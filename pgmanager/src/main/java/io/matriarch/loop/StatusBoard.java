@@ -10,6 +10,7 @@ public final class StatusBoard {
 
     private final Supplier<LockHold> lock;
     private volatile NodeStatus status;
+    private volatile boolean removalPending;
     private volatile Runnable listener = () -> { };
 
     /** @param lock the current hold, newer than the status between two ticks */
@@ -21,6 +22,16 @@ public final class StatusBoard {
         status = newStatus;
         notifyAll();
         listener.run();
+    }
+
+    /** Notes that this agent removes the keys of its cluster from the store before its first tick. */
+    public void announceRemoval() {
+        removalPending = true;
+    }
+
+    /** Checks whether a removal was announced and the first tick has not come yet. */
+    public boolean isRemovalPending() {
+        return removalPending && status == null;
     }
 
     /** Has the one listener, which must return at once, called after each status. */

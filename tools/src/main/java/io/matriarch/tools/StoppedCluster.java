@@ -60,6 +60,7 @@ record StoppedCluster(RaftConfig raft, ClusterKeys keys) {
         } catch (IOException e) {
             throw new CtlError("cannot write to " + raft.dataDir() + ": " + e + ". Run this as its owner");
         }
-        return "No agent runs, so the removal is recorded: the agent of this node removes it when it starts, before it uses its PostgreSQL.";
+        return "No agent runs, so the removal is recorded: the agent of this node removes it when it starts, before it uses its PostgreSQL."
+                + " Start it before the other agents.";
     }
 }

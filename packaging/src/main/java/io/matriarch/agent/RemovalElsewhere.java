@@ -1,0 +1,69 @@
+package io.matriarch.agent;
+
+import io.matriarch.config.AgentConfig;
+import io.matriarch.dcs.Dcs;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays the start of the loop while another agent is about to apply a {@link LateRemoval}. This member would otherwise
+ * take the lock first, which prevents the removal, or decide an election by keys that are then deleted.
+ */
+final class RemovalElsewhere {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RemovalElsewhere.class);
+    /** A frozen member must not delay this one, whose vote an election may need. */
+    private static final Duration ANSWER = Duration.ofSeconds(2);
+    /** Longer than the other agent tries. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration READ = Duration.ofSeconds(1);
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    private RemovalElsewhere() {
+    }
+
+    /** Returns when no other member reports a pending removal any more, or when the time is up. */
+    static void await(AgentConfig config, Dcs dcs) {
+        List<CompletableFuture<Optional<String>>> answers = dcs.view(READ, READ).stream()
+                .flatMap(view -> view.members().values().stream())
+                .filter(member -> !member.name().value().equals(config.name()))
+                .flatMap(member -> member.record().apiUrl().stream()).map(url -> ifPending(url, config)).toList();
+        for (String url : answers.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList()) {
+            await(url, config);
+            if (dcs.view(Duration.ZERO, READ).isEmpty()) { // the loop would restore the keys from an earlier view
+                LOG.warn("the store does not answer after the removal");
+            }
+        }
+    }
+
+    private static CompletableFuture<Optional<String>> ifPending(String url, AgentConfig config) {
+        Supplier<Optional<String>> request = () -> isPending(url, config) ? Optional.of(url) : Optional.empty();
+        return CompletableFuture.supplyAsync(request, RemovalElsewhere::run)
+                .completeOnTimeout(Optional.empty(), ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static void await(String url, AgentConfig config) {
+        LOG.info("waiting for the agent at {}, which is removing the keys of the cluster from the store", url);
+        long began = System.nanoTime();
+        while (isPending(url, config) && System.nanoTime() - began < PATIENCE.toNanos()) {
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+    }
+
+    private static boolean isPending(String url, AgentConfig config) {
+        return Resident.at(url, config.ctl()).filter(Resident::removalPending).isPresent();
+    }
+
+    private static void run(Runnable request) {
+        Thread thread = new Thread(request, "removal-elsewhere");
+        thread.setDaemon(true);
+        thread.start();
+    }
+}

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -274,11 +275,24 @@ class MigrationIT {
         assertTrue(migrate("run", "").contains("nothing was done"));
         writer.close();
         LocalAgent former = primary;
+        Set<String> synchronous = cluster.synchronousReplicas(former);
+        LocalAgent third = cluster.agents().stream().filter(a -> a != former && !synchronous.contains(a.name())).findFirst().orElseThrow();
+        SkippedTimeline.abandon(third, 2);
+        await("the abandoned number is published", () -> publishesTimelineTwo(third));
         String said = Matriarch.run("-c", primary.site().configFile().toString(), "switchover", "demo", "--leader", former.name(), "--force");
         assertTrue(said.contains("Successfully switched over"), said);
         await("another member is primary", () -> cluster.primary().filter(p -> p != former).isPresent());
         assertEquals(0, writer.lostOn(cluster.awaitStreaming(2, PATIENCE)), "acknowledged rows that are missing");
         write();
+        assertEquals(3, SkippedTimeline.of(primary), "Patroni gets the cluster back after a skipped number");
+    }
+
+    private boolean publishesTimelineTwo(LocalAgent agent) {
+        try {
+            return new ObjectMapper().readTree(value("members/" + agent.name())).path("highest_timeline").asInt() == 2;
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Test
@@ -298,6 +312,16 @@ class MigrationIT {
         assertEquals(2, PatroniPrograms.ctl(oldFile(primary), "history", "demo", "-f", "tsv").lines().filter(l -> !l.isBlank()).count(),
                 "a headline and the switchover on the new store");
         assertFalse(etcd.etcdctl("get", "--prefix", "--keys-only", "/service/demo/").contains("migration"), "nothing is left behind");
+
+        writer.close();
+        LocalAgent former = primary;
+        String candidate = cluster.synchronousReplicas(former).iterator().next();
+        PatroniPrograms.ctl(oldFile(former), "switchover", "demo", "--candidate", candidate, "--force");
+        await("Patroni has switched over", () -> cluster.primary().filter(p -> p != former).isPresent());
+        assertEquals(0, writer.lostOn(cluster.awaitStreaming(2, PATIENCE)), "acknowledged rows that are missing");
+        cluster.awaitSynchronous(1, PATIENCE);
+        write();
+        assertEquals(4, SkippedTimeline.of(primary));
     }
 
     @Test

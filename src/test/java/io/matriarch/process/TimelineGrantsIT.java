@@ -1,0 +1,89 @@
+package io.matriarch.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.harness.Part;
+import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.LocalNetwork;
+import io.matriarch.tools.drill.RestDoor;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Timeline grants between real agents, in quorum mode and under a writer. */
+@Tag(Part.CLUSTERS)
+class TimelineGrantsIT {
+
+    private static final String LAST_RELEASE_WITHOUT_GRANTS = "763e0d02";
+
+    @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES) // includes the build of the release
+    void aReplicaPromotedByHandLosesTheElectionAndOlderAgentsRunAfterTheSkippedNumber(@TempDir Path dir)
+            throws Exception {
+        ReleasedProgram programs = ReleasedProgram.find(
+                System.getProperty("matriarch.released", LAST_RELEASE_WITHOUT_GRANTS), dir);
+        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
+        LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), programs.launch(),
+                LocalNetwork.loopback(), usual.replication(), "");
+        try (RunningCluster running = RunningCluster.start(plan,
+                agent -> ReleasedProgram.use(agent.site(), programs.current()))) {
+            running.writeSlowly();
+            promoteByHandAndLoseThePrimary(running);
+            assertEquals(3, SkippedTimeline.of(running.primary()), "the number of the promotion by hand is skipped");
+
+            for (LocalAgent agent : running.cluster().agents()) {
+                downgrade(running, agent, programs);
+            }
+            switchOver(running);
+            assertTrue(SkippedTimeline.of(running.primary()) > 3);
+        }
+    }
+
+    private static void promoteByHandAndLoseThePrimary(RunningCluster running) {
+        LocalAgent primary = running.primary();
+        LocalAgent byHand = running.replica();
+        Freeze.processes(List.of(byHand.pid()));
+        assertEquals(Optional.of(List.of("t")), byHand.sql().ask("SELECT pg_promote(false)"));
+        running.await("it is promoted", () -> byHand.sql().isWritable());
+        running.awaitRows(5);
+        primary.killNode();
+        Freeze.thaw(List.of(byHand.pid()));
+
+        running.await("the third member leads", () -> running.cluster().primary()
+                .filter(agent -> agent != byHand && agent != primary).isPresent());
+        primary.start();
+        running.awaitWhole();
+        running.awaitWrites();
+        running.assertNothingLost();
+    }
+
+    private static void downgrade(RunningCluster running, LocalAgent agent, ReleasedProgram programs)
+            throws IOException {
+        agent.terminate();
+        assertTrue(agent.awaitExit(TimeUnit.SECONDS.toMillis(TriedAgent.STOP_SECONDS)), agent::lastWords);
+        ReleasedProgram.use(agent.site(), programs.released());
+        agent.start();
+        running.awaitWhole();
+        running.awaitWrites();
+    }
+
+    private static void switchOver(RunningCluster running) {
+        LocalAgent from = running.primary();
+        LocalAgent to = running.replica();
+        RestDoor.Reply reply = from.rest().post("/switchover", Map.of("leader", from.name(), "candidate", to.name()))
+                .orElseThrow();
+        assertEquals(200, reply.status(), reply::text);
+        running.awaitWhole();
+        running.awaitWrites();
+        running.assertNothingLost();
+    }
+}

@@ -54,6 +54,7 @@ public final class RemovePlan {
         if (view.history().present()) {
             names.add("history");
         }
+        view.timelines().value().ifPresent(key -> names.add("timeline"));
         view.sync().ifPresent(key -> names.add("sync"));
         if (view.status().optime().isKnown()) {
             names.add("status");

@@ -11,6 +11,7 @@ import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Floor;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.Versioned;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.rest.ClusterMode;
@@ -69,7 +70,9 @@ record BackupView(ClusterView view) {
 
     /** Returns the cluster's timeline, or the catalog's newest if the catalog is another cluster's or has not got that timeline yet. */
     Timeline timeline(BackupCatalog catalog) {
-        Timeline own = primary().flatMap(member -> member.record().timeline()).orElse(view.history().current());
+        Timeline told = view.history().current(); // too low after a skipped number
+        Timeline stored = TimelineGrants.in(view).map(TimelineGrants::current).filter(granted -> granted.compareTo(told) > 0).orElse(told);
+        Timeline own = primary().flatMap(member -> member.record().timeline()).orElse(stored);
         return owns(catalog) && own.isKnown() && own.compareTo(catalog.newestTimeline()) <= 0 ? own : catalog.newestTimeline();
     }
 

@@ -65,7 +65,7 @@ class ConfigurationIT {
 
         a.mustRun(new Operation.Stop(Operation.StopMode.FAST, false, Duration.ofSeconds(30)));
         a.mustRun(new Operation.StartReplica(Optional.empty(), Duration.ofSeconds(30)));
-        assertEquals("false", a.ask("SHOW restore_command"));
+        assertEquals(new RestoreGate(new DataDirectory(a.config.dataDir())).wrap("false"), a.ask("SHOW restore_command"));
     }
 
     @Test

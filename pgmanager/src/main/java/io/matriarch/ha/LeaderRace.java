@@ -251,6 +251,10 @@ final class LeaderRace {
         return Candidates.limitation(report).isEmpty();
     }
 
+    static boolean isTooFarBehind(Facts f, ClusterView view) {
+        return isTooFarBehind(f, view, new ArrayList<>());
+    }
+
     private static boolean isTooFarBehind(Facts f, ClusterView view, List<Note> notes) {
         Timeline cluster = RestoreFloor.clusterTimeline(view);
         Timeline mine = f.postgres().timeline();

@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.dcs.LocalState;
+import io.matriarch.ha.ArchiveAdvice;
 import io.matriarch.ha.Decider;
 import io.matriarch.ha.Decision;
 import io.matriarch.ha.Effect;
@@ -225,6 +226,7 @@ public final class HaLoop {
         show(seen, decision, next(seen.now(), seen, decision));
         log.decided(seen, decision);
         keeper.lenient(Decider.lenience(seen, decision.memory())); // before an effect that arms the guard
+        ArchiveAdvice.of(seen).ifPresent(ports.postgres()::advise);
         List<Effect> undone = perform(seen, decision);
         List<Effect> effects = decision.effects();
         boolean complete = undone.isEmpty();

@@ -146,7 +146,7 @@ final class BacklogArchiver implements AutoCloseable {
         due.sort(Comparator.comparingLong(this::dueRound)); // a file that always fails does not block the others
         Optional<String> restore = settings.get().restoreCommand();
         ArchiveCommands commands = new ArchiveCommands(parts.shell, backlog, archiveCommand(),
-                restore.isPresent() ? restore : Optional.of(setting("restore_command")).filter(command -> !command.isBlank()));
+                restore.isPresent() ? restore : Optional.of(setting("restore_command")).filter(new RestoreGate(parts.dataDirectory)::isBypassedBy));
         int failed = 0;
         for (String name : due) {
             if (failed == MAX_FAILURES_PER_ROUND || archiving.isShutdown() || parts.operation.get().isPresent()) {

@@ -44,6 +44,7 @@ final class ConfigurationFiles {
     private final DataDirectory dataDirectory;
     private final Path configDir;
     private final UnaryOperator<SortedMap<String, String>> accepted;
+    private final RestoreGate gate;
     private volatile String baseName = "postgresql";
     private volatile boolean writtenForReplica;
 
@@ -52,6 +53,12 @@ final class ConfigurationFiles {
         this.dataDirectory = dataDirectory;
         this.accepted = accepted;
         this.configDir = configDir;
+        this.gate = new RestoreGate(dataDirectory);
+    }
+
+    /** Returns the gate that the {@code restore_command} in these files goes through. */
+    RestoreGate gate() {
+        return gate;
     }
 
     /**
@@ -133,7 +140,9 @@ final class ConfigurationFiles {
         writtenForReplica = source.isPresent();
         PostgresRole role = settings.role(source);
         keepBase(settings, group);
-        boolean changed = DurableFiles.write(main(), mainText(settings, controlled, source) + end, group);
+        Optional<String> restore = source.isPresent() ? settings.restoreCommand() : Optional.empty();
+        boolean changed = restore.isPresent() && gate.install(restore.get());
+        changed |= DurableFiles.write(main(), mainText(settings, controlled, source) + end, group);
         changed |= writeLines(settings, HBA, settings.hba(role), group);
         changed |= writeLines(settings, IDENT, settings.ident(role), group);
         completeIdent(group);
@@ -337,6 +346,7 @@ final class ConfigurationFiles {
         Map<String, String> all = new TreeMap<>(accepted.apply(wanted));
         Map<String, String> recovery = new LinkedHashMap<>();
         ofReplica.keySet().stream().filter(all::containsKey).forEach(name -> recovery.put(name, all.remove(name)));
+        recovery.computeIfPresent("restore_command", (name, command) -> command.isBlank() ? command : gate.wrap(command));
         names.ifPresent(set -> all.put(Parameters.STANDBY_NAMES, set));
         all.putAll(controlled);
         all.put("hba_file", inConfigDir(all.getOrDefault("hba_file", HBA)));

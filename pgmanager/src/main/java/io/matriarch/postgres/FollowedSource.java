@@ -62,7 +62,7 @@ final class FollowedSource {
         return files.sourceOnDisk().orElse(ConfigurationFiles.Source.NOBODY);
     }
 
-    private static Optional<Upstream> upstream(String conninfo, ServerSettings settings) {
+    static Optional<Upstream> upstream(String conninfo, ServerSettings settings) {
         Map<String, String> values = Conninfo.parse(conninfo);
         Optional<String> host = Optional.ofNullable(values.get("host"));
         int port = Integer.parseInt(values.getOrDefault("port", USUAL_PORT).split(",")[0]);

@@ -73,7 +73,7 @@ final class Heartbeat implements AutoCloseable {
               coalesce(wal_status, '') = 'lost', coalesce((to_jsonb(s) ->> 'failover')::bool, false))
               FROM pg_replication_slots s WHERE NOT temporary
               AND NOT (pg_is_in_recovery() AND coalesce((to_jsonb(s) ->> 'synced')::bool, false))),
-             current_setting('restore_command') <> '', pg_size_bytes(current_setting('wal_segment_size'))::int,
+             current_setting('restore_command'), pg_size_bytes(current_setting('wal_segment_size'))::int,
              (SELECT coalesce(wait_event, '') FROM pg_stat_activity WHERE backend_type = 'startup'),
              (SELECT timeline_id FROM pg_control_checkpoint())
             """;
@@ -256,6 +256,7 @@ final class Heartbeat implements AutoCloseable {
         boolean inRecovery = row.getBoolean(1);
         Optional<PostgresStatus.Receiver> receiver = receiver(row.getString(16), lsn(row.getString(3)), row.getInt(20));
         Lsn received = lsn(row.getString(2));
+        boolean restores = new RestoreGate(new DataDirectory(dataDir)).admits(row.getString(19));
         Timeline timeline = inRecovery ? ofStandby(row.getString(8), new Timeline(row.getInt(11)), receiver, row.getInt(20)) : new Timeline(row.getInt(4));
         if (receiver.isPresent()) {
             received = received.max(receiver.get().written());
@@ -264,8 +265,8 @@ final class Heartbeat implements AutoCloseable {
                 inRecovery ? lsn(row.getString(3)) : Lsn.ZERO, row.getBoolean(6), Optional.ofNullable(row.getString(7)),
                 row.getString(8), row.getString(9), row.getString(10), row.getInt(12),
                 Optional.ofNullable(row.getString(13)).orElse(""), texts(row.getArray(14)), replicas(texts(row.getArray(15))),
-                receiver, row.getString(17), slots(texts(row.getArray(18))), row.getBoolean(19),
-                inRecovery && !received.isKnown() && !row.getBoolean(19) && !row.getBoolean(6) && replaysOwnLog(row.getString(8), row.getString(21)),
+                receiver, row.getString(17), slots(texts(row.getArray(18))), restores,
+                inRecovery && !received.isKnown() && !restores && !row.getBoolean(6) && replaysOwnLog(row.getString(8), row.getString(21)),
                 !inRecovery && row.getInt(22) < row.getInt(4));
     }
 

@@ -10,6 +10,7 @@ import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.BootstrapConfig;
 import io.matriarch.config.HbaRules;
 import io.matriarch.config.PostgresqlConfig;
+import io.matriarch.ha.ArchiveAdvice;
 import io.matriarch.ha.CallbackAction;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.Drained;
@@ -62,6 +63,7 @@ public final class LocalPostgres implements Postgres {
     private final Drain drain;
     private final HbaReader hba;
     private final BacklogArchiver archiver;
+    private final ArchiveAccess archive;
     private final PostgresFactFinder facts;
     private final LocalRestoreSite restores;
     private final Backups.Source backups;
@@ -108,11 +110,12 @@ public final class LocalPostgres implements Postgres {
         Operations operations = new Operations(parts, settings::get, pgpass, drain);
         restores = new LocalRestoreSite(dataDirectory, programs, settings::get, exits::tell);
         backups = dynamic -> LocalBackups.of(settings.get().withDynamic(dynamic), programs, address::ordinary, restores);
+        archive = new ArchiveAccess(new ArchiveAccess.Parts(dataDirectory, files, control, server, pgpass), settings::get);
         runner = new OperationRunner(work -> {
             if (!isRunning()) {
                 ports.removeStaleLocks(settings.get());
             }
-            return work.operation() instanceof Operation.RestoreStep step ? restores.run(work, step, parts) : operations.run(work);
+            return work.operation() instanceof Operation.RestoreStep step ? restores.run(work, step, parts) : archive.during(work, operations::run);
         }, exits::tell);
         archiver = new BacklogArchiver(new BacklogArchiver.Parts(dataDirectory, control, server, sql, new ReadyWal(dataDirectory.path(), files, programs),
                 new PredecessorWal(dataDirectory, sql, upstream -> new UpstreamServer(upstream, settings.get(), pgpass)),
@@ -189,6 +192,7 @@ public final class LocalPostgres implements Postgres {
         }
         PostgresStatus status = monitor.look(timeout, runner.running());
         timeline = status.timeline();
+        archive.observed(status);
         return status.withSync(standbyNames(status), cut.epoch()).withGuard(guard.state(status.alive()));
     }
 
@@ -212,6 +216,13 @@ public final class LocalPostgres implements Postgres {
         boolean begun = runner.begin(operation, now, permit);
         archiver.onOperation(operation);
         return begun;
+    }
+
+    @Override
+    public void advise(ArchiveAdvice advice) {
+        if (runner.running().filter(work -> work.operation() instanceof Operation.Promote).isEmpty()) {
+            archive.advise(advice); // a promotion goes by the advice under which it was decided
+        }
     }
 
     @Override
@@ -375,6 +386,7 @@ public final class LocalPostgres implements Postgres {
             LOG.info("not cut for epoch {}: an operation is in progress", epoch);
             return Optional.empty();
         }
+        archive.revoke();
         return cut.perform(epoch, timeline, timeout);
     }
 
@@ -461,6 +473,7 @@ public final class LocalPostgres implements Postgres {
         runner.cancel(Duration.ofSeconds(5));
         restores.close();
         archiver.close();
+        archive.close();
         hooks.close();
         slots.close();
         heartbeat.close();

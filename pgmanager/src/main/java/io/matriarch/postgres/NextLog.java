@@ -25,7 +25,7 @@ record NextLog(Path dataDir, Lsn position, int bytes) {
     private static final Logger LOG = LoggerFactory.getLogger(NextLog.class);
     private static final Duration QUESTION = Duration.ofSeconds(3);
     /** SQLSTATE undefined_file, in whatever language the server speaks. */
-    private static final String NO_SUCH_FILE = "58P01";
+    static final String NO_SUCH_FILE = "58P01";
 
     /** Whether a server has surely removed what the running replica needs: one that gives no answer proves nothing. */
     static boolean isRemovedFrom(UpstreamServer source, LocalSql sql, Path dataDir) {
@@ -60,10 +60,12 @@ record NextLog(Path dataDir, Lsn position, int bytes) {
         while (here.isFilled(timeline, segment + 1)) { // the record that comes next may reach into it
             segment++;
         }
-        return refuses(source, "START_REPLICATION PHYSICAL " + new Lsn(segment * bytes) + " TIMELINE " + timeline.value());
+        return refuses(source, timeline, new Lsn(segment * bytes));
     }
 
-    private static boolean refuses(UpstreamServer source, String command) throws SQLException {
+    /** Checks whether a server has removed the segment that begins at a position. */
+    static boolean refuses(UpstreamServer source, Timeline timeline, Lsn start) throws SQLException {
+        String command = "START_REPLICATION PHYSICAL " + start + " TIMELINE " + timeline.value();
         try (Connection connection = source.connectForReplication()) {
             CopyDual stream = connection.unwrap(PGConnection.class).getCopyAPI().copyDual(command);
             stream.readFromCopy();

@@ -5,6 +5,7 @@ import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.ha.ArchiveAdvice;
 import io.matriarch.ha.CallbackAction;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.Drained;
@@ -155,6 +156,10 @@ public interface Postgres extends AutoCloseable {
      * one ends the one that still runs. A reload has a lane of its own.
      */
     default void call(CallbackAction action, PostgresRole role) {
+    }
+
+    /** Tells whether a replica is to use the WAL archive; holds until the next call. Never waits. */
+    default void advise(ArchiveAdvice advice) {
     }
 
     /** Calls {@code listener} soon after the postmaster or the running operation ended. */

@@ -125,7 +125,8 @@ final class Rewind {
                     "--source-server=" + upstream.rewindConninfo()));
             boolean configElsewhere = !files.main().equals(dataDirectory.path().resolve("postgresql.conf"));
             boolean findsConfig = !configElsewhere || programs.binaries().majorVersion() >= TAKES_CONFIG_FILE;
-            boolean restores = findsConfig && settings.restoreCommand().filter(Rewind::isKnownToPgRewind).isPresent();
+            Optional<String> restore = settings.restoreCommand().map(files.gate()::wrap);
+            boolean restores = findsConfig && restore.filter(Rewind::isKnownToPgRewind).isPresent();
             if (restores) {
                 // the files of a former primary lack the command, which pg_rewind asks the server program for
                 files.write(settings, settings.parameters().controlledFor(control.read().map(ControlFile.Contents::limits).orElse(Map.of())),
@@ -140,7 +141,10 @@ final class Rewind {
             Map<String, String> environment = new HashMap<>(upstream.environment());
             environment.put("LANG", "C");
             environment.putAll(dataDirectory.stalePid()); // pg_rewind may start a server program, too
-            Programs.Result result = run(work, arguments, environment, restores ? Optional.empty() : settings.restoreCommand());
+            Programs.Result result;
+            try (RestoreGate.Loan loan = openGate(settings)) {
+                result = run(work, arguments, environment, restores ? Optional.empty() : restore);
+            }
             boolean touched = (result.output() + result.errors()).contains("rewinding from last common checkpoint");
             if (result.ok() || !touched) {
                 dataDirectory.markStandby();
@@ -154,6 +158,15 @@ final class Rewind {
         } catch (IOException e) {
             throw new OperationFailedException("cannot prepare pg_rewind: " + e, e);
         }
+    }
+
+    /** pg_rewind asks only for segments that are missing. They are those of the local, abandoned timeline. */
+    private RestoreGate.Loan openGate(ServerSettings settings) throws IOException {
+        Optional<String> command = settings.restoreCommand();
+        if (command.isPresent()) {
+            files.gate().install(command.get());
+        }
+        return files.gate().lend(command.map(set -> Passage.SEGMENTS), RestoreGate.patience(settings), "pg_rewind");
     }
 
     /** Whether pg_rewind runs the command as it is written: it reads one line of it, no longer than a path, and refuses %r. */

@@ -106,6 +106,9 @@ final class ServerProcess implements AutoCloseable {
      * @throws OperationFailedException when cancelled meanwhile, or the program cannot be run
      */
     void launch(Work work, List<String> arguments, boolean primary) throws OperationFailedException {
+        if (!primary) {
+            work.prepareStandbyStart();
+        }
         comingReplica = !primary;
         try {
             begin(work, arguments, primary);

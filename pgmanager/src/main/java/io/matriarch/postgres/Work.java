@@ -5,6 +5,7 @@ import io.matriarch.ha.LongTaskStatus.Outcome;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.TaskProgress;
 import io.matriarch.ha.Tick;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -23,6 +24,12 @@ final class Work {
     private volatile boolean holdAnnounced;
     private volatile Optional<TaskProgress> progress = Optional.empty();
     private volatile Outcome.Kind result = Outcome.Kind.ORDINARY;
+    private volatile Preparation standbyStart = () -> { };
+
+    /** A step that precedes the launch of a server. */
+    interface Preparation {
+        void run() throws IOException;
+    }
 
     Work(Operation operation, Tick begun, BooleanSupplier permit) {
         this.operation = operation;
@@ -82,6 +89,19 @@ final class Work {
 
     Outcome.Kind result() {
         return result;
+    }
+
+    /** Sets what is done each time that this operation launches a standby. */
+    void beforeStandbyStart(Preparation preparation) {
+        standbyStart = preparation;
+    }
+
+    void prepareStandbyStart() throws OperationFailedException {
+        try {
+            standbyStart.run();
+        } catch (IOException e) {
+            throw new OperationFailedException("cannot prepare the start: " + e, e);
+        }
     }
 
     void askForHold() {

@@ -55,6 +55,7 @@ final class BacklogArchiver implements AutoCloseable {
     private final ScheduledThreadPoolExecutor tracking = executor("archive-tracking");
     private final ScheduledThreadPoolExecutor archiving = executor("archive-backlog");
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
+    private final PlaceholderArchiver placeholders;
     private volatile Mode mode;
     private volatile String lastError = "";
     private boolean started;
@@ -63,6 +64,7 @@ final class BacklogArchiver implements AutoCloseable {
     BacklogArchiver(Parts parts, Supplier<ServerSettings> settings) {
         this.parts = parts;
         this.settings = settings;
+        this.placeholders = new PlaceholderArchiver(parts.dataDirectory);
     }
 
     private static ScheduledThreadPoolExecutor executor(String name) {
@@ -136,6 +138,9 @@ final class BacklogArchiver implements AutoCloseable {
     private void archive(ControlFile.Contents control, String archiveMode) throws IOException, SQLException {
         round++;
         ArchiveBacklog backlog = new ArchiveBacklog(parts.dataDirectory, control);
+        if (archiveMode.equals("always") || !parts.dataDirectory.isMarkedStandby()) {
+            placeholders.offer(backlog, () -> commands(backlog));
+        }
         List<String> due = new ArrayList<>(backlog.names(State.WAITING));
         due.addAll(backlog.names(State.MISSING));
         failures.keySet().retainAll(new HashSet<>(due));
@@ -144,9 +149,7 @@ final class BacklogArchiver implements AutoCloseable {
             return;
         }
         due.sort(Comparator.comparingLong(this::dueRound)); // a file that always fails does not block the others
-        Optional<String> restore = settings.get().restoreCommand();
-        ArchiveCommands commands = new ArchiveCommands(parts.shell, backlog, archiveCommand(),
-                restore.isPresent() ? restore : Optional.of(setting("restore_command")).filter(new RestoreGate(parts.dataDirectory)::isBypassedBy));
+        ArchiveCommands commands = commands(backlog);
         int failed = 0;
         for (String name : due) {
             if (failed == MAX_FAILURES_PER_ROUND || archiving.isShutdown() || parts.operation.get().isPresent()) {
@@ -154,6 +157,12 @@ final class BacklogArchiver implements AutoCloseable {
             }
             failed += archive(backlog, commands, name) ? 0 : 1;
         }
+    }
+
+    private ArchiveCommands commands(ArchiveBacklog backlog) throws SQLException {
+        Optional<String> restore = settings.get().restoreCommand();
+        return new ArchiveCommands(parts.shell, backlog, archiveCommand(),
+                restore.isPresent() ? restore : Optional.of(setting("restore_command")).filter(new RestoreGate(parts.dataDirectory)::isBypassedBy));
     }
 
     private boolean archive(ArchiveBacklog backlog, ArchiveCommands commands, String name) throws IOException {

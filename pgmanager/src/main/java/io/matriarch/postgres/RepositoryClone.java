@@ -25,7 +25,7 @@ record RepositoryClone(DataDirectory dataDirectory, Programs programs) {
             Optional<BackupCatalog.Backup> backup = repository.get().catalog(Optional.empty()).flatMap(catalog -> choose(catalog, identity))
                     .filter(found -> found.tablespaces().isEmpty() && source.tablespaces().isEmpty());
             if (backup.isPresent()) {
-                restore(work, repository.get(), backup.get());
+                restore(work, repository.get(), backup.get(), settings);
             }
             return backup.isPresent();
         } catch (Backups.Failure | OperationFailedException | IOException e) {
@@ -44,11 +44,16 @@ record RepositoryClone(DataDirectory dataDirectory, Programs programs) {
         return backups.stream().filter(backup -> safe && catalog.reach(backup, source.timeline()).isPresent()).reduce((earlier, later) -> later);
     }
 
-    private void restore(Work work, Repository repository, BackupCatalog.Backup backup) throws OperationFailedException, IOException {
+    private void restore(Work work, Repository repository, BackupCatalog.Backup backup, ServerSettings settings)
+            throws OperationFailedException, IOException {
         try {
             dataDirectory.prepareStaging();
-            repository.restore(backup.label(), new Repository.Place(dataDirectory.staging(), Optional.empty()),
-                    percent -> work.report(Optional.of(new TaskProgress(TaskProgress.Kind.CLONE, backup.bytes() * percent / 100, backup.bytes()))));
+            // pgBackRest syncs the directories at the end, during which nothing arrives
+            new WatchedCopy(dataDirectory.staging(), RestoreGate.patience(settings).multipliedBy(2)).run(() -> {
+                repository.restore(backup.label(), new Repository.Place(dataDirectory.staging(), Optional.empty()),
+                        percent -> work.report(Optional.of(new TaskProgress(TaskProgress.Kind.CLONE, backup.bytes() * percent / 100, backup.bytes()))));
+                return null;
+            });
             dataDirectory.adoptStaging();
             LOG.info("replica has been created using backup {}", backup.label());
         } finally {

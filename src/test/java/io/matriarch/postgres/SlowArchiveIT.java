@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.cluster.MemberName;
 import io.matriarch.ha.Operation;
+import io.matriarch.tls.LogLines;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,6 +67,20 @@ class SlowArchiveIT {
         assertTrue(marks(".ready").contains(segment + ".ready"));
         a.mustRun(new Operation.StartReplica(Optional.empty(), Duration.ofSeconds(30)));
         assertFalse(Files.exists(archive.resolve(segment)));
+    }
+
+    @Test
+    void aSuccessorDoesNotWaitForPgBackRest() throws Exception {
+        String command = "sh -c 'sleep 300; :' pgbackrest --stanza=test archive-push %p";
+        assertTrue(a.postgres.applySettings(Map.of("postgresql", Map.of("parameters", Map.of("archive_mode", "on", "archive_command", command)))));
+        a.mustRun(new Operation.Restart(LONG));
+        String segment = a.ask("SELECT pg_walfile_name(pg_switch_wal())");
+        try (LogLines log = new LogLines(SlowArchive.class.getName())) {
+            a.mustRun(new Operation.Stop(Operation.StopMode.FAST, true, LONG, Optional.empty(), Set.of(new MemberName("b"))));
+            log.await("the successor does not wait");
+        }
+        assertEquals("shut down", a.look().control().orElseThrow().clusterState());
+        assertTrue(marks(".ready").contains(segment + ".ready"));
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -135,7 +136,10 @@ final class Operations {
             }
             // primary_stop_timeout limits the outage, so progress does not extend it
             boolean fixed = !parts.dataDirectory.isMarkedStandby() && timeout.equals(DynamicNumber.PRIMARY_STOP_TIMEOUT.secondsIn(settings.get().dynamic()));
-            parts.server.stop(mode, fixed ? ServerProcess.after(timeout) : new CheckpointProgress(parts.server.all(), timeout)::isStalled, meanwhile);
+            BooleanSupplier overdue = fixed ? ServerProcess.after(timeout) : new CheckpointProgress(parts.server.all(), timeout)::isStalled;
+            boolean hasSuccessor = work.operation() instanceof Operation.Stop stop && !stop.successors().isEmpty();
+            SlowArchive archive = new SlowArchive(parts.server, parts.control);
+            parts.server.stop(mode, () -> overdue.getAsBoolean() || (hasSuccessor && archive.onlyDelaysSuccessor()), meanwhile);
         }
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,10 +18,13 @@ final class SlowArchive {
     private static final Duration GRACE = Duration.ofSeconds(1);
     private static final Duration TO_FINISH = Duration.ofSeconds(2);
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
+    private static final Duration BEFORE_SUCCESSOR = Duration.ofMillis(400);
+    private static final String PGBACKREST = ".*--stanza.* archive-push .*";
 
     private final ServerProcess server;
     private final ControlFile control;
     private long nextLook = System.nanoTime() + GRACE.toNanos();
+    private long nextEarlyLook = System.nanoTime() + BEFORE_SUCCESSOR.toNanos();
     private long told;
 
     SlowArchive(ServerProcess server, ControlFile control) {
@@ -47,6 +51,42 @@ final class SlowArchive {
             endAfterSegment(archiver.get());
         }
         return now - told > TO_FINISH.toNanos() && titles.values().stream().noneMatch(title -> is("walsender", title));
+    }
+
+    /**
+     * The same, sooner, for a stop that a successor waits for. Only a command that may leave a partial file in the archive needs the time
+     * to finish, and pgBackRest leaves none.
+     */
+    boolean onlyDelaysSuccessor() {
+        long now = System.nanoTime();
+        if (now - nextEarlyLook < 0) {
+            return false;
+        }
+        nextEarlyLook = now + BETWEEN_LOOKS.toNanos() / 2;
+        if (control.read().filter(c -> c.data().clusterState().equals("shut down")).isEmpty()) {
+            return false;
+        }
+        boolean mayEnd = false;
+        for (ProcessTable.Identity process : server.all()) {
+            String title = ProcessTable.commandLine(process.pid());
+            if (is("walsender", title)) {
+                return false;
+            }
+            if (is("archiver", title)) {
+                Set<Long> commands = ProcessTable.children(process);
+                mayEnd = commands.isEmpty() ? isBetweenAttempts(process)
+                        : commands.stream().allMatch(pid -> ProcessTable.commandLine(pid).matches(PGBACKREST));
+            }
+        }
+        if (mayEnd) {
+            LOG.info("the successor does not wait for the archive; the remaining WAL is archived in the background");
+        }
+        return mayEnd;
+    }
+
+    /** The archiver sleeps for a second after a failure. */
+    private static boolean isBetweenAttempts(ProcessTable.Identity archiver) {
+        return ProcessTable.commandLine(archiver.pid()).contains("failed on");
     }
 
     private void endAfterSegment(ProcessTable.Identity archiver) {

@@ -23,7 +23,9 @@
  * {@link OwnTimelineFile}
  * <li>The hand-over after a crash: {@link CrashProbe}, {@link WalTailSender}, {@link WalTailFile}, {@link WalTailAppender}
  * <li>WAL that PostgreSQL will not archive (after a change of primary): {@link ArchiveBacklog}, {@link BacklogArchiver},
- * {@link ArchiveCommands}, {@link PredecessorWal}
+ * {@link ArchiveCommands}, {@link PredecessorWal}, {@link PlaceholderArchiver}
+ * <li>WAL from the archive (without waiting for it): {@link ArchiveAccess}, {@link RestoreGate}, {@link RestoreWrapper}, {@link Passage},
+ * {@link WalGap}, {@link WatchedCopy}
  * <li>Replication slots: {@link Slots}, {@link SlotProofs}, {@link SlotWal}, {@link LogicalSlotCopies}
  * <li>The guard (ends a primary whose agent cannot): {@link Guard}, {@link GuardSetup}, {@link GuardLaunch},
  * {@link GuardPlace}, {@link GuardProgram}, {@link GuardChannel}, {@link GuardAnswer}, {@link Watchdog}, {@link Uptime}

@@ -150,12 +150,14 @@ class ClosedGateIT extends ArchivingMembers {
     void aServerThatWasGivenTheCommandItselfIsPromotedWithoutIt() throws Exception {
         pair();
         configure(settings(restoreCommand()), b); // the next agent finds them next to the data
+        assertEquals("off", b.postgres.facts().server().settings().get("restores_directly"));
         hang();
         StringBuilder direct = new StringBuilder();
         SettingsFile.append(direct, "restore_command", restoreCommand());
         Files.writeString(b.config.dataDir().resolve("postgresql.conf"), direct, StandardOpenOption.APPEND);
         b.sql("SELECT pg_reload_conf()");
         TestMember.await("reloaded", () -> restoreCommand().equals(b.quietly("SHOW restore_command")));
+        assertEquals("on", b.postgres.facts().server().settings().get("restores_directly"));
         b.postgres.close();
         b.postgres = b.reopen();
         b.mustRun(new Operation.Promote());

@@ -34,6 +34,7 @@ final class ServerChecks {
         cluster.servers((name, server) -> {
             connections(cluster, name, server, found);
             renewed(cluster, name, server, found);
+            WaitChecks.look(name, server, found);
             server.databases().forEach(database -> recorded(name, server, database, found));
             if (server.remoteClients() > 0 && server.number("tcp_keepalives_idle").filter(idle -> idle > LATE).isPresent()) {
                 found.add(Check.KEEPALIVE, Severity.HINT, name, "A client whose host has failed keeps its session and its locks for up to two hours.",

@@ -61,7 +61,7 @@ final class Round {
         Await.pause(step.delayMillis());
         Node node = nodeOf(step.target());
         Injected fault = new Injected(step.fault(), node.name(), event.map(Event::moment));
-        if (step.fault() != Faults.BATCH) {
+        if (!step.fault().equals(Faults.BATCH)) {
             since = System.nanoTime();
         }
         boolean effective = step.fault().action().inject(cluster, node, chance);

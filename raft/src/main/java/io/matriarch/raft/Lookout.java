@@ -33,6 +33,7 @@ final class Lookout implements AutoCloseable {
     private final Standing standing;
     private final DiskSpace space;
     private final StalledLead stalled = new StalledLead();
+    private final ElectionTimeouts elections = new ElectionTimeouts();
     private final CompletableFuture<RatisPeer.End> ended = new CompletableFuture<>();
     private volatile boolean closed;
     private volatile String trouble = "";
@@ -59,10 +60,20 @@ final class Lookout implements AutoCloseable {
             return;
         }
         threads.repeat("supervise the Raft peer", LOOK_MILLIS, () -> {
+            helpElections();
             endStalledLead();
             checkPromotion();
             if (!closed && !ended.isDone() && (space.isDue() || haltedForSpace || isOpenable() && standing.isDoubtful())) {
                 lookNow();
+            }
+        });
+    }
+
+    private void helpElections() {
+        server.division().filter(division -> !closed && division.getInfo().isAlive()).ifPresent(division -> {
+            elections.adjust(division);
+            if (!division.getInfo().isLeader()) {
+                VoteChannels.endBackoff(division);
             }
         });
     }
@@ -155,6 +166,10 @@ final class Lookout implements AutoCloseable {
                 remove();
             } else if (server.isStopped()) {
                 reopen("Ratis closed this peer");
+            } else if (elections.isElecting()) {
+                LOG.debug("The peers are slow, not stuck; reopening would set the election back.");
+            } else if (verdict == Standing.Verdict.REACHABLE) {
+                server.division().ifPresent(division -> VoteChannels.reconnect(division, executor));
             } else if (verdict == Standing.Verdict.LEADERLESS) {
                 reopen("No Raft leader has been elected for several seconds although enough peers are running");
             }
@@ -219,6 +234,7 @@ final class Lookout implements AutoCloseable {
         LOG.warn("{}; the Raft peer is reopened from {}.", why, directory.root());
         try {
             directory.hideLog(server.group(), false);
+            SnapshotConfiguration.restore(directory.log(server.group()));
             server.reopenGroup(Formation.firstPeers(directory.record()));
             return true;
         } catch (IOException | RuntimeException e) {

@@ -254,6 +254,11 @@ final class PeerDirectory implements AutoCloseable {
         return root.resolve(LOG);
     }
 
+    /** The directory with the log entries, the term and the configuration of a group. */
+    Path log(UUID group) {
+        return storage().resolve(group.toString()).resolve("current");
+    }
+
     /** Hides the log of the group from Ratis, which opens whatever it finds at a start, or shows it again. */
     void hideLog(UUID group, boolean hidden) throws IOException {
         Path shown = storage().resolve(group.toString());

@@ -1,11 +1,14 @@
 package io.matriarch.raft;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
@@ -31,6 +34,7 @@ final class PeerEndpoint implements GrpcServices.Customizer {
     private final UUID groupId;
     private final Arrivals arrivals = new Arrivals();
     private final IdentityGuard guard;
+    private final List<ServerInterceptor> interceptors = new ArrayList<>();
     private volatile Runnable leaderLost = () -> { };
     private volatile Calls calls = (rpc, message) -> CompletableFuture.failedFuture(
             Status.UNAVAILABLE.withDescription("starting").asRuntimeException());
@@ -65,6 +69,11 @@ final class PeerEndpoint implements GrpcServices.Customizer {
         this.leaderLost = action;
     }
 
+    /** Adds an interceptor for what the {@link IdentityGuard} has let in. Call it before the server starts. */
+    void intercept(ServerInterceptor interceptor) {
+        interceptors.add(interceptor);
+    }
+
     void attach(Calls answering) {
         this.calls = answering;
     }
@@ -79,6 +88,7 @@ final class PeerEndpoint implements GrpcServices.Customizer {
             service.addMethod(rpc.descriptor(), ServerCalls.asyncUnaryCall((message, reply) ->
                     answer(rpc, message, reply)));
         }
+        interceptors.forEach(builder::intercept);
         // calls are answered by the threads that read them: handing each to another one costs more than the answer
         return builder.addService(service.build()).intercept(new AppendOrder(() -> leaderLost.run())).intercept(guard).directExecutor();
     }

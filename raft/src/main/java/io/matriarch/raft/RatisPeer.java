@@ -151,6 +151,8 @@ public final class RatisPeer implements AutoCloseable {
         EmbeddedServer.Parts parts = new EmbeddedServer.Parts(record.id(), groupId, address,
                 bind, () -> new StoreMachine(state, notes, endpoint.arrivals(), options.clock(), signals), endpoint, security);
         Optional<RaftGroup> initial = takesPart ? initialGroup(record, groupId) : Optional.empty();
+        endpoint.intercept(new SnapshotConfiguration(directory.log(groupId.getUuid()),
+                () -> Optional.ofNullable(server).flatMap(EmbeddedServer::word).map(TermProof.Word::term).orElse(0L)));
         server = EmbeddedServer.start(parts, initial, directory, options, threads);
         security.ifPresent(s -> s.membersFrom(() -> Stream.concat(expectations.all().keySet().stream(),
                 server.roster().all().stream().map(p -> HostPort.parse(p.getAddress(), 0))).toList()));
@@ -214,14 +216,14 @@ public final class RatisPeer implements AutoCloseable {
             directory.hideLog(groupId.getUuid(), false);
             requireLog(record, groupId);
             directory.hideLog(groupId.getUuid(), !shown);
+            SnapshotConfiguration.restore(directory.log(groupId.getUuid()));
         } catch (IOException e) {
             throw new RaftStartException("Cannot write to the Raft data directory " + directory.root() + ": " + e, e);
         }
     }
 
     private void requireLog(PeerDirectory.Record record, RaftGroupId groupId) throws RaftStartException {
-        boolean there = Files.exists(directory.storage().resolve(groupId.getUuid().toString()).resolve("current")
-                .resolve("raft-meta"));
+        boolean there = Files.exists(directory.log(groupId.getUuid()).resolve("raft-meta"));
         if (record.started() && record.stage() != Stage.REMOVED && !there) {
             throw new DamagedStorageException(Optional.of(record.id()), "The Raft log in " + directory.storage() + " of the group '" + config.group()
                     + "' is gone, so this peer has forgotten its votes. If raft.group was changed, change it back; "

@@ -31,7 +31,9 @@ final class Standing {
     enum Verdict {
         /** One of them leads, in a term that is not older, and does not count this peer. */
         REMOVED,
-        /** They are a majority together with this peer, and none of them leads or hears a leader; said twice, since an election may be under way. */
+        /** They are a majority together with this peer, and none of them leads or hears a leader. An election may be under way. */
+        REACHABLE,
+        /** The same, for the second time in a row. */
         LEADERLESS,
         /** One of them leads or hears a leader, or too few of them answer. */
         UNDECIDED
@@ -74,7 +76,7 @@ final class Standing {
         boolean leaderless = isLeaderless(server.id().toString(), server.peers().stream().map(p -> p.getId().toString()).toList(), answers);
         boolean again = leaderless && leaderlessBefore;
         leaderlessBefore = leaderless && !again;
-        return again ? Verdict.LEADERLESS : Verdict.UNDECIDED;
+        return again ? Verdict.LEADERLESS : leaderless ? Verdict.REACHABLE : Verdict.UNDECIDED;
     }
 
     /** Whether those who answer are a majority together with the peer {@code me}, and know of no leader. */

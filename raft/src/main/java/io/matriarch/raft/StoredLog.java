@@ -40,6 +40,7 @@ record StoredLog(Path directory, long last, Roster roster) {
     static StoredLog read(Path storage, UUID group) throws IOException {
         Path directory = storage.resolve(group.toString());
         Path current = directory.resolve("current");
+        SnapshotConfiguration.restore(current);
         Reader reader = new Reader();
         Path configuration = current.resolve(CONFIGURATION);
         if (Files.exists(configuration)) {
@@ -82,20 +83,21 @@ record StoredLog(Path directory, long last, Roster roster) {
     void giveTo(RaftPeer only) throws IOException {
         LogEntryProto word = LogEntryProto.newBuilder().setIndex(last + 1).setConfigurationEntry(
                 RaftConfigurationProto.newBuilder().addPeers(only.getRaftPeerProto())).build();
+        Files.deleteIfExists(directory.resolve("current").resolve(SnapshotConfiguration.FILE));
         DurableFile.replace(directory.resolve("current").resolve(CONFIGURATION), word::writeTo);
     }
 
     /** Stores a configuration entry unless the file has it or a later one. If Ratis fails to write the file, it leaves it empty and continues. */
     static void ensureConfiguration(Path current, LogEntryProto entry) throws IOException {
-        Path file = current.resolve(CONFIGURATION);
-        if (!hasConfiguration(file, entry.getIndex())) {
-            DurableFile.replace(file, entry::writeTo);
+        if (!hasConfiguration(current, entry.getIndex())) {
+            DurableFile.replace(current.resolve(CONFIGURATION), entry::writeTo);
         }
     }
 
-    private static boolean hasConfiguration(Path file, long index) throws IOException {
+    /** Checks whether the stored configuration is readable, and has this index or a later one. */
+    static boolean hasConfiguration(Path current, long index) throws IOException {
         try {
-            LogEntryProto stored = LogEntryProto.parseFrom(Files.readAllBytes(file));
+            LogEntryProto stored = LogEntryProto.parseFrom(Files.readAllBytes(current.resolve(CONFIGURATION)));
             return stored.hasConfigurationEntry() && stored.getIndex() >= index;
         } catch (NoSuchFileException | InvalidProtocolBufferException e) {
             return false;

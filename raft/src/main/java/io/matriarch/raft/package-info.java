@@ -18,7 +18,7 @@
  * <li>Watches: {@link WatchHub}, {@link WatchBatch}, {@link RemoteWatch}
  * <li>Leases: {@link LeaseClock}, {@link LeaseNotes}, {@link LeaseExpirer}, {@link Arrivals}
  * <li>The Raft leader (and one that is dead or gets nowhere): {@link Leadership}, {@link DeadLeader}, {@link StalledLead},
- * {@link Followers}, {@link Standing}
+ * {@link Followers}, {@link Standing}, {@link ElectionPace}, {@link ElectionTimeouts}, {@link VoteChannels}
  * <li>Forming a group: {@link Formation}, {@link FormationDecision}, {@link Charter}, {@link Hello}, {@link Stage},
  * {@link Progress}, {@link PeerVoters}
  * <li>Changing a group (while it runs): {@link Administration}, {@link GroupChange}, {@link ChangeRules}, {@link ChangeReport},
@@ -26,7 +26,7 @@
  * {@link Replacement}
  * <li>What a group tells of itself: {@link GroupFacts}, {@link GroupStatus}, {@link StatusReport}
  * <li>The directory of a peer (and the files in it): {@link PeerDirectory}, {@link ClosedDirectory}, {@link DiskSpace},
- * {@link StoredLog}, {@link StoredState}, {@link VoteFile}, {@link DurableFile}, {@link LoneSurvivor}
+ * {@link StoredLog}, {@link StoredState}, {@link VoteFile}, {@link SnapshotConfiguration}, {@link DurableFile}, {@link LoneSurvivor}
  * <li>Who a peer is: {@link AddressCheck}, {@link IdentityGuard}
  * <li>Calls between peers: {@link Rpc}, {@link PeerEndpoint}, {@link PeerCalls}, {@link PeerLinks}, {@link PeerLink},
  * {@link GrpcLink}, {@link BareLink}, {@link PeerNames}, {@link OpenPort}, {@link WireIn}, {@link WireOut}

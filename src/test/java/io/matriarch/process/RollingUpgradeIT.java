@@ -14,6 +14,7 @@ import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.RestDoor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RollingUpgradeIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int FAILOVER_ATTEMPTS = 5;
 
     /** What a script types, and what it looks for in the answer. */
     private static final Map<String, String> COMMANDS = new TreeMap<>(Map.ofEntries(
@@ -66,10 +69,7 @@ class RollingUpgradeIT {
     @MethodSource("releases")
     @Timeout(value = 20, unit = TimeUnit.MINUTES) // includes the build of the release
     void agentsAreReplacedOneByOne(String release, @TempDir Path dir) throws Exception {
-        programs = ReleasedProgram.find(release, dir);
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        try (RunningCluster running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), programs.launch(),
-                LocalNetwork.loopback(), usual.replication(), ""), agent -> ReleasedProgram.use(agent.site(), programs.released()))) {
+        try (RunningCluster running = start(release, dir)) {
             Map<String, JsonNode> shapes = answers(running);
             script(running, programs.released());
             String rolled = Matriarch.run("-c", running.primary().site().configFile().toString(), "roll", "restart", "--all", "--drain", "1", "--force");
@@ -90,6 +90,58 @@ class RollingUpgradeIT {
             }
             script(running, programs.current());
         }
+    }
+
+    /** With one and with two upgraded agents, the node of the primary is lost, and a member of the other version takes over. */
+    @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES) // includes the build of the release
+    void noAcknowledgedRowIsLostByAFailoverInAnyMixedState(@TempDir Path dir) throws Exception {
+        try (RunningCluster running = start(releases().get(releases().size() - 1), dir)) {
+            running.writeSlowly();
+            LocalAgent old = running.primary();
+            for (LocalAgent upgraded : running.cluster().agents().stream().filter(agent -> agent != old).toList()) {
+                programs.replace(upgraded);
+                running.awaitWhole();
+                failOver(running, old, upgraded);
+                failOver(running, upgraded, old);
+            }
+            LocalAgent successor = running.replica();
+            programs.replace(old);
+            running.awaitWhole();
+            failOver(running, old, successor);
+        }
+    }
+
+    private RunningCluster start(String release, Path dir) throws Exception {
+        programs = ReleasedProgram.find(release, dir);
+        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
+        return RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), programs.launch(),
+                LocalNetwork.loopback(), usual.replication(), ""), agent -> ReleasedProgram.use(agent.site(), programs.released()));
+    }
+
+    /** The priority only breaks a tie, so the failover is repeated if the third member had more WAL. */
+    private static void failOver(RunningCluster running, LocalAgent lost, LocalAgent successor) throws IOException {
+        String untagged = Files.readString(successor.site().configFile());
+        reconfigure(running, successor, untagged + "tags: {failover_priority: 2}\n");
+        for (int attempt = 0; attempt == 0 || (attempt < FAILOVER_ATTEMPTS && running.primary() != successor); attempt++) {
+            move(running, lost);
+            lost.killNode();
+            running.await("another member leads", () -> running.cluster().primary().filter(agent -> agent != lost).isPresent());
+            running.awaitWrites();
+            running.assertNothingLost();
+            lost.start();
+            running.awaitWhole();
+        }
+        assertEquals(successor.name(), running.primary().name());
+        running.assertNothingLost();
+        reconfigure(running, successor, untagged);
+    }
+
+    private static void reconfigure(RunningCluster running, LocalAgent agent, String configuration) throws IOException {
+        Files.writeString(agent.site().configFile(), configuration);
+        running.await(agent.name() + " accepts a reload", () -> agent.rest().post("/reload", Map.of()).filter(reply -> reply.status() == 202).isPresent());
+        running.await(agent.name() + " shows its tags", () -> agent.rest().get("/patroni")
+                .filter(reply -> reply.text().contains("failover_priority") == configuration.contains("failover_priority")).isPresent());
     }
 
     private static void move(RunningCluster running, LocalAgent to) {

@@ -120,6 +120,12 @@ class ExaminationTest {
             p.sync = Optional.of(new SyncState(Optional.of(new MemberName("a")), 0, Set.of(), new Revision(4)));
         }));
         all.put(Check.ASYNC_LOSS, new Fault(HINT, "asynchronous", p -> p.config.remove("synchronous_mode")));
+        all.put(Check.SYNC_COMMIT, new Fault(WARNING, "synchronous_commit is local for ROLE \"app\" IN DATABASE \"shop\"", p -> {
+            p.config.put("synchronous_mode", true);
+            p.sync = Optional.of(new SyncState(Optional.of(new MemberName("a")), 0, Set.of(new MemberName("b")), new Revision(4)));
+            p.plant("a", "server.commit_settings", List.of(Map.of("role", "", "database", "", "value", "remote_apply"),
+                    Map.of("role", "app", "database", "shop", "value", "local")));
+        }));
         all.put(Check.COLLATION, new Fault(CRITICAL, "different versions of glibc (a: 2.36, b: 2.36, c: 2.41)",
                 p -> p.plant("c", "server.collations.c", "2.41")));
         all.put(Check.XID_AGE, new Fault(CRITICAL, "age of database postgres is 1600 million", p -> p.plant("a", "server.databases.0.age", 1_600_000_000L)));

@@ -11,6 +11,7 @@ import io.matriarch.ha.Operation;
 import io.matriarch.harness.Part;
 import io.matriarch.postgres.PostgresFactFinder.Logins;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,8 +27,11 @@ class DoctorFactsIT extends TwoMembers {
         a.sql("SELECT pg_create_physical_replication_slot('forgotten', true)");
         a.sql("SELECT pg_switch_wal()");
         a.sql("CREATE TABLE t (i int)");
+        a.sql("ALTER ROLE stream IN DATABASE template1 SET synchronous_commit = off");
+        a.sql("ALTER SYSTEM SET synchronous_commit = local");
 
         ServerFacts facts = a.postgres.facts().server();
+        assertEquals(List.of(new ServerFacts.CommitSetting("", "", "local"), new ServerFacts.CommitSetting("stream", "template1", "off")), facts.commitSettings());
         assertEquals("", facts.silence());
         assertTrue(facts.running() && !facts.replica() && facts.version() >= 130000 && facts.clients() > 0, facts.toString());
         assertEquals(facts.version() / 10000 + "." + facts.version() % 10000, facts.programs());

@@ -1,6 +1,7 @@
 package io.matriarch.doctor;
 
 import io.matriarch.cluster.OpenTransaction;
+import io.matriarch.config.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,11 +23,25 @@ import java.util.Optional;
  * @param remoteClients those from other machines
  * @param backlog       WAL of an earlier primary that this member could not archive; absent if there is none
  * @param transactions  the transactions of clients that have been open for a second or longer; absent if unknown
+ * @param commitSettings the values of {@code synchronous_commit} in the configuration files, and of roles and databases
  */
 public record ServerFacts(boolean running, String silence, long version, String programs, boolean replica, Map<String, String> settings,
                           List<Slot> slots, Optional<Archiver> archiver, List<Database> databases, Map<String, String> collations,
                           List<Standby> standbys, long unreplayed, long clients, long remoteClients, Optional<ArchiveFacts> backlog,
-                          Optional<List<OpenTransaction>> transactions) {
+                          Optional<List<OpenTransaction>> transactions, List<CommitSetting> commitSettings) {
+
+    /** Creates the facts of a server where {@code synchronous_commit} is set nowhere. */
+    public ServerFacts(boolean running, String silence, long version, String programs, boolean replica, Map<String, String> settings,
+            List<Slot> slots, Optional<Archiver> archiver, List<Database> databases, Map<String, String> collations, List<Standby> standbys,
+            long unreplayed, long clients, long remoteClients, Optional<ArchiveFacts> backlog, Optional<List<OpenTransaction>> transactions) {
+        this(running, silence, version, programs, replica, settings, slots, archiver, databases, collations, standbys, unreplayed, clients,
+                remoteClients, backlog, transactions, List.of());
+    }
+
+    /** A value of {@code synchronous_commit}. An empty role or database stands for all. */
+    @Internal
+    public record CommitSetting(String role, String database, String value) {
+    }
 
     /** Creates the facts of a server without a backlog, whose transactions are unknown. */
     public ServerFacts(boolean running, String silence, long version, String programs, boolean replica, Map<String, String> settings,
@@ -49,7 +64,7 @@ public record ServerFacts(boolean running, String silence, long version, String 
     /** Returns these facts with the given backlog. */
     public ServerFacts withBacklog(Optional<ArchiveFacts> found) {
         return new ServerFacts(running, silence, version, programs, replica, settings, slots, archiver, databases, collations, standbys, unreplayed,
-                clients, remoteClients, found, transactions);
+                clients, remoteClients, found, transactions, commitSettings);
     }
 
     /**

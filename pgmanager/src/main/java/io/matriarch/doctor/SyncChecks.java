@@ -1,14 +1,18 @@
 package io.matriarch.doctor;
 
 import io.matriarch.cluster.DynamicConfig;
+import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.ha.StandbyCluster;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** Whether commits wait for another member, as somebody decided. */
 final class SyncChecks {
 
     private static final String MODE = "synchronous_mode";
+    private static final Set<String> WEAK_COMMITS = Set.of("off", "false", "no", "0", "local", "remote_write");
 
     private SyncChecks() {
     }
@@ -24,11 +28,31 @@ final class SyncChecks {
         boolean alone = cluster.view().members().size() < 2;
         if (isWanted(cluster)) {
             missing(cluster, found);
+            cluster.servers((name, server) -> server.commitSettings().forEach(setting -> weakCommits(name, server, setting, found)));
         } else if (!alone && cluster.dynamic().get(MODE) == null && StandbyCluster.of(cluster.dynamic()).isEmpty()) {
             found.add(Check.ASYNC_LOSS, Severity.HINT, "synchronous_mode is not set, so replication is asynchronous, and a failover may lose the most"
                     + " recent commits.", Remedy.run("Set synchronous_mode to off if that is acceptable; otherwise",
                     "matriarch edit-config -s synchronous_mode=quorum"));
         }
+    }
+
+    /** Replicas have the primary's roles and databases, but their own configuration files. */
+    private static void weakCommits(MemberName member, ServerFacts server, ServerFacts.CommitSetting setting, Findings found) {
+        boolean ofServer = setting.role().isEmpty() && setting.database().isEmpty();
+        if (!WEAK_COMMITS.contains(setting.value().toLowerCase(Locale.ROOT)) || (server.replica() && !ofServer)) {
+            return;
+        }
+        String role = setting.role().isEmpty() ? "" : "ROLE " + identifier(setting.role());
+        String database = setting.database().isEmpty() ? "" : "DATABASE " + identifier(setting.database());
+        String target = role.isEmpty() || database.isEmpty() ? role + database : role + " IN " + database;
+        found.add(Check.SYNC_COMMIT, Severity.WARNING, member, "synchronous_commit is " + setting.value() + " for " + (ofServer ? "this server" : target)
+                + ", so such commits do not wait until a standby has flushed them, and a failover can lose them.", ofServer
+                ? "Set synchronous_commit to on, in postgresql.parameters or wherever pg_file_settings shows it"
+                : "Unless that is intended, run in SQL: ALTER " + target + " RESET synchronous_commit");
+    }
+
+    private static String identifier(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
     }
 
     private static void missing(ClusterFacts cluster, Findings found) {

@@ -43,6 +43,10 @@ final class ServerLook {
                FROM pg_collation WHERE collprovider = 'c' AND collcollate !~ '^(C|POSIX)' OR collname = 'und-x-icu' GROUP BY 1) v WHERE version IS NOT NULL),
              'standbys', (SELECT jsonb_agg(jsonb_build_object('name', application_name, 'state', state, 'sync', sync_state,
                'lag', greatest(0, pg_wal_lsn_diff((SELECT lsn FROM here), flush_lsn)))) FROM pg_stat_replication),
+             'commit_settings', (SELECT jsonb_agg(c) FROM (SELECT '' AS role, '' AS database, setting AS value FROM pg_file_settings
+               WHERE lower(name) = 'synchronous_commit' AND applied UNION ALL SELECT coalesce(rolname, ''), coalesce(datname, ''), split_part(item, '=', 2)
+               FROM pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) item
+               WHERE item ILIKE 'synchronous_commit=%') c),
              'unreplayed', greatest(0, coalesce(pg_wal_lsn_diff(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()), 0)),
              'clients', (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend'),
              'remote_clients', (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend' AND client_addr IS NOT NULL

@@ -40,7 +40,11 @@ class ComparisonIT extends ThreeMembers {
         TestMember.await("a waiting commit",
                 () -> "1".equals(b.quietly("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")));
 
-        c.mustRun(follow(b));
+        assertTrue(c.postgres.begin(follow(b), TestMember.now(), () -> true));
+        TestMember.await("the end of the operation", () -> {
+            c.postgres.nudge(); // a standby that has a source connects at once, and not after 5 s
+            return c.postgres.task().filter(task -> !task.isRunning()).isPresent();
+        });
 
         awaitRows(c, "8,9");
         assertEquals("rewound", rowsAtAcknowledgment.get());

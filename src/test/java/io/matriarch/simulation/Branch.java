@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One timeline as it really is: the log that one promotion began. Two promotions from the same point may give their
@@ -44,8 +45,13 @@ final class Branch {
 
     /** A restore skips the numbers that are in use. */
     Branch fork(long at, MemberName by, int number) {
-        List<TimelineHistory.Entry> entries = new ArrayList<>(history);
-        entries.add(new TimelineHistory.Entry(timeline, new Lsn(at), "no recovery target specified",
+        return fork(at, by, number, this);
+    }
+
+    /** @param named the timeline that the new history file names as the parent, which the WAL need not have reached */
+    Branch fork(long at, MemberName by, int number, Branch named) {
+        List<TimelineHistory.Entry> entries = new ArrayList<>(named.history);
+        entries.add(new TimelineHistory.Entry(named.timeline, new Lsn(at), "no recovery target specified",
                 Optional.empty(), Optional.empty()));
         return new Branch(number, this, at, by, List.copyOf(entries));
     }
@@ -54,12 +60,32 @@ final class Branch {
         return timeline;
     }
 
+    long start() {
+        return start;
+    }
+
+    /** Where the history file says that a timeline was left; -1 if it does not name that number. */
+    long switchpoint(int number) {
+        return history.stream().filter(entry -> entry.timeline() == number)
+                .mapToLong(entry -> entry.switchpoint().value()).findFirst().orElse(-1);
+    }
+
+    /** Whether neither the number nor the history file tells the two apart. */
+    boolean readsLike(Branch other) {
+        return this == other || timeline == other.timeline && history.equals(other.history);
+    }
+
     MemberName writer() {
         return writer;
     }
 
     Optional<Branch> parent() {
         return Optional.ofNullable(parent);
+    }
+
+    /** This timeline, its parent, and so on. */
+    Stream<Branch> ancestry() {
+        return Stream.iterate(this, b -> b != null, b -> b.parent);
     }
 
     /** As the history file has it. */
@@ -96,10 +122,10 @@ final class Branch {
     static boolean isTwin(Branch one, long oneEnd, Branch two, long twoEnd) {
         Point common = fork(one, oneEnd, two, twoEnd);
         return childOf(common.branch, one).filter(a -> childOf(common.branch, two)
-                .filter(b -> a.start == b.start).isPresent()).isPresent();
+                .filter(a::readsLike).isPresent()).isPresent();
     }
 
-    private static Optional<Branch> childOf(Branch ancestor, Branch of) {
+    static Optional<Branch> childOf(Branch ancestor, Branch of) {
         for (Branch b = of; b != null; b = b.parent) {
             if (b.parent == ancestor) {
                 return Optional.of(b);

@@ -15,6 +15,7 @@ final class Disturbances {
     private final Nemesis nemesis;
     private final Chance chance;
     private final List<Fault> kinds;
+    private final PromotionFaults promotions;
     private boolean healed;
 
     Disturbances(World world, Nemesis nemesis, Chance chance) {
@@ -22,6 +23,7 @@ final class Disturbances {
         this.nemesis = nemesis;
         this.chance = chance;
         this.kinds = List.copyOf(world.options().members().faults());
+        this.promotions = new PromotionFaults(world, nemesis, chance, () -> healed);
     }
 
     void start() {
@@ -75,6 +77,9 @@ final class Disturbances {
                 (shared ? world.databases() : List.of(host)).forEach(each -> hang(each, time, chance.happens(0.3)));
             }
             case POSTMASTER_FREEZE -> freezePostmaster(host, time);
+            case LOSS_AFTER_PROMOTION -> promotions.loseAfterPromotions();
+            case BREAK_IN_FORK_SEGMENT -> promotions.breakInForkSegment();
+            case PROMOTION_BY_HAND -> promotions.promoteByHand();
             default -> throw new IllegalArgumentException(fault.name());
         }
     }

@@ -75,13 +75,19 @@ enum Fault {
     /** A data volume completes no write for a while. */
     VOLUME_HANG,
     /** A postmaster stops being scheduled for a while, and its backends keep running. */
-    POSTMASTER_FREEZE;
+    POSTMASTER_FREEZE,
+    /** The primary is deposed, and each of its next successors is lost right after its promotion. */
+    LOSS_AFTER_PROMOTION,
+    /** The primary is deposed, and its successor is lost while a standby receives the segment of the fork. */
+    BREAK_IN_FORK_SEGMENT,
+    /** An operator promotes a replica without asking the agents. */
+    PROMOTION_BY_HAND;
 
     boolean isOperator() {
         return ordinal() >= SWITCHOVER.ordinal() && ordinal() < STORE_LOSS.ordinal();
     }
 
-    /** Whether it breaks nothing and comes in a sequence of its own. */
+    /** Whether it comes in a sequence of its own. */
     boolean isOfMembers() {
         return ordinal() > STORE_LOSS.ordinal();
     }

@@ -203,7 +203,7 @@ final class Nemesis {
         world.loop().after(time, () -> world.startAgent(host));
     }
 
-    private void crash(Host host, long time) {
+    void crash(Host host, long time) {
         host.disturbed(world.now() + time);
         world.journal().happened(host.name() + " is off for " + time / MILLI + " ms");
         world.crash(host);

@@ -92,6 +92,11 @@ final class OperationRun {
         end(true, message);
     }
 
+    void notConnected() {
+        outcome = Optional.of(new LongTaskStatus.Outcome(true, "not following yet", LongTaskStatus.Outcome.Kind.NOT_CONNECTED));
+        onEnd.run();
+    }
+
     void fail(String message) {
         end(false, message);
     }

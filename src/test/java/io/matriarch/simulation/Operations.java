@@ -1,12 +1,9 @@
 package io.matriarch.simulation;
 
-import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
-import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.ha.Closed;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.Upstream;
-import io.matriarch.postgres.Divergence;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +14,6 @@ final class Operations {
     private static final long MILLI = 1_000_000;
     private static final long FOREVER = 3_600_000 * MILLI;
     private static final long CLONE_START = 30_000 * MILLI;
-    private static final double REWIND_FAILS = 0.15;
     /** Milliseconds from an agent's last look at its lock to PostgreSQL doing what it was told. */
     private static final long COMMAND = 6;
 
@@ -26,6 +22,7 @@ final class Operations {
     private final Network network;
     private final Chance chance;
     private final Options.Server options;
+    private final Rejoining rejoining;
     private double slowness = 1;
 
     Operations(Map<String, PgServer> byHost, Streaming streaming, Network network, Chance chance,
@@ -35,6 +32,7 @@ final class Operations {
         this.network = network;
         this.chance = chance;
         this.options = options;
+        this.rejoining = new Rejoining(this, chance);
     }
 
     /** Whether guards are used. */
@@ -62,12 +60,12 @@ final class Operations {
         } else if (operation instanceof Operation.StartReplica start) {
             run.work(some(50), () -> {
                 server.kill(true);
-                settleThenStart(server, run, start.upstream(), start.timeout());
+                rejoining.settleThenStart(server, run, start.upstream(), start.timeout());
             });
         } else if (operation instanceof Operation.Follow follow) {
-            follow(server, run, follow.upstream());
-        } else if (operation instanceof Operation.Promote) {
-            promote(server, run);
+            run.work(some(20), () -> rejoining.follow(server, run, follow.upstream()));
+        } else if (operation instanceof Operation.Promote promotion) {
+            promote(server, run, promotion.timeline());
         } else if (operation instanceof Operation.Stop stop) {
             stop(server, run, stop);
         } else if (operation instanceof Operation.Restart restart) {
@@ -97,7 +95,7 @@ final class Operations {
         }
     }
 
-    private long some(long millis) {
+    long some(long millis) {
         return chance.between(millis * MILLI / 2, millis * MILLI * 2);
     }
 
@@ -119,17 +117,19 @@ final class Operations {
         });
     }
 
-    private Optional<PgServer> reachable(PgServer server, Optional<Upstream> upstream) {
-        return upstream.map(up -> byHost.get(up.host())).filter(source -> source.isConnectable()
-                && network.isUpBothWays(source.machine().id(), server.machine().id()));
+    Optional<PgServer> reachable(PgServer server, Optional<Upstream> upstream) {
+        return upstream.map(up -> byHost.get(up.host())).filter(source -> source.isConnectable() && isLinked(server, source));
     }
 
-    /** The server that writes the log which an upstream may only pass on: its history counts. */
-    private static Optional<Upstream> origin(Optional<Upstream> upstream) {
-        return upstream.map(up -> up.leader().orElse(up));
+    boolean isLinked(PgServer server, PgServer source) {
+        return network.isUpBothWays(source.machine().id(), server.machine().id());
     }
 
-    private void cloneFrom(PgServer server, OperationRun run, Upstream from) {
+    PgServer serverOf(Upstream upstream) {
+        return byHost.get(upstream.host());
+    }
+
+    void cloneFrom(PgServer server, OperationRun run, Upstream from) {
         PgServer source = byHost.get(from.host());
         if (reachable(server, Optional.of(from)).isEmpty() || source == server) {
             run.work(some(300), () -> run.fail("no connection to " + from.name()));
@@ -147,17 +147,23 @@ final class Operations {
         });
     }
 
-    private void streamFrom(PgServer server, Optional<Upstream> upstream) {
+    void streamFrom(PgServer server, Optional<Upstream> upstream) {
+        upstream.ifPresent(source -> server.timelines().gotSource());
         streaming.follow(server, upstream.map(up -> byHost.get(up.host())), upstream.map(up -> up.nameFor(server.name())));
     }
 
-    private void launchReplica(PgServer server, OperationRun run, Optional<Upstream> upstream, long patience) {
+    void launchReplica(PgServer server, OperationRun run, Optional<Upstream> upstream, long patience) {
         streamFrom(server, upstream);
         launchReplica(server, run, patience);
     }
 
     private void launchReplica(PgServer server, OperationRun run, long patience) {
+        if (server.isBroken()) {
+            run.fail("the data directory is damaged by an interrupted rewind");
+            return;
+        }
         run.launched();
+        server.timelines().beforeStartOfStandby(streaming.upstream(server).isPresent());
         server.launch(false, startTime());
         untilUp(server, run, patience);
     }
@@ -204,131 +210,42 @@ final class Operations {
 
     private void launchPrimary(PgServer server, OperationRun run, Duration timeout) {
         streaming.follow(server, Optional.empty());
+        server.timelines().completeHistory();
         server.launch(true, startTime());
         untilUp(server, run, timeout.toNanos(), () -> run.succeed("goes on starting"));
     }
 
-    /** Settles a divergence from a running primary, by rewind or else by a new copy, then starts. */
-    private void settleThenStart(PgServer server, OperationRun run, Optional<Upstream> upstream, Duration timeout) {
-        if (!server.isPresent()) {
-            run.fail("there is no data directory");
-            return;
-        }
-        Optional<PgServer> source = reachable(server, origin(upstream))
-                .filter(s -> s.process() == PgServer.Process.PRIMARY && s != server);
-        if (source.isEmpty() && server.isBroken()) {
-            run.fail("the data directory is damaged by an interrupted rewind");
-            return;
-        }
-        Divergence.Verdict verdict = source.map(s -> judge(server, s)).orElse(Divergence.Verdict.NOT_NEEDED);
-        boolean rewinds = verdict == Divergence.Verdict.NEED && !server.isBroken() && !chance.happens(REWIND_FAILS);
-        if (source.isPresent() && (server.isBroken() || verdict == Divergence.Verdict.TWIN
-                || verdict == Divergence.Verdict.NEED && !rewinds)) {
-            cloneFrom(server, run, upstream.orElseThrow());
-        } else if (rewinds) {
-            rewind(server, run, source.get(), upstream, timeout);
-        } else {
-            launchReplica(server, run, upstream, timeout.toNanos());
-        }
-    }
-
-    /**
-     * By the rule that judges real servers. Twins of a timeline with one beginning it cannot tell apart: that is counted,
-     * and an operator helps.
-     */
-    private Divergence.Verdict judge(PgServer server, PgServer source) {
-        if (!Branch.related(server.branch(), source.branch())) {
-            return Divergence.Verdict.TWIN;
-        }
-        Divergence.Verdict verdict = judgeByNumbers(server, source);
-        if (verdict != Divergence.Verdict.TWIN
-                && Branch.isTwin(server.branch(), server.end(), source.branch(), source.end())) {
-            streaming.twinOverlooked(server, source);
-            return Divergence.Verdict.TWIN;
-        }
-        return verdict;
-    }
-
-    private static Divergence.Verdict judgeByNumbers(PgServer server, PgServer source) {
-        boolean standby = server.hasStandbyFile() || server.process() == PgServer.Process.REPLICA;
-        Lsn end = new Lsn(server.end());
-        // the checkpoint of a former primary is somewhere before the end of its log, that of a stopped one right before it
-        Lsn position = standby ? end : new Lsn(Math.max(1, server.end() - (server.isCleanlyStopped() ? 1 : 10_000)));
-        Divergence.Local local = new Divergence.Local(standby ? Divergence.Kind.REPLICA
-                : server.isCleanlyStopped() ? Divergence.Kind.STOPPED_PRIMARY : Divergence.Kind.CRASHED_PRIMARY,
-                new Timeline(server.branch().timeline()), position, standby ? Optional.empty() : Optional.of(end),
-                past(server));
-        return Divergence.judge(local, new Timeline(source.branch().timeline()), past(source));
-    }
-
-    private static TimelineHistory past(PgServer server) {
-        return server.branch().timeline() == 1 ? TimelineHistory.ABSENT
-                : new TimelineHistory(true, server.branch().history());
-    }
-
-    private void rewind(PgServer server, OperationRun run, PgServer source, Optional<Upstream> upstream, Duration timeout) {
-        run.work(some(100), () -> {
-            server.beginRewind();
-            int generation = source.life().generation();
-            run.work(some(800), () -> {
-                if (source.life().generation() != generation
-                        || !network.isUpBothWays(source.machine().id(), server.machine().id())) {
-                    run.fail("the rewind broke off");
-                    return;
-                }
-                server.hotStandby().rewound(source.hotStandby());
-                server.endRewind(Branch.fork(server.branch(), server.end(), source.branch(), source.end()));
-                launchReplica(server, run, upstream, timeout.toNanos());
-            });
-        });
-    }
-
-    private void follow(PgServer server, OperationRun run, Optional<Upstream> upstream) {
-        run.work(some(20), () -> {
-            if (server.process() != PgServer.Process.REPLICA || server.isPromoting()) {
-                run.fail("not a running replica");
-                return;
-            }
-            Optional<PgServer> source = reachable(server, origin(upstream))
-                    .filter(s -> s.process() == PgServer.Process.PRIMARY && s != server);
-            boolean diverged = source.map(s -> judge(server, s)).filter(verdict -> verdict == Divergence.Verdict.NEED
-                    || verdict == Divergence.Verdict.TWIN).isPresent();
-            if (diverged) {
-                server.kill(true);
-                settleThenStart(server, run, upstream, Duration.ofMinutes(1));
-                return;
-            }
-            streamFrom(server, upstream);
-            run.succeed("follows");
-        });
-    }
-
-    private void promote(PgServer server, OperationRun run) {
+    private void promote(PgServer server, OperationRun run, Timeline granted) {
         run.work(some(30), () -> {
             if (server.process() != PgServer.Process.REPLICA || server.isPromoting()) {
                 run.fail("not a running replica");
+            } else if (!server.timelines().beforePromotion(granted)) {
+                run.fail("pg_wal already has the granted timeline");
             } else if (!run.permitted()) {
                 run.fail("not permitted");
             } else {
                 server.chosen();
-                run.work(some(COMMAND), () -> tellToPromote(server, run));
+                run.work(some(COMMAND), () -> tellToPromote(server, run, granted));
             }
         });
     }
 
-    private void tellToPromote(PgServer server, OperationRun run) {
-        if (server.process() != PgServer.Process.REPLICA) {
+    private void tellToPromote(PgServer server, OperationRun run, Timeline granted) {
+        if (server.process() != PgServer.Process.REPLICA || server.isPromoting()) {
             run.fail("not a running replica");
             return;
         }
         server.promote((long) (options.start() * slowness * chance.between(0.3, 1.0)));
         int generation = server.life().generation();
         run.waitFor(() -> server.process() == PgServer.Process.PRIMARY || server.life().generation() != generation,
-                FOREVER, () -> endPromotion(server, run), () -> run.fail("not promoted"));
+                FOREVER, () -> endPromotion(server, run, granted), () -> run.fail("not promoted"));
     }
 
-    private static void endPromotion(PgServer server, OperationRun run) {
-        if (server.process() == PgServer.Process.PRIMARY) {
+    private static void endPromotion(PgServer server, OperationRun run, Timeline granted) {
+        if (server.process() == PgServer.Process.PRIMARY && !server.timelines().hasTaken(granted)) {
+            server.kill(true);
+            run.fail("PostgreSQL has not taken the granted timeline");
+        } else if (server.process() == PgServer.Process.PRIMARY) {
             run.succeed("promoted");
         } else {
             run.fail("PostgreSQL ended while it was promoted");

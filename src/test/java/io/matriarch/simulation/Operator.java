@@ -143,7 +143,7 @@ final class Operator {
         world.loop().after(30 * Options.SECOND, this::attend);
     }
 
-    private void change(String key, Object value) {
+    void change(String key, Object value) {
         ClusterView view = world.keyHistory().view();
         if (!view.config().isPresent()) {
             return;

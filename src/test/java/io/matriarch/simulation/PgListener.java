@@ -6,7 +6,7 @@ interface PgListener {
     /** It is told to become primary, by a start or a promotion, and will accept commits soon. */
     void becomingPrimary(PgServer server);
 
-    void promoted(PgServer server);
+    void promoted(PgServer server, boolean byHand);
 
     /** The content of the data directory is about to be replaced. */
     void discarding(PgServer server);

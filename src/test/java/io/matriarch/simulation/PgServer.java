@@ -14,6 +14,7 @@ import java.util.TreeMap;
 final class PgServer {
 
     private static final long SHUTDOWN_RECORD = 120;
+    private static final long END_OF_RECOVERY_RECORD = 48;
 
     private final Machine machine;
     private final EventLoop loop;
@@ -46,6 +47,8 @@ final class PgServer {
     private long cutEpoch;
     private final HotStandby hotStandby = new HotStandby();
     private final SimulatedCrash crash = new SimulatedCrash(this);
+    private final WalDirectory wal = new WalDirectory(this);
+    private final TimelineFiles timelines = new TimelineFiles(this);
 
     PgServer(Machine machine, EventLoop loop, Streaming streaming, PgListener listener) {
         this.machine = machine;
@@ -201,6 +204,14 @@ final class PgServer {
         return crash;
     }
 
+    WalDirectory wal() {
+        return wal;
+    }
+
+    TimelineFiles timelines() {
+        return timelines;
+    }
+
     HotStandby hotStandby() {
         return hotStandby;
     }
@@ -228,7 +239,10 @@ final class PgServer {
 
     /** Takes over a log that continues this one. */
     void advanceTo(Branch newBranch, long newEnd) {
-        branch = newBranch;
+        if (branch != newBranch) {
+            branch = newBranch;
+            wal.reached();
+        }
         if (newEnd > end) {
             end = newEnd;
             advancedAt = loop.now();
@@ -241,6 +255,7 @@ final class PgServer {
         halfFounded = true;
         branch = Branch.first(name());
         end = 0x1_000_000;
+        wal.replaced();
         standbyFile = false;
         cleanlyStopped = true;
         broken = false;
@@ -253,6 +268,7 @@ final class PgServer {
         systemIdentifier = source.systemIdentifier;
         branch = source.branch;
         end = source.end;
+        wal.replaced();
         hotStandby.copied(source.hotStandby);
         advancedAt = loop.now();
         standbyFile = true;
@@ -297,6 +313,8 @@ final class PgServer {
         systemIdentifier = Optional.of(data.systemIdentifier());
         branch = data.branch();
         end = data.end();
+        wal.replaced();
+        wal.completeHistory();
         standbyFile = data.standbyFile();
         cleanlyStopped = data.cleanlyStopped();
         broken = data.broken();
@@ -327,10 +345,12 @@ final class PgServer {
         broken = true;
     }
 
-    void endRewind(Branch.Point common) {
+    void endRewind(PgServer source) {
+        Branch.Point common = Branch.fork(branch, end, source.branch, source.end);
         broken = false;
         branch = common.branch();
         end = common.lsn();
+        wal.rewound(source.wal);
     }
 
     /** Starts the processes; ready after a while. */
@@ -359,6 +379,10 @@ final class PgServer {
     }
 
     private void started() {
+        if (!asPrimary && !wal.chooseTarget()) {
+            kill(false);
+            return;
+        }
         process = asPrimary ? Process.PRIMARY : Process.REPLICA;
         hotStandby.started(asPrimary);
         commits.setting(syncNames, List.of());
@@ -373,19 +397,33 @@ final class PgServer {
 
     /** Tells the replica to become primary; it does after a while, whatever happens to the agent. */
     void promote(long duration) {
+        promote(duration, false);
+    }
+
+    void promoteByHand(long duration) {
+        promote(duration, true);
+    }
+
+    private void promote(long duration, boolean byHand) {
         promoting = true;
         replay.release();
         guard.ifPresent(SimulatedGuard::processesChanged);
         streaming.leave(this);
         life.later(duration, () -> {
+            if (wal.isForkHidden()) {
+                kill(false); // a panic: the last record that was replayed cannot be read again
+                return;
+            }
             promoting = false;
             hotStandby.started(true);
-            branch = branch.fork(end, name());
+            branch = wal.promoted();
+            wal.reached();
             process = Process.PRIMARY;
             commits.setting(syncNames, List.of());
             primarySince = loop.now();
             standbyFile = false;
-            listener.promoted(this);
+            listener.promoted(this, byHand);
+            end += END_OF_RECOVERY_RECORD;
             streaming.sourceReady(this);
         });
     }

@@ -171,6 +171,7 @@ enum PlantedBug implements Defect {
     RELOAD_ONLY_CUT(SyncCommitsKept.class, Fault.AGENT_KILL, Fault.AGENT_FREEZE, Fault.REPLAY_STOP) {
         @Override
         public Postgres postgres(SimulatedPostgres real, Host host) {
+            TimelineBug.CONNECTS_BEFORE_COMPARING.postgres(real, host); // following the winner would end the receiver a moment later
             real.cutBy(epoch -> {
                 real.rememberCut(epoch);
                 real.reloadWithoutSource();

@@ -2,8 +2,10 @@ package io.matriarch.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.ha.SyncSettings;
 import io.matriarch.harness.Part;
 import java.util.Arrays;
 import java.util.Map;
@@ -14,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -39,7 +42,8 @@ class PlantedBugsTest {
     }
 
     static Stream<Defect> defects() {
-        return Stream.of(PlantedBug.values(), MembersBug.values(), LeaseBug.values(), HoldBug.values(), StallBug.values(), CrashBug.values())
+        return Stream.of(PlantedBug.values(), MembersBug.values(), LeaseBug.values(), HoldBug.values(), StallBug.values(), CrashBug.values(),
+                TimelineBug.values())
                 .flatMap(Arrays::stream);
     }
 
@@ -49,9 +53,32 @@ class PlantedBugsTest {
                 + System.lineSeparator() + String.join(System.lineSeparator(), found));
     }
 
+    /** Few seeds stop a voter's replay just when the primary's agent fails, so that defect has a story instead. */
+    static Stream<Defect> foundBySeeds() {
+        return defects().filter(bug -> bug != PlantedBug.RELOAD_ONLY_CUT);
+    }
+
+    @Test
+    void aCutByAReloadAloneIsFound() {
+        stopReplayAndFreezeThePrimarysAgent(Variation.NONE);
+        AssertionError breach = assertThrows(AssertionError.class, () -> stopReplayAndFreezeThePrimarysAgent(PlantedBug.RELOAD_ONLY_CUT));
+        assertTrue(breach.getMessage().contains("BREACH I2 synchronous commits kept"), breach::getMessage);
+        found.add(String.format("  %-40s by its story", PlantedBug.RELOAD_ONLY_CUT));
+    }
+
+    private static void stopReplayAndFreezeThePrimarysAgent(Variation variation) {
+        try (Story story = Promotions.story(SyncSettings.Mode.QUORUM, false, variation)) {
+            Host primary = story.primary();
+            story.replicas().get(0).server().orElseThrow().replay().stop(40 * Options.SECOND);
+            primary.disturbed(story.world().now() + 40 * Options.SECOND);
+            story.world().freezeAgent(primary, 40 * Options.SECOND);
+            story.pass(20);
+        }
+    }
+
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
-    @MethodSource("defects")
+    @MethodSource("foundBySeeds")
     void isFound(Defect bug) {
         Optional<Simulation.Result> breached = Optional.empty();
         long first = KNOWN.getOrDefault(bug.toString(), 1);

@@ -20,6 +20,7 @@ import io.matriarch.simulation.RestoreTrial.Blow;
 import io.matriarch.simulation.RestoreTrial.Layout;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeAll;
@@ -166,7 +167,9 @@ class RestoreStoriesTest {
         assertFound(next -> next.former = next.former.map(former -> new Former(former.member(), former.timeline(), true)),
                 QUORUM, trial -> trial.at(STOPPING, () -> {
                     trial.strike(Blow.AGENT_KILL, trial.former(), 30);
-                    trial.cast().get(2).server().orElseThrow().replay().stop(15 * Options.SECOND); // its WAL receiver keeps confirming commits
+                    PgServer replica = trial.cast().get(2).server().orElseThrow();
+                    replica.timelines().plant(Set.of(TimelineBug.CONNECTS_BEFORE_COMPARING)); // as an older agent, which does not end the receiver
+                    replica.replay().stop(15 * Options.SECOND); // its WAL receiver keeps confirming commits
                 }));
     }
 

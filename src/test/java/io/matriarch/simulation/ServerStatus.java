@@ -46,7 +46,8 @@ final class ServerStatus {
             facts.closed = closed;
             facts.startTime = startTime(server, machine);
             facts.serverVersion = VERSION;
-            facts.timeline = server.isPresent() ? new Timeline(server.branch().timeline()) : Timeline.UNKNOWN;
+            facts.lineage = server.timelines().lineage();
+            facts.timeline = facts.lineage.timeline();
             facts.flushed = primary ? end : Lsn.ZERO;
             facts.received = measured ? end : Lsn.ZERO;
             facts.replayed = measured ? new Lsn(server.replay().position()) : Lsn.ZERO;

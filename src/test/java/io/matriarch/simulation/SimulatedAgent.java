@@ -18,6 +18,7 @@ import io.matriarch.ha.RestartConditions;
 import io.matriarch.ha.RestartGrace;
 import io.matriarch.ha.ScheduledRestart;
 import io.matriarch.ha.Tick;
+import io.matriarch.ha.Ungranted;
 import io.matriarch.loop.AgentControl;
 import io.matriarch.loop.HaLoop;
 import io.matriarch.loop.HaPorts;
@@ -64,6 +65,7 @@ final class SimulatedAgent {
     private long plan;
     private long keeperPlan;
     private Decision last;
+    private Observation lastSeen;
 
     private SimulatedAgent(World world, Host host) {
         this.world = world;
@@ -168,7 +170,8 @@ final class SimulatedAgent {
     private void voted(CutVote vote) {
         demand.filter(d -> d.request.epoch().equals(vote.epoch())).ifPresent(d -> {
             demand = Optional.empty();
-            d.reply.accept(vote);
+            d.reply.accept(lastSeen.cluster()
+                    .map(view -> new Ungranted(view, host.name(), lastSeen.postgres().lineage()).limit(vote)).orElse(vote));
         });
     }
 
@@ -229,6 +232,7 @@ final class SimulatedAgent {
         boolean repeats = last != null && last.rule() == decision.rule() && last.effects().equals(decision.effects());
         world.journal().decided(machine.name(), decision, !repeats);
         last = decision;
+        lastSeen = seen;
         host.decidedPaused(decision.memory().paused(), world.now());
         world.decided(host, decision);
         for (Effect effect : decision.effects()) {

@@ -195,6 +195,7 @@ final class SimulatedPostgres implements Postgres {
     @Override
     public boolean applySettings(Map<String, Object> dynamicConfig) {
         machine.spend(machine.work(2 * MILLI));
+        server.timelines().synchronous(dynamicConfig.containsKey("synchronous_mode"));
         return true;
     }
 
@@ -253,7 +254,7 @@ final class SimulatedPostgres implements Postgres {
 
     @Override
     public Optional<CutVote> cut(Revision epoch, Duration timeout) {
-        if (!server.isPresent() || server.mayWrite()) {
+        if (!server.isPresent() || server.isBroken() || server.mayWrite()) {
             return Optional.empty();
         }
         if (server.life().isFrozen() || server.life().stalls().hangs()) {
@@ -295,7 +296,8 @@ final class SimulatedPostgres implements Postgres {
     }
 
     CutVote vote(Revision epoch) {
-        return new CutVote(epoch, new Timeline(server.branch().timeline()), new Lsn(server.end()));
+        Branch.Point end = server.timelines().reportedEnd();
+        return new CutVote(epoch, new Timeline(end.branch().timeline()), new Lsn(end.lsn()));
     }
 
     /** How this member cuts itself. */

@@ -254,7 +254,7 @@ class SimulatedServersTest {
         }
 
         @Override
-        public void promoted(PgServer server) {
+        public void promoted(PgServer server, boolean byHand) {
             // Looked at by the tests themselves.
         }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Streaming replication between the servers: who follows whom, connections, data under way. */
 final class Streaming {
@@ -25,7 +26,9 @@ final class Streaming {
     private final List<PgServer> servers = new ArrayList<>();
     private final List<ForeignStandby> foreigners = new ArrayList<>();
     private final long usualLag;
+    private final DivergedVisits visits;
     private boolean strangersOverlooked;
+    private Consumer<PgServer> onForkSegment = replica -> { };
     private BiConsumer<PgServer, PgServer> onTwin = (replica, source) -> { };
 
     Streaming(EventLoop loop, Network network, boolean slots, long lag) {
@@ -33,6 +36,7 @@ final class Streaming {
         this.network = network;
         this.slots = slots;
         this.usualLag = lag;
+        this.visits = new DivergedVisits(loop);
     }
 
     void add(PgServer server) {
@@ -95,6 +99,23 @@ final class Streaming {
         onTwin = listener;
     }
 
+    /** Calls {@code listener} with each standby that has received a part of the first segment of a timeline. */
+    void onForkSegment(Consumer<PgServer> listener) {
+        onForkSegment = listener;
+    }
+
+    /** Whether a commit would still wait if no diverged standby were connected. */
+    boolean needsDivergedStandby(PgServer source, long lsn) {
+        List<Walsender> diverged = visits.at(source);
+        if (diverged.isEmpty()) {
+            return false;
+        }
+        List<Walsender> others = flushed(source);
+        long withThem = source.commits().rule().released(others);
+        diverged.forEach(others::remove);
+        return withThem >= lsn && source.commits().rule().released(others) < lsn;
+    }
+
     /** What everyone that streams from a server has told it to have on disk. */
     List<Walsender> flushed(PgServer source) {
         List<Walsender> rows = new ArrayList<>();
@@ -105,6 +126,7 @@ final class Streaming {
             }
         }
         foreignersOf(source).forEach(foreign -> rows.add(foreign.row()));
+        rows.addAll(visits.at(source));
         return rows;
     }
 
@@ -211,13 +233,18 @@ final class Streaming {
         }
         PgServer source = link.upstream.get();
         boolean wanted = !replica.life().isFrozen() && !replica.replay().isStuck();
-        if (wanted && canServe(source, replica) && continues(source, replica)) {
+        boolean served = wanted && canServe(source, replica) && source.isPresent();
+        if (served && replica.wal().takes(source.wal(), source.branch(), source.end()).isPresent()) {
             link.connected = true;
             link.source = link.upstream;
             link.name = link.configuredName;
             arm(replica, link);
             tell(replica, source, link);
         } else {
+            if (served && DivergedVisits.isAdmitted(replica, source)) {
+                visits.begin(source, new Walsender(Walsender.kept(link.configuredName), replica.end()));
+                confirmed(source);
+            }
             tryIn(replica, OWN_RETRY);
         }
     }
@@ -227,11 +254,6 @@ final class Streaming {
         boolean slot = !slots || source.process() != PgServer.Process.PRIMARY
                 || source.slots().containsKey(SlotName.of(replica.name()));
         return running && slot && network.isUpBothWays(source.machine().id(), replica.machine().id());
-    }
-
-    private static boolean continues(PgServer source, PgServer replica) {
-        return source.isPresent() && Branch.related(source.branch(), replica.branch())
-                && source.branch().follows(replica.branch(), source.end()) >= replica.end();
     }
 
     /** A server accepts connections now, or has a new timeline. */
@@ -270,8 +292,9 @@ final class Streaming {
     }
 
     private void deliver(PgServer replica, Link link, PgServer source, Branch branch, long end) {
-        if (!network.isUpBothWays(source.machine().id(), replica.machine().id())
-                || branch.follows(replica.branch(), end) < replica.end()) {
+        Optional<Branch.Point> taken = network.isUpBothWays(source.machine().id(), replica.machine().id())
+                ? replica.wal().takes(source.wal(), branch, end) : Optional.empty();
+        if (taken.isEmpty()) {
             link.drop();
             tryIn(replica, OWN_RETRY);
             return;
@@ -286,7 +309,7 @@ final class Streaming {
             return;
         }
         replica.hotStandby().received(source.hotStandby());
-        replica.advanceTo(branch, end);
+        receive(replica, link, taken.get());
         tell(replica, source, link);
         if (link.connected && !link.ending) {
             arm(replica, link);
@@ -294,6 +317,19 @@ final class Streaming {
             link.drop();
             tryIn(replica, OWN_RETRY);
         }
+    }
+
+    /** A change of the timeline takes two deliveries, of which the first ends inside the fork's segment. */
+    private void receive(PgServer replica, Link link, Branch.Point taken) {
+        link.inForkSegment = taken.branch() != replica.branch() && !link.inForkSegment;
+        if (!link.inForkSegment) {
+            replica.advanceTo(taken.branch(), taken.lsn());
+            return;
+        }
+        Branch next = Branch.childOf(replica.branch(), taken.branch()).orElseThrow();
+        replica.advanceTo(replica.branch(), next.start());
+        replica.wal().beginSegmentOf(next);
+        onForkSegment.accept(replica);
     }
 
     /** The receiver reports what is on disk; that is on its way even when the receiver ends meanwhile. */
@@ -336,9 +372,9 @@ final class Streaming {
     /** Everything a stopping server has goes to the replicas that stream from it. */
     void flush(PgServer source) {
         for (PgServer replica : replicasOf(source)) {
-            if (network.isUpBothWays(source.machine().id(), replica.machine().id()) && !replica.life().isFrozen()
-                    && continues(source, replica)) {
-                replica.advanceTo(source.branch(), source.end());
+            if (network.isUpBothWays(source.machine().id(), replica.machine().id()) && !replica.life().isFrozen()) {
+                replica.wal().takes(source.wal(), source.branch(), source.end())
+                        .ifPresent(taken -> replica.advanceTo(taken.branch(), taken.lsn()));
             }
         }
     }
@@ -369,6 +405,7 @@ final class Streaming {
         private boolean connected;
         private boolean armed;
         private boolean ending;
+        private boolean inForkSegment;
         private int connection;
         private int attempt;
         private long lag;
@@ -391,6 +428,7 @@ final class Streaming {
             flushed = -1;
             armed = false;
             ending = false;
+            inForkSegment = false;
             connection++;
         }
     }

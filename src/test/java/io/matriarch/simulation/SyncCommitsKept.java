@@ -24,6 +24,19 @@ final class SyncCommitsKept implements Invariant {
             return;
         }
         world.tally().count(looksAt(), 1);
+        check(world, host);
+    }
+
+    /** Data that was promoted by hand can come under the lock without another promotion. */
+    @Override
+    public void acknowledged(World world, Host host, Branch.Point commit) {
+        boolean first = commit.branch().acknowledgedCount() == 1 && world.unpromised().isByHand(commit.branch());
+        if (first && world.keyHistory().isSynchronous() && !world.keyHistory().isPaused()) {
+            check(world, host);
+        }
+    }
+
+    private void check(World world, Host host) {
         PgServer server = host.server().orElseThrow();
         for (Branch branch : world.branches()) {
             long has = Math.max(0, server.branch().follows(branch, server.end()));

@@ -10,6 +10,8 @@ final class Traps {
 
     private Optional<Consumer<Host>> ambush = Optional.empty();
     private Optional<Consumer<Host>> stall = Optional.empty();
+    private Optional<Consumer<Host>> afterPromotion = Optional.empty();
+    private Optional<Consumer<Host>> inForkSegment = Optional.empty();
 
     /** Has something happen to the next agent that begins an operation, at that moment. */
     void ambush(Consumer<Host> trap) {
@@ -19,6 +21,28 @@ final class Traps {
     /** Has something happen to the next agent that is about to make a primary, after its last look at the lock. */
     void ambushAtTheLastLook(Consumer<Host> trap) {
         stall = Optional.of(trap);
+    }
+
+    /** Has something happen to the next member whose promotion ends. */
+    void ambushAfterPromotion(Consumer<Host> trap) {
+        afterPromotion = Optional.of(trap);
+    }
+
+    /** Has something happen to the next standby that has received a part of the first segment of a timeline. */
+    void ambushInForkSegment(Consumer<Host> trap) {
+        inForkSegment = Optional.of(trap);
+    }
+
+    void promoted(Host host) {
+        Optional<Consumer<Host>> trap = afterPromotion;
+        afterPromotion = Optional.empty();
+        trap.ifPresent(sprung -> sprung.accept(host));
+    }
+
+    void inForkSegment(Host host) {
+        Optional<Consumer<Host>> trap = inForkSegment;
+        inForkSegment = Optional.empty();
+        trap.ifPresent(sprung -> sprung.accept(host));
     }
 
     /** Springs the trap, if there is one, in the middle of what the decision began. */

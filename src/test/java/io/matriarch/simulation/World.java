@@ -41,6 +41,7 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
     private Optional<String> violation = Optional.empty();
     private Optional<Class<?>> foundBy = Optional.empty();
     private final Traps traps = new Traps();
+    private final UnpromisedTimelines unpromised = new UnpromisedTimelines();
     private final Restores restores = new Restores(this);
     private long disturbedAt = NEVER;
     private Optional<Long> storeLostUntil = Optional.empty();
@@ -57,6 +58,7 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
         this.journal = new Journal(loop, printer);
         this.operatorDeeds = new OperatorDeeds(loop, locks);
         this.invariants = List.of(new OneValidHold(), new PrimaryUnderLock(), new OneWriter(), new SyncCommitsKept(),
+                new ConfirmationsAreTrue(), new TimelinesAreUnique(),
                 new CommitsKept(), new CrashLosesNothing(), new NothingGoesBack(),
                 new LastCopyKept(), new HealthyPrimaryStays(), new TagsKept(), new SlotsKept(), new HoldsEnd(), new StallsProven(),
                 new RestoredDataLeads(), new UndoStaysPossible());
@@ -65,6 +67,7 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
             tally.count("twins of a timeline that no number and no position tells apart", 1);
             journal.happened(replica.name() + " takes the timeline of " + source.name() + " for its own");
         });
+        streaming.onForkSegment(replica -> traps.inForkSegment(byName.get(replica.name().value())));
         Map<String, PgServer> servers = new LinkedHashMap<>();
         this.operations = new Operations(servers, streaming, network, chance.split(), options.server());
         build(streaming, servers);
@@ -279,6 +282,7 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
         if (lost) {
             storeLostUntil = Optional.of(until);
             keyHistory.lost();
+            unpromised.unrecorded(branches);
         }
         return lost;
     }
@@ -290,6 +294,10 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
 
     Restores restores() {
         return restores;
+    }
+
+    UnpromisedTimelines unpromised() {
+        return unpromised;
     }
 
     Traps traps() {
@@ -328,9 +336,16 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
     }
 
     @Override
-    public void promoted(PgServer server) {
+    public void promoted(PgServer server, boolean byHand) {
         Host host = byName.get(server.name().value());
         journal.happened(host.name() + " is promoted to timeline " + server.branch().timeline());
+        if (byHand) {
+            unpromised.promotedByHand(server.branch());
+            branches.add(server.branch());
+            tally.count("promotions by hand", 1);
+            return;
+        }
+        traps.promoted(host);
         invariants.forEach(invariant -> invariant.promoted(this, host));
         storeLostUntil = Optional.empty();
         lostCommits += locks.isHeldBy(host.name()) ? dropWhatLacks(server) : 0;

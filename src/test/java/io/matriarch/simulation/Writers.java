@@ -55,6 +55,9 @@ final class Writers {
         if (cluster.isEmpty() && world.locks().isHeldBy(host.name())) {
             cluster = Optional.of(server.branch());
         }
+        if (world.unpromised().isByHand(server.branch()) && !world.locks().isHeldBy(host.name())) {
+            return false; // no health check leads a client there
+        }
         return cluster.filter(branch -> Branch.related(branch, server.branch())).isPresent();
     }
 

@@ -1,0 +1,75 @@
+package io.matriarch.ha;
+
+import static io.matriarch.ha.Situation.A;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.cluster.MemberName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Every step towards the wanted quorum, from every state of three replicas and however many have confirmed. */
+class QuorumSafetyTest {
+
+    private static final List<Set<MemberName>> SETS = Stream.of("", "b", "c", "d", "bc", "bd", "cd", "bcd")
+            .map(letters -> Set.copyOf(letters.chars().mapToObj(c -> new MemberName(Character.toString(c))).toList()))
+            .toList();
+
+    private record State(SyncStep.Key key, StandbyRule rule) {
+
+        boolean keepsThePromise() {
+            return rule.keeps(key.state(), A);
+        }
+
+        State after(SyncStep step) {
+            if (step instanceof SyncStep.Names names) {
+                return new State(key, names.rule());
+            }
+            return step instanceof SyncStep.Key next ? new State(next, rule) : this;
+        }
+
+        /** How many voters the key says to have each commit. */
+        int promised() {
+            return key.voters().size() - key.quorum();
+        }
+    }
+
+    private static List<State> states() {
+        List<State> states = new ArrayList<>();
+        for (Set<MemberName> voters : SETS) {
+            for (Set<MemberName> names : SETS) {
+                for (int quorum = 0; quorum < Math.max(1, voters.size()); quorum++) {
+                    for (int number = Math.min(1, names.size()); number <= names.size(); number++) {
+                        states.add(new State(new SyncStep.Key(A, quorum, voters), StandbyRule.any(number, names)));
+                    }
+                }
+            }
+        }
+        return states;
+    }
+
+    @Test
+    void aStepKeepsOrRestoresThePromiseAndCountsOnlyStandbysThatHaveConfirmed() {
+        for (State state : states()) {
+            for (Set<MemberName> active : SETS) {
+                long waitedFor = state.rule.members().stream().filter(active::contains).count();
+                for (int confirmed = 0; confirmed <= waitedFor; confirmed++) {
+                    for (int wanted = 1; wanted <= 3; wanted++) {
+                        check(state, new QuorumSteps.Replicas(A, confirmed, active, wanted));
+                    }
+                }
+            }
+        }
+    }
+
+    private static void check(State before, QuorumSteps.Replicas replicas) {
+        List<SyncStep> steps = QuorumSteps.of(before.key, before.rule, replicas);
+        State after = steps.isEmpty() ? before : before.after(steps.get(0));
+        Supplier<String> what = () -> before + " " + replicas + ": " + steps;
+        assertTrue(after.keepsThePromise(), what);
+        assertTrue(after.promised() <= Math.max(before.promised(), replicas.confirmed()), what);
+    }
+}

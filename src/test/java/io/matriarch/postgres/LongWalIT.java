@@ -44,7 +44,7 @@ class LongWalIT extends TwoMembers {
     @Test
     void laterSegmentsOfTheParentTimelineAreNotTakenForWal() throws Exception {
         pair();
-        b.postgres.cut(new Revision(1), START).orElseThrow();
+        assertTrue(b.postgres.cut(new Revision(1), START).isPresent());
         a.sql("SELECT pg_switch_wal(); INSERT INTO t VALUES (1)");
         String later = a.ask("SELECT pg_walfile_name(pg_current_wal_flush_lsn())");
         b.mustRun(new Operation.Promote());

@@ -30,7 +30,7 @@ public final class Rest {
                 .encodeToString((login.user() + ":" + login.password()).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** @param status 0 when nobody answers */
+    /** An answer, whose status is 0 if nobody responded. */
     public record Reply(int status, String text) {
 
         public JsonNode json() {

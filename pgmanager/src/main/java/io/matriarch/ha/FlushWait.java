@@ -7,7 +7,7 @@ import java.time.Duration;
 /**
  * The time in which a standby has flushed none of the WAL that the primary has sent it.
  *
- * @param flushed  where it stands still
+ * @param flushed  the position at which it has stalled
  * @param since    the first observation of that
  * @param lastSeen the latest one
  */

@@ -100,7 +100,7 @@ final class Shutdown {
         return awaitPrimary(f).orElseGet(() -> f.decide(Rule.SHUTDOWN_ENDS, "shutting down", Facts.SOON, exit));
     }
 
-    /** The time for a stopping primary begins anew whenever it reports progress. */
+    /** The time for a stopping primary restarts whenever it reports progress. */
     private static Optional<Decision> awaitPrimary(Facts f) {
         if (f.view().isEmpty()) {
             return f.memory().upkeep().primaryStoppingAt().filter(seen -> f.now().since(seen).compareTo(STORE_PATIENCE) < 0)

@@ -135,4 +135,30 @@ class SlotsIT {
         }
         assertEquals("0", b.ask("SELECT size FROM pg_stat_file('pg_wal/archive_status/" + first + ".done')"), "as what is streamed");
     }
+
+    @Test
+    void aSlotKeepsTheWalThatTheRestartForItsCopyWouldRemove() throws Exception {
+        a.mustRun(new Operation.Bootstrap());
+        a.postgres.changeSlots(List.of(new SlotStep.CreatePhysical("b")));
+        b.mustRun(new Operation.CloneFrom(a.asUpstream(), true));
+        b.sql("ALTER SYSTEM SET wal_keep_size = 0");
+        b.ask("SELECT pg_reload_conf()");
+        a.postgres.changeSlots(List.of(new SlotStep.CreateLogical("l1", LOGICAL)));
+        await(a, "l1");
+        a.sql("CREATE TABLE t (i int)");
+        a.sql("INSERT INTO t VALUES (1)");
+        for (int i = 0; i < 3; i++) {
+            a.ask("SELECT pg_switch_wal()");
+            a.sql("CHECKPOINT");
+        }
+        Lsn all = a.look().flushed();
+        b.awaitStatus("has it all", s -> s.replayed().compareTo(all) >= 0);
+
+        b.mustRun(new Operation.CopyLogicalSlots(Map.of("l1", LOGICAL), a.asUpstream()));
+        b.awaitStreamingFrom(a);
+        a.mustRun(new Operation.Stop(Operation.StopMode.FAST, true, java.time.Duration.ofSeconds(30)));
+        b.mustRun(new Operation.Promote());
+        String changes = b.ask("SELECT string_agg(data, ' ') FROM pg_logical_slot_get_changes('l1', NULL, NULL)");
+        assertTrue(changes.contains("i[integer]:1"), changes);
+    }
 }

@@ -1,8 +1,10 @@
 package io.matriarch.postgres;
 
+import io.matriarch.cluster.Lsn;
 import io.matriarch.ha.LogicalSlot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,9 @@ final class LogicalSlotCopies {
     private static final String QUESTION = "SELECT slot_name, database, plugin, pg_read_binary_file('pg_replslot/' || slot_name"
             + " || '/state') FROM pg_replication_slots s WHERE slot_type = 'logical' AND slot_name = ANY(?) AND NOT pg_is_in_recovery()"
             + " AND NOT coalesce((to_jsonb(s) ->> 'failover')::bool, false)"; // PostgreSQL keeps those on the replicas itself
+
+    /** The offset of {@code restart_lsn} in a state file, the same in every supported version. */
+    private static final int RESTART_LSN = 96;
 
     private final UpstreamServer primary;
 
@@ -48,6 +53,13 @@ final class LogicalSlotCopies {
             throw new OperationFailedException(primary + " has none of the logical slots " + wanted.keySet());
         }
         return states;
+    }
+
+    /** Returns the first WAL position that one of these slots needs. */
+    static Lsn oldestRestart(Map<String, byte[]> states) {
+        return states.values().stream()
+                .map(state -> new Lsn(ByteBuffer.wrap(state).order(ByteOrder.nativeOrder()).getLong(RESTART_LSN)))
+                .filter(Lsn::isKnown).min(Lsn::compareTo).orElse(new Lsn(Long.MAX_VALUE));
     }
 
     /** Durable once it returns. The server of the data directory must not run. */

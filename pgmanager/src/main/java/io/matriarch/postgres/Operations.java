@@ -387,15 +387,23 @@ final class Operations {
     private String copyLogicalSlots(Work work, Operation.CopyLogicalSlots operation) throws OperationFailedException {
         UpstreamServer primary = upstream(operation.primary());
         Map<String, byte[]> states = new LogicalSlotCopies(primary).read(operation.slots());
+        if (canCheckpoint()) { // what a restartpoint removes is then fetched while the server still runs
+            new CheckpointProgress(parts.server.all(), patience()).checkpoint(parts.sql);
+        }
         SlotWal wal = new SlotWal(primary, parts.dataDirectory.path());
-        wal.fetch(work, states.keySet(), parts.control.read().map(c -> c.data().checkpoint()).orElse(Lsn.ZERO));
+        wal.discard();
+        Lsn redone = lastRestartpoint();
+        wal.fetch(work, states, redone);
         ConfigurationFiles.Source source = sourceOnDisk().orElse(ConfigurationFiles.Source.NOBODY);
         halt(work, StopMode.FAST, patience());
-        Optional<IOException> trouble = Optional.empty();
+        Optional<Exception> trouble = Optional.empty();
         try {
+            if (!lastRestartpoint().equals(redone)) {
+                wal.fetch(work, states, lastRestartpoint());
+            }
             wal.place();
             LogicalSlotCopies.write(parts.dataDirectory.path(), states);
-        } catch (IOException e) {
+        } catch (IOException | OperationFailedException e) {
             trouble = Optional.of(e);
         }
         parts.starter.startReplica(work, source, patience());
@@ -403,6 +411,10 @@ final class Operations {
             throw new OperationFailedException("cannot write the logical slots " + states.keySet() + ": " + trouble.get(), trouble.get());
         }
         return "copied logical slots " + states.keySet();
+    }
+
+    private Lsn lastRestartpoint() {
+        return parts.control.read().map(c -> c.data().checkpoint()).orElse(Lsn.ZERO);
     }
 
     /** Only once the present data directory has proven good by accepting connections. */

@@ -17,6 +17,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +31,7 @@ final class SlotWal {
     private static final Logger LOG = LoggerFactory.getLogger(SlotWal.class);
     private static final String NEEDED = "SELECT w.name, (pg_stat_file('pg_wal/' || w.name, true)).size FROM pg_ls_dir('pg_wal', true, false) w(name)"
             + " WHERE w.name ~ '^[0-9A-F]{24}$' AND substr(w.name, 9) < substr(pg_walfile_name(?::pg_lsn), 9) AND substr(w.name, 9) >="
-            + " (SELECT substr(pg_walfile_name(min(restart_lsn)), 9) FROM pg_replication_slots WHERE slot_name = ANY(?)) ORDER BY 1";
+            + " substr(pg_walfile_name(?::pg_lsn), 9) ORDER BY 1";
     private static final String PIECE = "SELECT pg_read_binary_file('pg_wal/' || ?, ?, ?, false)";
     private static final int PIECE_BYTES = 1 << 20;
     private static final String SUFFIX = ".fetched";
@@ -44,17 +45,15 @@ final class SlotWal {
     }
 
     /**
-     * Fetches what is missing while the server runs, which takes no note of it.
+     * Fetches what is missing and not fetched yet. A running server takes no note of it.
      *
-     * @param slots  whose WAL is needed, as the primary has them
+     * @param states the copied state files, by slot. The primary's own slots may have advanced since
      * @param redone where the server here would begin its recovery: from there on it has all
      */
-    void fetch(Work work, Set<String> slots, Lsn redone) throws OperationFailedException {
+    void fetch(Work work, Map<String, byte[]> states, Lsn redone) throws OperationFailedException {
+        Set<String> slots = states.keySet();
         try (Connection connection = primary.connect()) {
-            for (Path left : fetched()) {
-                Files.delete(left);
-            }
-            List<String> missing = missing(connection, slots, redone);
+            List<String> missing = missing(connection, LogicalSlotCopies.oldestRestart(states), redone);
             for (String segment : missing) {
                 work.goOn();
                 fetch(work, connection, segment);
@@ -69,15 +68,26 @@ final class SlotWal {
         }
     }
 
-    private List<String> missing(Connection connection, Set<String> slots, Lsn redone) throws SQLException, IOException {
+    /** Removes what an earlier attempt has left, which may be incomplete. */
+    void discard() throws OperationFailedException {
+        try {
+            for (Path left : fetched()) {
+                Files.delete(left);
+            }
+        } catch (IOException e) {
+            throw new OperationFailedException("cannot remove the fetched WAL in " + wal + ": " + e, e);
+        }
+    }
+
+    private List<String> missing(Connection connection, Lsn from, Lsn redone) throws SQLException, IOException {
         List<String> missing = new ArrayList<>();
         long bytes = 0;
         try (PreparedStatement statement = connection.prepareStatement(NEEDED)) {
             statement.setString(1, redone.toString());
-            statement.setArray(2, connection.createArrayOf("name", slots.toArray()));
+            statement.setString(2, from.toString());
             try (ResultSet row = statement.executeQuery()) {
                 while (row.next()) {
-                    if (!Files.exists(wal.resolve(row.getString(1)))) {
+                    if (!Files.exists(wal.resolve(row.getString(1))) && !Files.exists(wal.resolve(row.getString(1) + SUFFIX))) {
                         missing.add(row.getString(1));
                         bytes += row.getLong(2);
                     }

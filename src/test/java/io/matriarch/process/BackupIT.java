@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
+import io.matriarch.harness.S3Server;
 import io.matriarch.tools.drill.LocalAgent;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -140,7 +140,7 @@ public final class FailoverBench {
         }
     }
 
-    private static void settle(ObservedCluster each) {
+    static void settle(ObservedCluster each) {
         LocalCluster cluster = each.cluster();
         int members = cluster.agents().size();
         cluster.awaitStreaming(members - 1, PATIENCE);
@@ -150,7 +150,7 @@ public final class FailoverBench {
     }
 
     /** The candidate is a synchronous replica where there is one, since no other may take over then. */
-    private static String candidate(LocalCluster cluster) {
+    static String candidate(LocalCluster cluster) {
         LocalAgent primary = cluster.awaitPrimary(PATIENCE);
         return Stream.concat(cluster.synchronousReplicas(primary).stream(), cluster.agents().stream().map(LocalAgent::name))
                 .filter(name -> !name.equals(primary.name())).findFirst().orElseThrow();

@@ -120,6 +120,27 @@ class ComparisonIT extends ThreeMembers {
         assertTrue(wasCloned(c));
     }
 
+    /** pg_rewind would take the twin for common history, and keep what was written on it. */
+    @Test
+    void aFormerPrimaryWhoseAncestorIsATwinIsReinitialized() throws Exception {
+        trio();
+        loseA();
+        promote(c, 2, 7);
+        c.mustRun(new Operation.Stop(Operation.StopMode.FAST, false, START));
+        c.mustRun(new Operation.StartReplica(Optional.empty(), START));
+        promote(c, 3, 8);
+        c.mustRun(new Operation.Stop(Operation.StopMode.FAST, false, START));
+        promote(b, 2, 9);
+        b.mustRun(new Operation.Stop(Operation.StopMode.FAST, false, START));
+        b.mustRun(new Operation.StartReplica(Optional.empty(), START));
+        promote(b, 4, 10);
+
+        c.mustRun(new Operation.StartReplica(Optional.of(b.asUpstream()), START));
+
+        assertTrue(wasCloned(c));
+        awaitRows(c, "9,10");
+    }
+
     @Test
     void aStandbyThatWasPromotedByHandAndKilledBeforeItsCheckpointIsRewound() throws Exception {
         trio();

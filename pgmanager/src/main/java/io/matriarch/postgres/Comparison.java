@@ -146,22 +146,31 @@ record Comparison(DataDirectory dataDirectory, ControlFile control, LocalSql sql
     }
 
     /**
-     * Checks whether two promotions from the same position took the same number. Their history files are equal, but
-     * the first record of a timeline has the time of its promotion. False if either side has recycled that record.
+     * Checks whether the last timeline that both histories name comes from two promotions at the same position. Their
+     * history files are equal, but the first record of a timeline has the time of its promotion. False if either side
+     * has recycled that record.
      */
     private boolean isTwin(Local local, ControlFile.Contents contents, UpstreamServer upstream,
             UpstreamServer.Identity other) throws IOException {
         List<TimelineHistory.Entry> forks = local.history().entries();
-        boolean endsWhereTheOtherDoes = other.endOf(local.timeline()).equals(Optional.of(local.position()));
-        if (forks.isEmpty() || endsWhereTheOtherDoes || !other.contains(local.timeline(), local.history())) {
+        Timeline common = local.timeline();
+        Lsn end = local.position();
+        int depth = forks.size();
+        while (depth > 0 && !other.contains(common, local.history())) {
+            depth--;
+            common = new Timeline(forks.get(depth).timeline());
+            end = forks.get(depth).switchpoint();
+        }
+        boolean endsWhereTheOtherDoes = other.endOf(common).equals(Optional.of(end));
+        if (depth == 0 || endsWhereTheOtherDoes) {
             return false;
         }
-        Lsn fork = forks.get(forks.size() - 1).switchpoint();
-        if (local.position().compareTo(fork) <= 0) {
+        Lsn fork = forks.get(depth - 1).switchpoint();
+        if (end.compareTo(fork) <= 0) {
             return false;
         }
-        byte[] mine = segments(contents).read(local.timeline(), fork, FIRST_RECORD);
-        byte[] theirs = mine.length == 0 ? mine : upstream.readWal(local.timeline(), fork);
+        byte[] mine = segments(contents).read(common, fork, FIRST_RECORD);
+        byte[] theirs = mine.length == 0 ? mine : upstream.readWal(common, fork);
         int length = Math.min(mine.length, theirs.length);
         return !Arrays.equals(mine, 0, length, theirs, 0, length);
     }

@@ -59,6 +59,30 @@ class PlaceholderArchiveIT extends ArchivingMembers {
         assertEquals(List.of("00000004.history", "00000003.history", "00000002.history"), pushedHistory());
     }
 
+    @Test
+    void aStandbyStreamsPastTwoPromotionsInOneSegment() throws Exception {
+        pair();
+        stop(b);
+        a.sql("INSERT INTO t VALUES (11)");
+        for (int timeline : List.of(2, 4)) {
+            a.postgres.fence(START); // a clean stop would begin a new segment
+            a.mustRun(new Operation.StartReplica(Optional.empty(), START));
+            a.mustRun(new Operation.Promote(new Timeline(timeline)));
+            a.sql("CHECKPOINT; INSERT INTO t VALUES (" + (timeline + 10) + ")");
+        }
+        hang();
+
+        b.mustRun(new Operation.StartReplica(Optional.of(a.asUpstream()), START));
+
+        TestMember.await("the last row", () -> {
+            b.postgres.nudge();
+            return hasRow(b, 14);
+        });
+        archiveRow(a, 15);
+        List<String> pushed = Files.readAllLines(archive.resolve("pushed"));
+        assertFalse(pushed.stream().anyMatch(name -> name.matches("00000002\\p{XDigit}{16}")), pushed.toString());
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aNameThatTheArchiveHasIsLeftAlone(boolean commandOverwrites) throws Exception {

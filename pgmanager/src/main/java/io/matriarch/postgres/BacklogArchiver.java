@@ -123,6 +123,7 @@ final class BacklogArchiver implements AutoCloseable {
 
     /** With {@code archive_mode: always} a replica archives what it receives, and the source of a standby cluster has its own archive. */
     private void track(ControlFile.Contents control, String archiveMode) throws IOException, SQLException {
+        new ForkSegments(parts.dataDirectory, control).restore();
         ArchiveBacklog backlog = new ArchiveBacklog(parts.dataDirectory, control);
         boolean concerned = parts.dataDirectory.isMarkedStandby() || Files.exists(PredecessorWal.positionFile(backlog));
         if (!concerned) {

@@ -2,6 +2,7 @@ package io.matriarch.tools;
 
 import static io.matriarch.tools.BackupWorld.backup;
 import static io.matriarch.tools.BackupWorld.wal;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.BackupCatalog;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RestoreSourceTest {
 
@@ -88,6 +90,26 @@ class RestoreSourceTest {
     void refusesTargetsBehindAGap(String typed, String expected) {
         String result = resolve(GAPS, typed, null, RestoreSource.Archive.COMPLETE);
         assertTrue(result.contains(expected), result);
+    }
+
+    /** Timelines 2 and 6 were promoted by hand, 3 is a placeholder, and 4 and 5 are failovers. */
+    @ParameterizedTest
+    @ValueSource(strings = {"02:30Z", "03:05Z", "03:15Z", "03:30Z", "04:30Z", "05:30Z"})
+    void aTimeNeverSelectsATimelineThatAFailoverPassedBy(String typed) {
+        Fork first = new Fork(new Timeline(1), new Lsn(4 * BackupWorld.SEGMENT + 0x20));
+        List<Fork> later = List.of(first, new Fork(new Timeline(4), new Lsn(6 * BackupWorld.SEGMENT + 0x20)));
+        BackupCatalog catalog = BackupWorld.catalog(List.of(backup("F1", "02:00", 1, 2)),
+                List.of(branch(2, "03:00", false, 4), branch(3, "03:10", false),
+                        new Branch(new Timeline(4), BackupWorld.at("03:20"), false, List.of(first)),
+                        new Branch(new Timeline(5), BackupWorld.at("04:00"), false, later),
+                        new Branch(new Timeline(6), BackupWorld.at("05:00"), false, later)),
+                wal(1, 1, 4, "02:50"), wal(2, 4, 5, "03:01"), wal(4, 4, 6, "03:50"), wal(5, 6, 9, "06:00"));
+
+        RestoreSource source = RestoreSource.of(catalog, RestoreTargets.parse(typed, FakeWorld.NOW), new Timeline(5),
+                Optional.empty(), RestoreSource.Archive.COMPLETE);
+
+        assertEquals(new Timeline(5), source.timeline());
+        assertTrue(DeadEnds.in(catalog, new Timeline(1)).contains(new Timeline(2)), "while the first timeline lasts");
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,7 +48,7 @@ record RestoreSource(Target target, Timeline timeline, Backup backup, long walBy
         if (chosen.filter(named -> timelines(catalog).noneMatch(named::equals)).isPresent()) {
             throw new CtlError("the repository has no timeline " + chosen.get() + ". It has: " + timelines(catalog).map(Timeline::toString).collect(Collectors.joining(", ")));
         }
-        Timeline timeline = chosen.orElseGet(() -> target.kind() == TargetKind.TIME ? timelineAt(catalog, Instant.parse(target.value())) : current);
+        Timeline timeline = chosen.orElseGet(() -> target.kind() == TargetKind.TIME ? timelineAt(catalog, current, Instant.parse(target.value())) : current);
         List<Backup> usable = catalog.backupsOn(timeline).stream().filter(backup -> catalog.reach(backup, timeline).isPresent()).toList();
         if (usable.isEmpty()) {
             throw new CtlError("timeline " + timeline + " has no backup whose WAL is in the archive. See: matriarch backup list");
@@ -66,12 +67,14 @@ record RestoreSource(Target target, Timeline timeline, Backup backup, long walBy
     }
 
     /** Returns the timeline that led at the time, followed through later failovers, which may hold its last segment. */
-    static Timeline timelineAt(BackupCatalog catalog, Instant time) {
-        Timeline timeline = timelines(catalog).filter(found -> starts(catalog, found).anyMatch(start -> !start.isAfter(time))).max(Comparator.naturalOrder())
-                .orElseGet(() -> catalog.backups().get(0).timeline());
+    private static Timeline timelineAt(BackupCatalog catalog, Timeline current, Instant time) {
+        Set<Timeline> deadEnds = DeadEnds.in(catalog, current);
+        Timeline timeline = timelines(catalog).filter(found -> !deadEnds.contains(found))
+                .filter(found -> starts(catalog, found).anyMatch(start -> !start.isAfter(time)))
+                .max(Comparator.naturalOrder()).orElseGet(() -> catalog.backups().get(0).timeline());
         for (Branch branch : catalog.branches()) {
-            if (branch.timeline().compareTo(timeline) > 0) {
-                if (branch.restored() || branch.forks().isEmpty() || !branch.forks().get(branch.forks().size() - 1).timeline().equals(timeline)) {
+            if (branch.timeline().compareTo(timeline) > 0 && !deadEnds.contains(branch.timeline())) {
+                if (branch.restored() || !branch.forks().get(branch.forks().size() - 1).timeline().equals(timeline)) {
                     break;
                 }
                 timeline = branch.timeline();

@@ -83,6 +83,27 @@ class PlaceholderArchiveIT extends ArchivingMembers {
         assertFalse(pushed.stream().anyMatch(name -> name.matches("00000002\\p{XDigit}{16}")), pushed.toString());
     }
 
+    /** A successor that was lost, or a replica promoted by hand, has archived its own end of the same segment. */
+    @Test
+    void aPartialSegmentThatTheArchiveHasDoesNotBlockArchiving() throws Exception {
+        pair();
+        a.sql("INSERT INTO t VALUES (1)");
+        awaitRow(b, 1);
+        String partial = a.ask("SELECT pg_walfile_name(pg_current_wal_lsn())") + ".partial";
+        Files.writeString(archive.resolve(partial), "of another promotion");
+        a.postgres.fence(START);
+
+        b.mustRun(new Operation.Promote(new Timeline(3)));
+
+        TestMember.await("the partial segment", () -> Files.exists(wal(b, "archive_status/" + partial + ".done")));
+        archiveRow(b, 9);
+        assertEquals("of another promotion", Files.readString(archive.resolve(partial)));
+        byte[] control = Files.readAllBytes(b.config.dataDir().resolve("global/pg_control"));
+        ArchiveBacklog backlog = new ArchiveBacklog(new DataDirectory(b.config.dataDir()),
+                ControlLayout.read(control).orElseThrow());
+        TestMember.await("an empty backlog", () -> !Files.exists(backlog.file(partial, ArchiveBacklog.State.WAITING)));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aNameThatTheArchiveHasIsLeftAlone(boolean commandOverwrites) throws Exception {

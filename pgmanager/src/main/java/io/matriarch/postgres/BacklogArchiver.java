@@ -123,8 +123,10 @@ final class BacklogArchiver implements AutoCloseable {
 
     /** With {@code archive_mode: always} a replica archives what it receives, and the source of a standby cluster has its own archive. */
     private void track(ControlFile.Contents control, String archiveMode) throws IOException, SQLException {
-        new ForkSegments(parts.dataDirectory, control).restore();
+        ForkSegments forks = new ForkSegments(parts.dataDirectory, control);
+        forks.restore();
         ArchiveBacklog backlog = new ArchiveBacklog(parts.dataDirectory, control);
+        takeOverRefusedPartial(forks, backlog);
         boolean concerned = parts.dataDirectory.isMarkedStandby() || Files.exists(PredecessorWal.positionFile(backlog));
         if (!concerned) {
             return;
@@ -133,6 +135,18 @@ final class BacklogArchiver implements AutoCloseable {
             parts.predecessor.update(backlog, new WalSegments(parts.dataDirectory.path(), control.walSegmentBytes()), parts.operation.get().isPresent());
         } else {
             DurableFiles.delete(PredecessorWal.positionFile(backlog));
+        }
+    }
+
+    /** Another promotion may have archived its own end of the same segment. PostgreSQL would retry forever, and archive nothing else. */
+    private void takeOverRefusedPartial(ForkSegments forks, ArchiveBacklog backlog) throws IOException, SQLException {
+        List<String> ready = forks.partials().stream().filter(backlog::isMarkedReady).toList();
+        if (ready.isEmpty() || archiveCommand().isBlank()) {
+            return;
+        }
+        String refused = parts.sql.ask("SELECT last_failed_wal FROM pg_stat_archiver", TIMEOUT).orElse("");
+        if (ready.contains(refused)) {
+            backlog.add(refused);
         }
     }
 

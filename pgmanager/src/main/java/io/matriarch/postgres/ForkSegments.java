@@ -25,8 +25,7 @@ record ForkSegments(DataDirectory dataDirectory, ControlFile.Contents control) {
     /** Gives each such file its name back, as a copy. PostgreSQL would recycle two links to one file twice. */
     void restore() throws IOException {
         WalSegments segments = new WalSegments(dataDirectory.path(), control.walSegmentBytes());
-        List<TimelineHistory.Entry> forks = dataDirectory.history(WalOnDisk.recordedTimeline(control))
-                .orElse(TimelineHistory.ABSENT).entries();
+        List<TimelineHistory.Entry> forks = forks();
         for (int i = 1; i < forks.size(); i++) {
             String first = segments.nameAt(new Timeline(forks.get(i).timeline()), forks.get(i - 1).switchpoint());
             Path segment = segments.wal().resolve(first);
@@ -36,6 +35,17 @@ record ForkSegments(DataDirectory dataDirectory, ControlFile.Contents control) {
                 copy(partial, segment);
             }
         }
+    }
+
+    /** Lists the names that the promotions in this history gave to the last segment of their old timeline. */
+    List<String> partials() throws IOException {
+        WalSegments segments = new WalSegments(dataDirectory.path(), control.walSegmentBytes());
+        return forks().stream()
+                .map(fork -> segments.nameAt(new Timeline(fork.timeline()), fork.switchpoint()) + ".partial").toList();
+    }
+
+    private List<TimelineHistory.Entry> forks() throws IOException {
+        return dataDirectory.history(WalOnDisk.recordedTimeline(control)).orElse(TimelineHistory.ABSENT).entries();
     }
 
     private static void copy(Path partial, Path segment) throws IOException {

@@ -363,6 +363,15 @@ class ExplainFaultsTest {
     }
 
     @Test
+    void commitsThatDoNotWaitForAStandbyMayBeLost() {
+        world.config.put("synchronous_mode", "quorum");
+        world.sync = Optional.of(new SyncState(Optional.of(new MemberName("a")), 1, Set.of(new MemberName("b"), new MemberName("c")), new Revision(4)));
+        facts("a", peer("a", false, true) + """
+                , "server": {"running": true, "commit_settings": [{"role": "app", "database": "", "value": "local"}]}""");
+        assertExplains(0, List.of("The most recent commits may be lost"), "No acknowledged commit is lost");
+    }
+
+    @Test
     void everyCriticalFindingIsAFault() {
         facts("a", peer("a", false, true) + ", \"host\": {\"removes_ipc\": true}");
         assertExplains(1, List.of("Cluster batman accepts writes, but needs attention.", "RemoveIPC"), "works");

@@ -143,7 +143,13 @@ public final class Assessor {
             return new Outlook(majority, List.of(), Map.of(), Optional.empty());
         }
         return majority == Truth.NO ? new Outlook(majority, List.of(), race.obstacles(), Optional.empty())
-                : new Outlook(majority, race.outlook().successors(), race.obstacles(), race.outlook().cost());
+                : new Outlook(majority, race.outlook().successors(), race.obstacles(), race.outlook().cost().map(this::withWeakCommits));
+    }
+
+    /** The election protects only the commits that waited for a standby. */
+    private Succession.Cost withWeakCommits(Succession.Cost cost) {
+        boolean allWait = seen.findings().stream().noneMatch(finding -> finding.check() == Check.SYNC_COMMIT);
+        return new Succession.Cost(cost.lease(), cost.replay(), cost.start(), cost.atRisk(), cost.lossless() && allWait);
     }
 
     private Truth majorityWithout(MemberName primary) {

@@ -35,6 +35,16 @@ class AheadOfPrimaryTest {
     }
 
     @Test
+    void theAlarmOutlastsARestartOfTheReplica() {
+        at(0, 4000, 1);
+        at(10, 4000, 1);
+        situation.postgres(Situation.silent(PostgresRole.REPLICA));
+        at(20, 9000, 1);
+        situation.postgres(Situation.replica());
+        assertEquals(Rule.AHEAD_OF_PRIMARY, at(30, 9000, 1).rule());
+    }
+
+    @Test
     void anOldReportIsNoAlarm() {
         at(0, 4000, 1);
         assertEquals(Rule.FOLLOWING, at(10, 5000, 1).rule());

@@ -120,6 +120,21 @@ class CrashSafetyTest {
     }
 
     @Test
+    void aRecoveryInPlaceIsNotInterruptedByAnotherTry() {
+        Situation recovering = server(crashed(), true, true);
+        assertEquals(Rule.CRASH_ASKS, rule(recovering));
+        assertEquals(Rule.NOBODY_ELSE,
+                rule(remembering(recovering, m -> m.upkeep.crash = CrashMemory.NONE.in(Phase.DECLINED, NOW))));
+    }
+
+    @Test
+    void aHandOverEndsWithTheLockOrWhenThePrimaryIsBack() {
+        for (Situation over : List.of(replaying(ready()).noHold(), replaying(ready()).postgres(Situation.primary()))) {
+            assertEquals(Phase.NONE, facts(over).memory().upkeep().crash().phase());
+        }
+    }
+
+    @Test
     void onlyTheLeaderOfTheSyncKeyHandsOverWithoutVotesAndOnlyWithAView() {
         assertEquals(Rule.CRASH_FENCES, rule(crashed().synchronous(QUORUM, A, 1, B, C)));
         assertEquals(Rule.NOBODY_ELSE, rule(crashed().synchronous(QUORUM, B, 1, A, C)));

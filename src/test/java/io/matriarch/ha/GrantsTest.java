@@ -1,5 +1,10 @@
 package io.matriarch.ha;
 
+import static io.matriarch.ha.Changes.OTHER_SYSTEM;
+import static io.matriarch.ha.Changes.PRIORITY;
+import static io.matriarch.ha.Changes.configured;
+import static io.matriarch.ha.Changes.facts;
+import static io.matriarch.ha.Changes.with;
 import static io.matriarch.ha.Situation.A;
 import static io.matriarch.ha.Situation.B;
 import static io.matriarch.ha.Situation.C;
@@ -120,6 +125,19 @@ class GrantsTest {
     }
 
     @Test
+    void aMemberThatLivesOnTheArchiveIsNotRestartedAgainAndAgain() {
+        Situation situation = configured(promoting(FOUNDED_BY_B), s -> s.nostream = true);
+        situation.postgres(situation.postgres.with(
+                facts -> facts.lineage = new Lineage(timeline(1), List.of(), false, timeline(2))));
+        assertEquals(3, promotedTo(situation));
+    }
+
+    @Test
+    void nobodyIsPromotedWithoutAViewOfTheKey() {
+        assertEquals(Rule.LOCK_PENDING, promoting(FOUNDED_BY_B).storeSilent().decision().rule());
+    }
+
+    @Test
     void aPrimaryRecordsItsGrantedTimelineOnce() {
         TimelineGrants granted = FOUNDED_BY_B.with(grant(3, A));
         assertEquals(Optional.of(granted.runningOn(timeline(3))), written(leadingOn(3, granted)));
@@ -222,6 +240,79 @@ class GrantsTest {
 
         situation.timelines = new Versioned<>(Optional.of(((Effect.WriteTimelines) effect).key()), KEY);
         assertFalse(new Ungranted(view(situation), A, lineage(4, false)).holds());
+    }
+
+    @Test
+    void theKeyRulesOnlyIfTheLeaderOfTheSyncKeyHasACurrentGrant() {
+        TimelineGrants key = FOUNDED_BY_B.with(grant(2, C)).runningOn(timeline(2));
+        Situation situation = upgraded(Situation.unlocked(), key);
+        assertEquals(Optional.of(key), Grants.inForce(view(situation.synchronous(PRIORITY, C, 0, A))));
+        assertEquals(Optional.empty(), Grants.inForce(view(situation.synchronous(PRIORITY, B, 0, A))),
+                "b was promoted again without a grant");
+    }
+
+    @Test
+    void theGrantOfAnotherMemberIsNotUsedEvenIfItHasTheSameEpoch() {
+        assertEquals(3, promotedTo(promoting(FOUNDED_BY_B.with(new Grant(timeline(2), C, EPOCH)))));
+    }
+
+    @Test
+    void aStoppedPrimaryStartsInPlaceOnlyOnTheTimelineOfItsLastGrant() {
+        PostgresStatus stopped = Situation.stopped(PostgresRole.PRIMARY, "shut down", false);
+        Situation ungranted = leadingOn(2, FOUNDED_BY_A).postgres(stopped.with(facts -> facts.timeline = timeline(2)));
+        assertEquals(Rule.START_READONLY, ungranted.decision().rule());
+        Situation grantedAnother = leadingOn(1, FOUNDED_BY_A.with(grant(2, A))).postgres(stopped);
+        assertEquals(Rule.START_READONLY, grantedAnother.decision().rule());
+    }
+
+    @Test
+    void aPrimaryDoesNotReplaceAKeyThatOutranksItOrThatItCannotJudge() {
+        Situation outranked = leadingOn(1, FOUNDED_BY_A.with(grant(2, B)));
+        Situation unreadable = with(leadingOn(2, FOUNDED_BY_B),
+                s -> s.timelines = new Versioned<>(Optional.empty(), KEY));
+        Situation foreign = with(leadingOn(2, FOUNDED_BY_B), s -> s.initialize = Optional.of(OTHER_SYSTEM));
+        Situation unidentified = with(leadingOn(2, FOUNDED_BY_B), s -> s.initialize = Optional.empty());
+        unidentified.postgres(unidentified.postgres.with(facts -> facts.systemIdentifier = Optional.empty()));
+        for (Situation situation : List.of(outranked, unreadable, foreign, unidentified, leadingOn(0, FOUNDED_BY_B))) {
+            assertEquals(Optional.empty(), Grants.recordTimeline(facts(situation)));
+        }
+    }
+
+    @Test
+    void aKeyThatExistsIsKeptCurrentNextToAnOlderAgent() {
+        assertEquals(Optional.of(TimelineGrants.of(SYSTEM, timeline(2), A)),
+                written(publishing(leadingOn(2, FOUNDED_BY_B), C, Map.of())));
+    }
+
+    @Test
+    void ungrantedDataCountsUpToTheLastGrantedTimelineAndNeverForMoreThanItHas() {
+        Lineage twice = new Lineage(timeline(3), List.of(fork(1, 3000), fork(2, 4000)), true, Timeline.UNKNOWN);
+        ClusterView second = view(upgraded(Situation.unlocked(), FOUNDED_BY_B.with(grant(2, C))));
+        assertEquals(vote(2, 4000), new Ungranted(second, A, twice).limit(vote(3, 5000)));
+        assertEquals(vote(2, 3500), new Ungranted(second, A, twice).limit(vote(3, 3500)));
+
+        Lineage noneGranted = new Lineage(timeline(3), List.of(fork(2, 4000)), true, Timeline.UNKNOWN);
+        ClusterView first = view(upgraded(Situation.unlocked(), FOUNDED_BY_B));
+        assertEquals(vote(2, 4000), new Ungranted(first, A, noneGranted).limit(vote(3, 5000)));
+    }
+
+    @Test
+    void onlyAStandbyOnTheTimelineOfItsLineageCountsForLess() {
+        ClusterView view = view(upgraded(Situation.unlocked(), FOUNDED_BY_B));
+        Ungranted ungranted = new Ungranted(view, A, lineage(2, true));
+        PostgresStatus primary = Situation.primary().with(facts -> facts.timeline = timeline(2));
+        assertEquals(primary, ungranted.limit(primary));
+        assertEquals(Situation.replica(), ungranted.limit(Situation.replica()));
+        assertEquals(vote(3, 5000), ungranted.limit(vote(3, 5000)));
+        assertFalse(new Ungranted(view, A, lineage(1, true)).holds(), "the first timeline has no fork");
+    }
+
+    @Test
+    void aMemberWithoutDataDoesNotShowThatTheKeyIsRight() {
+        Situation situation = upgraded(Situation.unlocked().member(C, PostgresRole.UNINITIALIZED, Map.of()),
+                FOUNDED_BY_B);
+        publishing(situation, B, Map.of("highest_timeline", 2, "ungranted_timeline", true));
+        assertEquals(vote(2, 5000), new Ungranted(view(situation), A, lineage(2, false)).limit(vote(2, 5000)));
     }
 
     private static Situation promoting(TimelineGrants key) {

@@ -1,8 +1,10 @@
 package io.matriarch.ha;
 
+import static io.matriarch.ha.Changes.facts;
 import static io.matriarch.ha.RuleTable.told;
 import static io.matriarch.ha.Situation.A;
 import static io.matriarch.ha.Situation.B;
+import static io.matriarch.ha.Situation.LEASE;
 import static io.matriarch.ha.Situation.NOW;
 import static io.matriarch.ha.Situation.replica;
 import static io.matriarch.ha.Situation.replicaAt;
@@ -11,6 +13,7 @@ import static io.matriarch.ha.Situation.stopped;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
@@ -153,6 +156,56 @@ class GuardDutyTest {
                         "ReleaseLeaderLock"),
                 on("in a pause it is not needed", refusing, Situation.leading().pausedCluster(), ""),
                 on("a server that is stopped is stopped", refusing, Situation.leading().intent(true, false), "ArmGuard BeginStop"));
+    }
+
+    /** What the guard adds to a decision with these effects. */
+    private static Decision attended(GuardState guard, Situation situation, Effect... effects) {
+        Facts facts = facts(under(guard, situation));
+        return GuardDuty.attend(facts, facts.decide(Rule.TASK_RUNS, "", Facts.SOON, effects));
+    }
+
+    @Test
+    void theGuardStaysOnWatchWhileTheServerWritesOrMayBeginTo() {
+        List.of(Situation.leading().noHold(), promoting().noHold(),
+                Situation.leading().postgres(replica()).holdingUntil(NOW),
+                Situation.leading().postgres(stopped(PostgresRole.PRIMARY, "in production", true)).pausedCluster())
+                .forEach(situation -> assertEquals("", told(attended(UNDER_THE_LOCK, situation))));
+    }
+
+    @Test
+    void aPrimaryGetsANewGuardDuringAnOperationButNotAheadOfAFence() {
+        Situation restarting = Situation.leading().running(new Operation.Restart(Duration.ofMinutes(5)));
+        assertEquals("ArmGuard", told(attended(GuardState.LOST, restarting)));
+        assertEquals("Fence", told(attended(GuardState.LOST, Situation.leading(), new Effect.Fence())));
+    }
+
+    @Test
+    void onlyAnAdoptionAndAnExitWaitForTheAnswerOfTheGuard() {
+        assertEquals(new Effect.ArmGuard(LEASE, new Revision(5), true),
+                under(GuardState.UNKNOWN, Situation.agentBack()).decision().effects().get(0));
+        assertEquals(new Effect.DisarmGuard(true),
+                under(UNDER_THE_LOCK, Situation.leading().pausedCluster().intent(true, false)).decision().effects()
+                        .get(0));
+        assertEquals(new Effect.ArmGuard(LEASE, new Revision(5), false),
+                under(GuardState.LOST, Situation.leading().intent(true, false)).decision().effects().get(0));
+    }
+
+    @Test
+    void troubleWithTheWatchdogEndsNoOperationNoWatchedPrimaryAndNoStandbyLeader() {
+        Optional<String> trouble = Optional.of(TROUBLE);
+        Situation standbyLeader = StandbyClusterTest.standby(Situation.leading().postgres(replica()));
+        assertEquals("", told(attended(GuardState.NONE.withTrouble(trouble), promoting())));
+        assertEquals("", told(attended(UNDER_THE_LOCK.withTrouble(trouble), Situation.leading())));
+        assertEquals("", told(attended(GuardState.NONE.withTrouble(trouble), standbyLeader)));
+    }
+
+    @Test
+    void troubleWithTheWatchdogDoesNotReplaceAnotherEndOfTheLead() {
+        for (Effect end : List.of(new Effect.Fence(), new Effect.ReleaseLeaderLock(Optional.empty()),
+                new Effect.HandOverLeaderLock(B, ClusterStatus.EMPTY))) {
+            GuardState none = GuardState.NONE.withTrouble(Optional.of(TROUBLE));
+            assertEquals(List.of(end), attended(none, Situation.leading(), end).effects());
+        }
     }
 
     @Test

@@ -177,6 +177,66 @@ class RaceSafetyTest {
         races(Rule.RACE_NOT_HEALTHIEST, Situation.racing().failover(B, null).answer(C, replicaAt(6000)));
     }
 
+    @Test
+    void aHigherPriorityDoesNotMakeUpForLessWal() {
+        races(Rule.ACQUIRE,
+                Situation.racing().answer(C, report(PostgresRole.REPLICA, 4999, 1, Map.of("failover_priority", 9))));
+    }
+
+    @Test
+    void anEmptyFailoverKeyDoesNotLiftTheLimitOfTheLag() {
+        races(Rule.RACE_NOT_HEALTHIEST, publishedAt(Situation.racing().failover(null, null), 1L << 30));
+    }
+
+    private static Situation failsafe(boolean on, Map<String, String> list) {
+        return configured(with(Situation.racing(), s -> s.failsafe = list), s -> s.failsafe = on);
+    }
+
+    @Test
+    void theFailsafeListKeepsOutStrangersOnlyWhileItCountsAndNoRequestIsDue() {
+        Map<String, String> onlyB = Map.of("b", "http://host-b:8008/patroni");
+        races(Rule.RACE_NOT_ALLOWED, failsafe(true, onlyB).failover(null, null));
+        races(Rule.RACE_NOT_ALLOWED, failsafe(true, onlyB).scheduled("2027-01-01T00:00:00Z"));
+        races(Rule.ACQUIRE, failsafe(false, onlyB));
+        races(Rule.ACQUIRE, failsafe(true, Map.of()));
+    }
+
+    @Test
+    void theFormerLeaderStepsBackOnlyForAMemberThatCanTakeTheLock() {
+        races(Rule.ACQUIRE, Situation.racing().failover(A, null)
+                .answer(C, report(PostgresRole.REPLICA, 5000, 1, Map.of("nofailover", true))));
+        races(Rule.ACQUIRE, with(Situation.racing().failover(A, C), s -> s.members.remove(C)));
+        races(Rule.ACQUIRE, Situation.racing().synchronous(PRIORITY, A, 0, B).failover(A, C)
+                .answer(B, notRunning(replicaAt(5000))));
+    }
+
+    @Test
+    void theLeaderOfAQuorumKeyNeedsNoAnswers() {
+        races(Rule.ACQUIRE, Situation.unlocked().asked(Purpose.RACE).synchronous(QUORUM, A, 1, B, C));
+    }
+
+    @Test
+    void aFounderWaitsNeitherForItselfNorForAnIdentifierThatIsThere() {
+        Supplier<Situation> founder = () -> remembering(Situation.racing(), m -> m.founder = true);
+        races(Rule.ACQUIRE, founder.get());
+        races(Rule.CLAIM_EXISTING_DATA, with(founder.get(), s -> s.initialize = Optional.of("")));
+    }
+
+    @Test
+    void aStandbyClusterNeitherStartsAPrimaryInPlaceNorChecksTheTimeline() {
+        races(Rule.START_REPLICA, StandbyClusterTest.standby(stoppedLast()));
+        races(Rule.ACQUIRE, StandbyClusterTest.standby(
+                configured(forkedAt(Situation.racing(), 5000), s -> s.checkTimeline = true)));
+    }
+
+    @Test
+    void dataIsNotCalledStaleBeforeItsTimelineAndItsEndAreKnown() {
+        assertEquals(Optional.empty(), beforePromotion(toPromote().postgres(Situation.replicaOnTimeline(0))));
+        Situation replaying = toPromote().postgres(Situation.replica().withReplayOfOwnLog(true));
+        assertEquals(Optional.of(Rule.STARTING_REPLICA),
+                beforePromotion(publishedAt(replaying.synchronous(PRIORITY, A, 0, B), 5001)));
+    }
+
     private static Optional<Rule> election(Situation situation) {
         return Election.beforePromotion(facts(situation), situation.lock.lock().orElseThrow()).map(Decision::rule);
     }
@@ -251,5 +311,49 @@ class RaceSafetyTest {
         Facts facts = facts(Situation.leading().synchronous(PRIORITY, C, 0, A));
         assertEquals(List.of(new Effect.HandOverLeaderLock(B, ClusterStatus.EMPTY)),
                 Election.toSuccessor(facts, B, ClusterStatus.EMPTY));
+    }
+
+    @Test
+    void aFailoverToAnotherMemberDoesNotForceThisOne() {
+        assertFalse(Election.isForced(facts(toPromote().failover(null, C))));
+    }
+
+    private static Situation unreadable(Situation situation, SyncSettings settings) {
+        return with(situation.synchronous(settings, null, 0),
+                s -> s.sync = Optional.of(new SyncState(Optional.empty(), 0, Set.of(), new Revision(7))));
+    }
+
+    @Test
+    void anUnreadableKeyCallsForNoVotesFromAPrimaryOrWhileTheModeIsOff() {
+        assertTrue(Election.isLeader(facts(unreadable(Situation.leading(), QUORUM))));
+        assertTrue(Election.isLeader(facts(unreadable(toPromote(), SyncSettings.OFF))));
+    }
+
+    @Test
+    void commitsWaitForWhomTheNewKeyNamesAlsoIfTheOldOneNamedNoVoterOrNoLeader() {
+        Facts noVoter = facts(toPromote().synchronous(QUORUM, B, 0));
+        assertEquals(StandbyRule.any(1, Set.of(B)), Election.names(noVoter, Election.key(noVoter)));
+        Facts noLeader = facts(unreadable(toPromote(), QUORUM).member(B, PostgresRole.UNINITIALIZED, Map.of()));
+        assertEquals(StandbyRule.any(1, Set.of(C)), Election.names(noLeader, Election.key(noLeader)));
+    }
+
+    @Test
+    void theKeyOfAMemberThatIsAloneStillCallsForAVote() {
+        SyncState alone = new SyncState(Optional.empty(), 0, Set.of(A), new Revision(7));
+        assertEquals(new SyncStep.Key(A, 0, Set.of()),
+                Election.promoted(facts(toPromote().synchronous(QUORUM, null, 0)), alone));
+    }
+
+    @Test
+    void aPromotionWaitsForTheSyncKeyAndForNamesThatAreNotInEffectYet() {
+        assertEquals(Optional.of(Rule.LOCK_PENDING), election(toPromote().synchronous(QUORUM, null, 0).storeSilent()));
+        PostgresStatus reloading = Situation.replica().withSync(new StandbyNames("", "b", true), Revision.ABSENT);
+        assertEquals(Optional.of(Rule.PREPARE_PROMOTION),
+                election(toPromote().synchronous(PRIORITY, A, 0, B).postgres(reloading)));
+    }
+
+    @Test
+    void aPrimaryStartsWithoutASyncKey() {
+        assertEquals(Optional.empty(), Election.beforeStart(facts(toStart().synchronous(PRIORITY, null, 0))));
     }
 }

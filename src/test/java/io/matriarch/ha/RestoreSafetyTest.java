@@ -1,5 +1,9 @@
 package io.matriarch.ha;
 
+import static io.matriarch.ha.Changes.facts;
+import static io.matriarch.ha.Changes.remembering;
+import static io.matriarch.ha.Changes.shutDown;
+import static io.matriarch.ha.Changes.with;
 import static io.matriarch.ha.Situation.A;
 import static io.matriarch.ha.Situation.B;
 import static io.matriarch.ha.Situation.C;
@@ -298,6 +302,20 @@ class RestoreSafetyTest {
         assertTrue(yields.apply(new Case(Situation.unlocked(), C, Step.STOPPING).former(B, true)));
         assertFalse(yields.apply(new Case(Situation.unlocked(), C, Step.STOPPING).former(A, true)));
         assertFalse(yields.apply(new Case(Situation.unlocked(), C, Step.STOPPING)));
+    }
+
+    @Test
+    void afterAnAbortTheFormerPrimaryMayStartInPlaceOnceItsLockIsGone() {
+        Function<Situation, Boolean> dropped = situation -> new Case(remembering(situation.postgres(shutDown()),
+                m -> m.dropped = Optional.of(LEASE)), C, Step.STOPPING).former(A, true).decision().memory().dropped()
+                .isPresent();
+        assertFalse(dropped.apply(Situation.unlocked()));
+        assertTrue(dropped.apply(Situation.unlocked().lockedBy(A)));
+    }
+
+    @Test
+    void aMemberWithoutDataDoesNotWaitWithTheLock() {
+        assertEquals(NOTHING, new Case(withoutData().lockedBy(A).holding(), A, Step.PREPARING, true).rule());
     }
 
     @Test

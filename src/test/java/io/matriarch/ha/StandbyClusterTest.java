@@ -164,7 +164,7 @@ class StandbyClusterTest {
         assertEquals(Rule.SCHEDULED_RESTART, restart.decision().rule());
     }
 
-    private static Situation standby(Situation s) {
+    static Situation standby(Situation s) {
         s.config = Map.of("ttl", 30, "standby_cluster", SECTION);
         s.memory = s.memory.with(m -> m.upkeep.config = s.config);
         s.settings = s.settings.with(settings -> settings.standby = StandbyCluster.of(s.config));

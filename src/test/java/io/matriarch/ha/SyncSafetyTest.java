@@ -2,6 +2,7 @@ package io.matriarch.ha;
 
 import static io.matriarch.ha.Changes.PRIORITY;
 import static io.matriarch.ha.Changes.QUORUM;
+import static io.matriarch.ha.Changes.STRICT;
 import static io.matriarch.ha.Changes.facts;
 import static io.matriarch.ha.Changes.remembering;
 import static io.matriarch.ha.Situation.A;
@@ -18,6 +19,7 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.ha.PostgresStatus.Replica;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -139,6 +141,72 @@ class SyncSafetyTest {
         assertEquals(List.of(new Effect.SetStandbyNames("c")), step(unsettled));
         assertEquals(List.of(), step(waitingForB(0, 4000, row("b", "sync", 5000))));
         assertEquals(List.of(), step(waitingForB(60, 4000, row("b", "sync", 5000)).noHold()));
+    }
+
+    /** The key names a as the leader, and commits have waited by these names for so long. */
+    private static Situation waiting(SyncSettings settings, String names, int seconds, MemberName... voters) {
+        return Situation.leading().synchronous(settings, A, 0, voters).names(names)
+                .waited(names, seconds, 4000, Set.of(voters));
+    }
+
+    private static List<Effect> names(String text) {
+        return List.of(new Effect.SetStandbyNames(text));
+    }
+
+    @Test
+    void aStandbyThatDoesNotComeBackIsGivenUpAfterAMomentUnlessTheModeIsStrict() {
+        assertEquals(List.of(), step(waiting(PRIORITY, "b", 2)));
+        assertEquals(names(""), step(waiting(PRIORITY, "b", 3)));
+        assertEquals(names(StandbyRule.PLACEHOLDER.value()), step(waiting(STRICT, "b", 3)));
+    }
+
+    @Test
+    void aStrictPrimaryWithoutStandbysStillWritesTheKey() {
+        assertEquals(List.of(key(0, Set.of(), Revision.ABSENT)),
+                step(waiting(STRICT, StandbyRule.PLACEHOLDER.value(), 60).synchronous(STRICT, null, 0)));
+    }
+
+    @Test
+    void aStandbyEntersAPriorityKeyOnlyWhileCommitsWaitForIt() {
+        Function<String, Situation> ready = state -> streaming(waiting(PRIORITY, "b", 60), row("b", state, 5000))
+                .waited("b", 60, 4000, Set.of(B));
+        assertEquals(List.of(key(0, Set.of(B), new Revision(7))), step(ready.apply("sync")));
+        assertEquals(List.of(), step(ready.apply("potential")));
+    }
+
+    @Test
+    void inQuorumModeThePlaceholderGivesWayToAStandbyAndToNobodyOnlyIfThereIsNone() {
+        String placeholder = "ANY 1 (" + StandbyRule.PLACEHOLDER + ")";
+        assertEquals(names(""), step(waiting(QUORUM, placeholder, 60)));
+        assertEquals(names("ANY 1 (b)"), step(streaming(waiting(QUORUM, placeholder, 60), row("b", "async", 5000))));
+    }
+
+    @Test
+    void inQuorumModeCommitsWaitForAnyOfTheVotersAndForNoStranger() {
+        Function<String, Situation> settled = names -> streaming(waiting(QUORUM, names, 60, B), row("b", "sync", 5000));
+        assertEquals(List.of(), step(settled.apply("ANY 1 (b)")));
+        assertEquals(names("ANY 1 (b)"), step(settled.apply("b")));
+        assertEquals(names("ANY 1 (b)"), step(settled.apply("ANY 1 (b,\"c (no member)\")")));
+    }
+
+    @Test
+    void aStandbyThatMayNotLeadJoinsTheQuorumOnlyIfItIsNeeded() {
+        Map<String, Object> nofailover = Map.of("nofailover", true);
+        Situation spare = waiting(QUORUM, "ANY 1 (b)", 60, B).member(C, PostgresRole.REPLICA, nofailover);
+        assertEquals(List.of(), step(streaming(spare, row("b", "quorum", 5000), row("c", "async", 5000))));
+        Situation needed = waiting(QUORUM, "", 60).member(C, PostgresRole.REPLICA, nofailover);
+        assertEquals(names("ANY 1 (c)"), step(streaming(needed, row("c", "async", 5000))));
+    }
+
+    @Test
+    void theKeyOfAnotherLeaderProtectsNoPrimaryEvenIfCommitsWaitForItsVoters() {
+        assertFalse(memory(Situation.leading().synchronous(QUORUM, B, 1, A, C).names("ANY 1 (b,c)")).protects());
+    }
+
+    @Test
+    void aNameCountsOnceAndOnlyIfAMemberCanHaveIt() {
+        assertEquals(StandbyRule.any(1, Set.of(B)), StandbyRule.parse("ANY 2 (b,b)"));
+        assertEquals(StandbyRule.any(1, Set.of(B)), StandbyRule.parse("ANY 3 (b,\"\",\"x/y\")"));
     }
 
     private static Situation named(boolean misled, String names, Replica... rows) {

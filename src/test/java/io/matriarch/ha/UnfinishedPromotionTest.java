@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import static io.matriarch.ha.Changes.withLaterLock;
 import static io.matriarch.ha.RuleTable.on;
 import static io.matriarch.ha.Situation.A;
 import static io.matriarch.ha.Situation.B;
@@ -91,6 +92,27 @@ class UnfinishedPromotionTest {
         Situation situation = elected().noHold();
         situation.memory = situation.decision().memory();
         assertEquals(Optional.empty(), written(situation.holding().postgres(KILLED_STANDBY)));
+    }
+
+    @Test
+    void theKeyStaysIfTheClusterWasPausedMeanwhile() {
+        Situation situation = elected().pausedCluster();
+        situation.memory = situation.decision().memory();
+        situation.config = Map.of("ttl", 30);
+        assertEquals(Optional.empty(), written(situation.postgres(KILLED_STANDBY)));
+    }
+
+    @Test
+    void onlyACurrentKeyThatNamesThisMemberAloneGetsTheFormerVoters() {
+        for (Situation situation : List.of(withLaterLock(elected()), elected().synchronous(PRIORITY, C, 0),
+                elected().synchronous(PRIORITY, A, 0, C), elected().synchronous(SyncSettings.OFF, A, 0))) {
+            assertEquals(Optional.empty(), written(situation.postgres(KILLED_STANDBY)));
+        }
+    }
+
+    @Test
+    void aPromotionThatGoesAheadLeavesTheFormerVotersOut() {
+        assertEquals("ArmGuard BeginPromote", RuleTable.told(elected().names("").decision()));
     }
 
     @Test

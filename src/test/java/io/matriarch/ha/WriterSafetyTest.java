@@ -126,6 +126,31 @@ class WriterSafetyTest {
                 .forEach(situation -> assertFalse(votes(situation)));
     }
 
+    /** The view has revision 10. */
+    private static Situation cutAt(long epoch, Situation situation) {
+        return situation.postgres(situation.postgres.withSync(StandbyNames.NONE, new Revision(epoch)));
+    }
+
+    private static Optional<Tick> foreignSince(Situation situation) {
+        return facts(situation).memory().sync().foreign();
+    }
+
+    @Test
+    void aStoreCountsAsReplacedOnlyWhileItIsSeenBehindTheLastCut() {
+        Supplier<Situation> doubted = () -> remembering(Situation.following(),
+                m -> m.sync.foreign = Optional.of(ago(5)));
+        assertEquals(Optional.of(NOW), foreignSince(cutAt(700, Situation.following())));
+        assertEquals(Optional.of(ago(5)), foreignSince(cutAt(700, doubted.get())));
+        assertEquals(Optional.of(ago(5)), foreignSince(cutAt(700, doubted.get().storeSilent())));
+        assertEquals(Optional.empty(), foreignSince(cutAt(10, doubted.get())));
+    }
+
+    @Test
+    void theCutOfAReplacedStoreIsForgottenBeforeTheNewOneIsMade() {
+        Situation replaced = remembering(cutAt(700, askedToVote(B, 6)), m -> m.sync.foreign = Optional.of(ago(10)));
+        assertEquals("ForgetCut Cut", RuleTable.told(replaced.decision()));
+    }
+
     private static Situation paused(PostgresStatus server) {
         return Situation.unlocked().pausedCluster().postgres(server);
     }
@@ -168,6 +193,26 @@ class WriterSafetyTest {
         decides(Rule.PAUSED_PRIMARY, unproven.get().failover(A, B));
         decides(Rule.PAUSED_RELEASES, unproven.get().postgres(shutDown()).moving(B, Optional.empty()));
         fences(Situation.leading().pausedCluster().postgres(ORPHANS));
+    }
+
+    @Test
+    void inAPauseASwitchoverStillWaitsForTheShutdownCheckpoint() {
+        decides(Rule.SWITCHOVER_CATCHES_UP,
+                Situation.leading().pausedCluster().postgres(shutDown()).moving(B, Optional.empty()));
+    }
+
+    @Test
+    void inAPauseAServerThatDoesNotAnswerIsLeftAloneAndAStoppedStandbyTakesNoLock() {
+        Supplier<Situation> holder = () -> Situation.leading().pausedCluster();
+        decides(Rule.PAUSED_WAITS, holder.get().postgres(Situation.silent(PostgresRole.PRIMARY)));
+        decides(Rule.RESTART,
+                toRestart(paused(Situation.stopped(PostgresRole.REPLICA, "shut down in recovery", false))));
+    }
+
+    @Test
+    void inAPauseTheNamedHolderIsPromotedAlsoIfItAcceptsNoConnections() {
+        PostgresStatus closed = Situation.silent(PostgresRole.REPLICA).with(f -> f.closed = Closed.CONSISTENT);
+        decides(Rule.PROMOTE, Situation.leading().pausedCluster().postgres(closed).failover(null, A));
     }
 
     @Test

@@ -45,6 +45,14 @@ class AheadOfPrimaryTest {
     }
 
     @Test
+    void theAlarmDoesNotKeepTheReplicaFromAnotherSource() {
+        at(0, 4000, 1);
+        assertEquals(Rule.AHEAD_OF_PRIMARY, at(10, 4000, 1).rule());
+        situation.postgres(Situation.replicaFollowing(Optional.of("host-c:5432"), false));
+        assertEquals(Rule.FOLLOW, at(20, 4000, 1).rule());
+    }
+
+    @Test
     void anOldReportIsNoAlarm() {
         at(0, 4000, 1);
         assertEquals(Rule.FOLLOWING, at(10, 5000, 1).rule());

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -125,6 +126,14 @@ class CrashSafetyTest {
         assertEquals(Rule.CRASH_ASKS, rule(recovering));
         assertEquals(Rule.NOBODY_ELSE,
                 rule(remembering(recovering, m -> m.upkeep.crash = CrashMemory.NONE.in(Phase.DECLINED, NOW))));
+    }
+
+    @Test
+    void everyMemberIsAskedBecauseTheAnswersAlsoRevealStaleData() {
+        for (Situation situation : List.of(server(crashed(), true, true), choosing(ready()).asked(Purpose.RACE))) {
+            Decision decision = CrashHandover.decide(facts(situation), Recovery::startAgain);
+            assertEquals(Set.of(B, C), ((Effect.AskPeers) decision.effects().get(0)).needed());
+        }
     }
 
     @Test

@@ -279,6 +279,13 @@ class GrantsTest {
     }
 
     @Test
+    void aPrimaryOfAnotherClusterLeavesTheKeyAlone() {
+        Situation foreign = with(leadingOn(2, TimelineGrants.of(OTHER_SYSTEM, timeline(1), B)),
+                s -> s.initialize = Optional.of(OTHER_SYSTEM));
+        assertEquals(Optional.empty(), Grants.recordTimeline(facts(foreign)));
+    }
+
+    @Test
     void aKeyThatExistsIsKeptCurrentNextToAnOlderAgent() {
         assertEquals(Optional.of(TimelineGrants.of(SYSTEM, timeline(2), A)),
                 written(publishing(leadingOn(2, FOUNDED_BY_B), C, Map.of())));

@@ -1,12 +1,15 @@
 package io.matriarch.ha;
 
 import static io.matriarch.ha.Situation.A;
+import static io.matriarch.ha.Situation.B;
+import static io.matriarch.ha.Situation.C;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.MemberName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -63,6 +66,15 @@ class QuorumSafetyTest {
                 }
             }
         }
+    }
+
+    @Test
+    void commitsKeepWaitingForTheOnlyVoterUntilItHasLeftTheKey() {
+        Set<MemberName> active = Set.of(C, new MemberName("d"), new MemberName("e"));
+        Set<MemberName> all = new TreeSet<>(active);
+        all.add(B);
+        check(new State(new SyncStep.Key(A, 0, Set.of(B)), StandbyRule.any(4, all)),
+                new QuorumSteps.Replicas(A, 2, active, 1));
     }
 
     private static void check(State before, QuorumSteps.Replicas replicas) {

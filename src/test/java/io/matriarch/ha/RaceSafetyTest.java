@@ -85,6 +85,12 @@ class RaceSafetyTest {
                 .forEach(situation -> races(Rule.START_REPLICA, situation));
     }
 
+    @Test
+    void aFailoverKeyThatAsksForNothingNowDoesNotCostTheUnloggedTables() {
+        races(Rule.ACQUIRE, stoppedLast().failover(null, null));
+        races(Rule.ACQUIRE, stoppedLast().scheduled("2027-01-01T00:00:00Z"));
+    }
+
     private static Optional<Rule> beforeStart(Situation situation) {
         return StaleData.beforeStart(facts(situation)).map(Decision::rule);
     }
@@ -175,6 +181,26 @@ class RaceSafetyTest {
     @Test
     void aSwitchoverDoesNotHideAMemberWithMoreWal() {
         races(Rule.RACE_NOT_HEALTHIEST, Situation.racing().failover(B, null).answer(C, replicaAt(6000)));
+    }
+
+    @Test
+    void anUnknownTimelineOrIdentifierDoesNotKeepAMemberOutOfTheRace() {
+        Situation unknown = forkedAt(Situation.unlocked().asked(Purpose.RACE), 100)
+                .postgres(Situation.replicaOnTimeline(0));
+        races(Rule.ACQUIRE, configured(unknown, s -> s.maximumLagOnFailover = 0));
+        races(Rule.ACQUIRE, with(Situation.racing(), s -> s.initialize = Optional.empty())
+                .postgres(Situation.replica().with(f -> f.systemIdentifier = Optional.empty())));
+    }
+
+    @Test
+    void aLoserOfTheRaceRestoresOnlySettingsThatItRemembers() {
+        Situation loser = with(Situation.racing().answer(C, replicaAt(6000)), s -> {
+            s.config = Map.of();
+            s.configRevision = Revision.ABSENT;
+        });
+        assertEquals("", RuleTable.told(LeaderRace.decide(facts(loser))));
+        remembering(loser, m -> m.upkeep.config = Map.of("synchronous_mode", true));
+        assertEquals("RestoreConfig", RuleTable.told(LeaderRace.decide(facts(loser))));
     }
 
     @Test

@@ -301,6 +301,7 @@ class RestoreSafetyTest {
         Function<Case, Boolean> yields = given -> given.decision().memory().noRaceUntil().isPresent();
         assertTrue(yields.apply(new Case(Situation.unlocked(), C, Step.STOPPING).former(B, true)));
         assertFalse(yields.apply(new Case(Situation.unlocked(), C, Step.STOPPING).former(A, true)));
+        assertFalse(yields.apply(new Case(Situation.unlocked().lockedBy(A), C, Step.STOPPING).former(A, true)));
         assertFalse(yields.apply(new Case(Situation.unlocked(), C, Step.STOPPING)));
     }
 
@@ -311,6 +312,32 @@ class RestoreSafetyTest {
                 .isPresent();
         assertFalse(dropped.apply(Situation.unlocked()));
         assertTrue(dropped.apply(Situation.unlocked().lockedBy(A)));
+    }
+
+    @Test
+    void aRestoreThatHasEndedIsNotTakenUpAgain() {
+        for (Step end : List.of(Step.ABORTED, Step.FINISHED)) {
+            Case ended = new Case(Situation.following(), A, end).with(next -> next.confirmed = true)
+                    .copy(Copy.of(ID, false, State.READY));
+            assertEquals("DiscardCopy", RuleTable.told(Decider.decide(ended.seen())));
+        }
+    }
+
+    @Test
+    void dataThatAnEarlierRestoreKeptStaysOnRecordUnlessItIsWhatWasRestored() {
+        Optional<Kept> earlier = Optional.of(new Kept(C, "r0"));
+        Supplier<Case> keepsNothing = () -> halted(withoutData().nobodyLeads()).with(next -> next.kept = earlier);
+        assertEquals(earlier, commit(keepsNothing.get()).operation().kept());
+        Case undo = keepsNothing.get();
+        Order order = new Order(new Target(TargetKind.KEPT, ""), Timeline.UNKNOWN, "", A, false, false, false);
+        undo.restore = RestoreOperation.begin(ID, "someone", Situation.WALL, order, Optional.of(undo.restore));
+        undo.with(next -> next.step = Step.STOPPING).with(next -> next.kept = earlier);
+        assertEquals(Optional.empty(), commit(undo).operation().kept());
+    }
+
+    @Test
+    void aMemberWithoutDataHasNothingToKeepAndClonesTheRestoredPrimary() {
+        assertEquals(NOTHING, committed(publishing(withoutData(), B, "running", 5, false)).rule());
     }
 
     @Test

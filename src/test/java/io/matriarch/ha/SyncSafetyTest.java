@@ -8,6 +8,7 @@ import static io.matriarch.ha.Changes.remembering;
 import static io.matriarch.ha.Situation.A;
 import static io.matriarch.ha.Situation.B;
 import static io.matriarch.ha.Situation.C;
+import static io.matriarch.ha.Situation.LEASE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -161,6 +162,33 @@ class SyncSafetyTest {
     }
 
     @Test
+    void aStandbyThatIsGoneLeavesTheKeyUnlessTheModeIsStrict() {
+        assertEquals(List.of(new Effect.ArmGuard(LEASE, new Revision(5)), key(0, Set.of(), new Revision(7))),
+                step(waiting(PRIORITY, "b", 60, B)));
+        assertEquals(List.of(), step(waiting(STRICT, "b", 60, B)));
+    }
+
+    @Test
+    void theKeyOfAnotherLeaderIsReplacedBeforeAnyStandbyHasCaughtUp() {
+        Situation situation = streaming(waiting(PRIORITY, "b", 60), row("b", "sync", 10));
+        assertEquals(List.of(key(0, Set.of(), new Revision(7))), step(situation.synchronous(PRIORITY, C, 0, B)));
+    }
+
+    @Test
+    void theKeyPromisesLessBeforeCommitsStopWaitingForAStranger() {
+        String names = "ANY 2 (b,\"c (no member)\")";
+        Situation situation = streaming(waiting(QUORUM, names, 60, B, C), row("b", "quorum", 5000));
+        assertEquals(List.of(Effect.WriteSync.class), step(situation).stream().map(Object::getClass).toList());
+    }
+
+    @Test
+    void aVoterThatTheKeyCountsOnNeedNotCatchUpBeforeAnotherLeaves() {
+        Situation situation = streaming(waiting(QUORUM, "ANY 2 (b,c)", 60), row("b", "quorum", 10))
+                .synchronous(QUORUM, A, 0, B, C);
+        assertEquals(List.of(key(0, Set.of(B), new Revision(7))), step(situation));
+    }
+
+    @Test
     void aStrictPrimaryWithoutStandbysStillWritesTheKey() {
         assertEquals(List.of(key(0, Set.of(), Revision.ABSENT)),
                 step(waiting(STRICT, StandbyRule.PLACEHOLDER.value(), 60).synchronous(STRICT, null, 0)));
@@ -224,6 +252,17 @@ class SyncSafetyTest {
         assertTrue(naming(named(true, "").storeSilent()).misled());
         assertFalse(naming(named(true, "").synchronous(PRIORITY, A, 0)).misled());
         assertFalse(naming(named(true, "").synchronous(PRIORITY, C, 0, B)).misled());
+    }
+
+    @Test
+    void aForeignConfirmationDoesNotStopThePrimaryFromWritingAMissingKey() {
+        Situation situation = named(true, "").synchronous(PRIORITY, null, 0);
+        assertEquals(List.of(key(0, Set.of(), Revision.ABSENT)), step(situation));
+    }
+
+    @Test
+    void afterAForeignConfirmationAKeyThatPromisesNothingIsNotWrittenAgain() {
+        assertEquals(List.of(), step(named(true, "").synchronous(PRIORITY, A, 0)));
     }
 
     @Test

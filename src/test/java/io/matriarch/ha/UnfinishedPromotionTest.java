@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import static io.matriarch.ha.Changes.remembering;
 import static io.matriarch.ha.Changes.withLaterLock;
 import static io.matriarch.ha.RuleTable.on;
 import static io.matriarch.ha.Situation.A;
@@ -121,6 +122,26 @@ class UnfinishedPromotionTest {
         situation.memory = situation.memory.with(m -> m.sync.unsure = true);
         assertEquals(Rule.SYNC_STEP, situation.decision().rule());
         assertEquals(Set.of(), written(situation).orElseThrow().standbys());
+    }
+
+    @Test
+    void aWriteWithAnUnknownOutcomeHoldsUpNoElectionAndHidesNoRefusal() {
+        Situation voting = Situation.leading().postgres(replica()).synchronous(PRIORITY, B, 0, A, C);
+        assertEquals(Rule.COLLECT_CUTS, remembering(voting, m -> m.sync.unsure = true).decision().rule());
+        Situation refused = remembering(elected(), m -> m.sync.unsure = true);
+        refused.task = Optional.of(new LongTaskStatus(PROMOTE, NOW,
+                Optional.of(new Outcome(false, "refused", Outcome.Kind.PRE_PROMOTE_FAILED))));
+        assertEquals(Rule.PRE_PROMOTE_FAILED, refused.decision().rule());
+    }
+
+    @Test
+    void aHangingPromotionIsEndedOnlyIfTheFormerVotersCanBePutBack() {
+        assertEquals("", RuleTable.told(hanging(VolumeState.WRITABLE).synchronous(PRIORITY, A, 0, C).decision()));
+    }
+
+    @Test
+    void aRunningStandbyIsNotStartedAgainWhileNobodyIsPromoted() {
+        assertEquals(Rule.FOLLOWING, crashedBehind(PostgresRole.REPLICA, 2).postgres(replica()).decision().rule());
     }
 
     private static Situation elected() {

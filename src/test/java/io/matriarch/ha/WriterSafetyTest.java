@@ -105,6 +105,11 @@ class WriterSafetyTest {
                 .forEach(WriterSafetyTest::fences);
     }
 
+    @Test
+    void aRestartedAgentRenewsTheLockOfASynchronousPrimary() {
+        decides(Rule.ADOPT_LOCK, Situation.agentBack().synchronous(PRIORITY, A, 0, B).names("b"));
+    }
+
     private static Situation askedToVote(MemberName asker, long epoch) {
         return with(Situation.following(), s -> s.intent = new OperatorIntent(false, Optional.empty(), Optional.empty(),
                 false, Optional.of(new OperatorIntent.CutRequest(new Revision(epoch), asker))));
@@ -193,6 +198,41 @@ class WriterSafetyTest {
         decides(Rule.PAUSED_PRIMARY, unproven.get().failover(A, B));
         decides(Rule.PAUSED_RELEASES, unproven.get().postgres(shutDown()).moving(B, Optional.empty()));
         fences(Situation.leading().pausedCluster().postgres(ORPHANS));
+    }
+
+    @Test
+    void inAPauseALockThatHasMovedOnStartsNoPrimary() {
+        decides(Rule.LOCK_LOST, toRestart(Situation.leading().pausedCluster().postgres(shutDown()).lockedBy(B)));
+    }
+
+    @Test
+    void inAPauseAPrimaryThatDoesNotAnswerIsNotMadeToFollow() {
+        decides(Rule.PAUSED_WAITS, paused(Situation.silent(PostgresRole.PRIMARY)).lockedBy(B));
+    }
+
+    @Test
+    void inAPauseTheNamedCandidateDoesNotContestTheLock() {
+        decides(Rule.FOLLOWING, paused(Situation.replica()).lockedBy(B).failover(B, A));
+    }
+
+    @Test
+    void inAPauseAStandbyClusterStopsNoPrimaryAndNeedsAProvenLock() {
+        Supplier<Situation> holder = () -> StandbyClusterTest.standby(Situation.leading()).pausedCluster();
+        decides(Rule.LEADING, holder.get());
+        decides(Rule.LOCK_PENDING, holder.get().postgres(Situation.replica()).holdingUntil(NOW));
+    }
+
+    @Test
+    void aSwitchoverThatLeftThePrimaryRunningIsForgotten() {
+        Decision decision = Situation.leading().moving(B, Optional.empty()).decision();
+        assertEquals(Optional.empty(), decision.memory().switchover());
+    }
+
+    @Test
+    void aSwitchoverNeedsACandidateOnlyInAPause() {
+        decides(Rule.SWITCHOVER_ASKS, Situation.leading().failover(A, null));
+        decides(Rule.SWITCHOVER_CLEARED, Situation.leading().pausedCluster().failover(A, null));
+        decides(Rule.SWITCHOVER_ASKS, Situation.leading().pausedCluster().failover(A, B));
     }
 
     @Test

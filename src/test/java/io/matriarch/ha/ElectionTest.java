@@ -89,6 +89,11 @@ class ElectionTest {
                 on("quorum: the other voter does not answer", racing(QUORUM, 1, A, C), Rule.RACE_NOT_HEALTHIEST, ""),
                 on("quorum: the other voter is as far", racing(QUORUM, 1, A, C).answer(C, replicaAt(5000)), Rule.ACQUIRE,
                         "AcquireLeaderLock"),
+                on("quorum: the other voter may not lead", racing(QUORUM, 1, A, C).answer(C, barredAt(5000)), Rule.ACQUIRE,
+                        "AcquireLeaderLock"),
+                on("quorum: the other voter is ahead and may not lead", racing(QUORUM, 1, A, C).answer(C, barredAt(5100)),
+                        Rule.ACQUIRE, "AcquireLeaderLock"),
+                on("quorum: the other voter is stopped", racing(QUORUM, 1, A, C).answer(C, barredAt(0)), Rule.RACE_NOT_HEALTHIEST, ""),
                 on("quorum: the other voter is behind", racing(QUORUM, 1, A, C).answer(C, replicaAt(4900)), Rule.ACQUIRE,
                         "AcquireLeaderLock"),
                 on("quorum: the other voter is ahead", racing(QUORUM, 1, A, C).answer(C, replicaAt(5100)),
@@ -104,6 +109,10 @@ class ElectionTest {
                         "AcquireLeaderLock"),
                 on("a switchover to one that is not synchronous", racing(SYNC, 0, C).failover(B, A),
                         Rule.RACE_NOT_HEALTHIEST, ""));
+    }
+
+    private static PeerReport barredAt(long position) {
+        return Situation.report(PostgresRole.REPLICA, position, 1, Map.of("nofailover", true));
     }
 
     /** The former leader that an operator wants replaced, while nobody leads. */

@@ -270,6 +270,21 @@ class StoriesTest {
         }
     }
 
+    /** The sync key still counts on its vote. */
+    @Test
+    void aVoterThatMayNotLeadAnyMoreStillVotes() {
+        try (Story story = new Story(17, Options.quiet().with(new SyncSettings(SyncSettings.Mode.QUORUM, false, 1, -1)))) {
+            Host lost = story.primary();
+            Host barred = story.replicas().get(0);
+            Host other = story.replicas().get(1);
+            story.world().crash(lost);
+            story.nemesis().disturbances().retag(barred, Map.of("nofailover", true));
+            story.isPrimary(other);
+            story.world().boot(lost);
+            story.whole(60);
+        }
+    }
+
     /** It may be the only one that has the last commits, and cannot lead. */
     @ParameterizedTest
     @EnumSource(names = {"PRIORITY", "QUORUM"})

@@ -83,11 +83,15 @@ final class Candidates {
 
     /** Why a member cannot take over, whatever it has; null for one that did not answer. */
     static Optional<String> limitation(PeerReport report) {
-        if (report == null || !report.running() || !report.position().isKnown()) {
+        if (report == null || !hasPosition(report)) {
             return Optional.of(NOT_REACHABLE);
         }
         return Tags.nofailover(report.tags()) ? Optional.of(NOT_ALLOWED)
                 : report.watchdogFailed() ? Optional.of("not watchdog capable") : Optional.empty();
+    }
+
+    static boolean hasPosition(PeerReport report) {
+        return report.running() && report.position().isKnown();
     }
 
     private static boolean lags(Facts f, PeerReport report, Optional<Lsn> mustReach) {

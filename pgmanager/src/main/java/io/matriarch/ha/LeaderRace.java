@@ -298,7 +298,6 @@ final class LeaderRace {
     /** The comparison among the members of the sync key. It saves a vain try; the votes after the cut decide. */
     private static boolean isSafest(Facts f, SyncState key, Map<MemberName, PeerReport> answers, List<Note> notes) {
         boolean best = true;
-        boolean ahead = false;
         int votes = Election.isNamed(key, f.me()) ? 0 : -1;
         for (Map.Entry<MemberName, PeerReport> answer : answers.entrySet()) {
             MemberName name = answer.getKey();
@@ -308,18 +307,17 @@ final class LeaderRace {
             } else if (key.leader().equals(Optional.of(name)) && isFit(report) && order(f, report) > 0
                     && !isAlivePrimary(name, report, notes)) {
                 notes.add(Note.info("Ignoring the former leader being ahead of us"));
-                ahead = true;
             } else if (losesTo(f, name, report, key.leader(), notes)) {
                 best = false;
-            } else if (isFit(report) && key.standbys().contains(name)) {
-                votes++;
+            } else if (Candidates.hasPosition(report) && key.standbys().contains(name)) {
+                votes++; // a member that may not lead can still vote
             }
         }
         if (Election.namesNobody(f) && votes < key.quorum()) {
             notes.add(Note.warning("The sync key cannot be read: only with answers of all of " + new TreeSet<>(key.standbys())
                     + " can one of them lead without losing commits"));
         }
-        boolean enough = votes >= key.quorum() || !ahead && key.leader().equals(Optional.of(f.me()));
+        boolean enough = votes >= key.quorum() || key.leader().equals(Optional.of(f.me()));
         return best && (enough || f.settings().sync().mode() == SyncSettings.Mode.PRIORITY && key.quorum() == 0);
     }
 

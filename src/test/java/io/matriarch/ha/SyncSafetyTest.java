@@ -189,6 +189,15 @@ class SyncSafetyTest {
     }
 
     @Test
+    void commitsMoveToAVoterThatIsLeftWhenAllNamedStandbysAreGone() {
+        MemberName d = new MemberName("d");
+        Situation situation = streaming(waiting(QUORUM, "ANY 2 (b,c)", 60), row("d", "async", 5000))
+                .member(d, PostgresRole.REPLICA, Map.of()).synchronous(QUORUM, A, 3, B, C, d, new MemberName("e"));
+        assertTrue(step(situation).contains(key(0, Set.of(), new Revision(7))), step(situation).toString());
+        assertEquals(names("ANY 1 (d)"), step(situation.synchronous(QUORUM, A, 0)));
+    }
+
+    @Test
     void aStrictPrimaryWithoutStandbysStillWritesTheKey() {
         assertEquals(List.of(key(0, Set.of(), Revision.ABSENT)),
                 step(waiting(STRICT, StandbyRule.PLACEHOLDER.value(), 60).synchronous(STRICT, null, 0)));

@@ -179,8 +179,11 @@ final class SyncReplication {
         if (steps.isEmpty() && !rule.any() && !rule.members().isEmpty()) {
             return Optional.of(new SyncStep.Names(StandbyRule.any(rule.number(), rule.names())));
         }
+        // only a standby that commits wait for can become ready, so without one a key that is held back would never be written
+        boolean mayBecomeReady = rule.members().stream().anyMatch(active::contains);
+        SyncStep instead = mayBecomeReady ? new SyncStep.LookAgain() : new SyncStep.Key(f.me(), 0, Set.of());
         return steps.stream().findFirst().map(step -> step instanceof SyncStep.Key key && !isKept(key, sync, f.memory().sync().ready())
-                ? new SyncStep.LookAgain() : step);
+                ? instead : step);
     }
 
     /**

@@ -58,6 +58,7 @@ final class Steps {
                 Pattern sign = Pattern.compile(step.substring((gone ? "await gone " : "await ").length()));
                 site.await(step, () -> picture.lines(blindToReplicas).stream().anyMatch(line -> sign.matcher(line).find()) != gone);
             }
+            case "answers" -> site.await(step, () -> member(step).rest().get("/patroni").isPresent());
             case "reloads" -> reloads(step, member(step));
             case "store" -> site.store(words.get(1).equals("away"), List.of(picture.member("b"), picture.member("c")));
             case "off" -> member(step).killNode();

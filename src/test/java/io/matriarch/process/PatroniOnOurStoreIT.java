@@ -116,7 +116,9 @@ class PatroniOnOurStoreIT {
         await("our server takes writes", () -> first.sql().isWritable());
         assertEquals(first, primary());
         await("the history tells of it", () -> first.rest().get("/history").filter(r -> r.text().contains("[2, ")).isPresent());
-        List<String> leaders = ctl("history", "demo", "-f", "tsv").lines().skip(1).map(line -> line.substring(line.lastIndexOf('\t') + 1)).toList();
+        // patronictl's warnings precede the table
+        List<String> leaders = ctl("history", "demo", "-f", "tsv").lines().dropWhile(line -> !line.endsWith("\tNew Leader")).skip(1)
+                .map(line -> line.substring(line.lastIndexOf('\t') + 1)).toList();
         assertEquals(List.of(patroni.name(), first.name()), leaders, () -> cluster.failure("other changes of the timeline").getMessage());
     }
 }

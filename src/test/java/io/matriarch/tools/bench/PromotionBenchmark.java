@@ -98,6 +98,7 @@ class PromotionBenchmark {
         Path home = Path.of(System.getProperty("matriarch.home"));
         LocalCluster cluster = start(name, home, Replication.QUORUM, "backup:\n" + s3.access());
         configure(cluster, "backup: {test: 'off', repository: " + s3.repository() + "}");
+        restartForArchiving(cluster);
         assertTrue(Wait.until(() -> cluster.primary().flatMap(primary -> primary.rest().get("/metrics"))
                 .filter(metrics -> HAS_BACKUP.matcher(metrics.text()).find()).isPresent(), IDLE_PACE, TIMEOUT),
                 "the first backup");
@@ -111,6 +112,10 @@ class PromotionBenchmark {
                   parameters: {archive_mode: 'on', archive_command: 'cp %p DIR/%f.new && mv DIR/%f.new DIR/%f'}
                   recovery_conf: {restore_command: 'cp DIR/%f %p'}
                 """.replace("DIR", archive.toString()));
+        restartForArchiving(cluster);
+    }
+
+    private static void restartForArchiving(LocalCluster cluster) {
         for (LocalAgent agent : cluster.agents()) {
             assertTrue(Wait.until(() -> {
                 agent.rest().post("/restart", Map.of());

@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
 final class DataDirectory {
 
     private static final int PID_FILE_STATUS = 8;
+    private static final Pattern START_OF_COPY = Pattern.compile("START WAL LOCATION: (\\p{XDigit}+/\\p{XDigit}+)");
     private static final Pattern CONFIG_FILE = Pattern.compile("\"--config[-_]file=([^\"]+)\"");
 
     private final Path path;
@@ -87,6 +88,13 @@ final class DataDirectory {
     /** Whether it is a base backup that no server has recovered yet. */
     boolean isFreshCopy() {
         return Files.exists(path.resolve("backup_label"));
+    }
+
+    /** Returns where the recovery of a fresh copy begins; empty for other data. */
+    Optional<Lsn> startOfCopy() throws IOException {
+        String label = DurableFiles.read(path.resolve("backup_label"));
+        Matcher start = START_OF_COPY.matcher(label == null ? "" : label);
+        return start.find() ? Optional.of(Lsn.parse(start.group(1))) : Optional.empty();
     }
 
     void markStandby() throws IOException {

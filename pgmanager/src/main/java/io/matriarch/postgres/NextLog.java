@@ -31,7 +31,7 @@ record NextLog(Path dataDir, Lsn position, int bytes) {
     static boolean isRemovedFrom(UpstreamServer source, LocalSql sql, Path dataDir) {
         try {
             Optional<NextLog> next = of(sql, dataDir);
-            return next.isPresent() && next.get().isRemovedFrom(source);
+            return next.isPresent() && (next.get().lacksStartOfRecovery(source) || next.get().isRemovedFrom(source));
         } catch (SQLException | IOException | OperationFailedException e) {
             LOG.info("cannot determine whether {} still has the WAL that this replica needs: {}", source, e.getMessage());
             return false;
@@ -63,8 +63,32 @@ record NextLog(Path dataDir, Lsn position, int bytes) {
         return refuses(source, timeline, new Lsn(segment * bytes));
     }
 
+    /** After a rewind or a restore, the WAL on disk may begin later than the recovery does, or have a hole. */
+    private boolean lacksStartOfRecovery(UpstreamServer source) throws SQLException, IOException, OperationFailedException {
+        Optional<Lsn> start = new DataDirectory(dataDir).startOfCopy();
+        if (start.isEmpty()) {
+            start = ControlLayout.read(Files.readAllBytes(dataDir.resolve("global/pg_control")))
+                    .filter(ControlFile.Contents::inBackup).map(ControlFile.Contents::redo);
+        }
+        return start.isPresent() && refusesFirstMissing(source, new WalSegments(dataDir, bytes), start.get());
+    }
+
+    /** Checks whether a server has removed the first segment from a position on that {@code pg_wal} lacks. */
+    static boolean refusesFirstMissing(UpstreamServer source, WalSegments segments, Lsn start)
+            throws SQLException, IOException, OperationFailedException {
+        UpstreamServer.Identity identity = source.identify();
+        long bytes = segments.bytes();
+        for (long at = start.value() / bytes; at < identity.position().value() / bytes; at++) {
+            Timeline timeline = identity.timelineAt(segments.lastByteOf(at));
+            if (!segments.isFilled(timeline, at)) {
+                return refuses(source, timeline, new Lsn(at * bytes));
+            }
+        }
+        return false;
+    }
+
     /** Checks whether a server has removed the segment that begins at a position. */
-    static boolean refuses(UpstreamServer source, Timeline timeline, Lsn start) throws SQLException {
+    private static boolean refuses(UpstreamServer source, Timeline timeline, Lsn start) throws SQLException {
         String command = "START_REPLICATION PHYSICAL " + start + " TIMELINE " + timeline.value();
         try (Connection connection = source.connectForReplication()) {
             CopyDual stream = connection.unwrap(PGConnection.class).getCopyAPI().copyDual(command);

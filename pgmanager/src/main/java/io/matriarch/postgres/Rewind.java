@@ -118,7 +118,10 @@ final class Rewind {
         LOG.info("running pg_rewind from {}", upstream.name());
         work.goOn();
         saveUnarchivedWal(work);
-        try {
+        int segmentBytes = control.read().orElseThrow(() -> new OperationFailedException(
+                "the control file of " + dataDirectory.path() + " cannot be read")).walSegmentBytes();
+        try (CommonWal common = new CommonWal(dataDirectory, new WalSegments(dataDirectory.path(), segmentBytes))) {
+            common.hold(upstream.identify());
             dataDirectory.markRewind();
             dataDirectory.unmarkStandby(); // single-user mode, which pg_rewind uses to recover, refuses to run with it
             List<String> arguments = new ArrayList<>(List.of("-D", dataDirectory.path().toString(),
@@ -154,6 +157,7 @@ final class Rewind {
                 throw new OperationFailedException("pg_rewind from " + upstream + " failed: " + result.complaint());
             }
             new ReadyWal(dataDirectory.path(), files, programs).dropCopiedMarks();
+            common.putBack();
             control.read().ifPresent(c -> LOG.info("pg_rewind done, the data directory is now '{}'", c.data().clusterState()));
         } catch (IOException e) {
             throw new OperationFailedException("cannot prepare pg_rewind: " + e, e);

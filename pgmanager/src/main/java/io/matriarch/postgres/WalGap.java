@@ -11,8 +11,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * WAL that a replica needs and its source has removed, so that it has to come from the archive.
@@ -22,8 +20,6 @@ import java.util.regex.Pattern;
  * @param end     the position from which the source certainly had the WAL
  */
 record WalGap(String source, Passage passage, Lsn end) {
-
-    private static final Pattern START = Pattern.compile("START WAL LOCATION: (\\p{XDigit}+/\\p{XDigit}+)");
 
     /** Describes the gap before a source's WAL, and puts the source's history files in {@code pg_wal}. */
     static WalGap before(UpstreamServer source, DataDirectory data, WalSegments segments)
@@ -38,21 +34,9 @@ record WalGap(String source, Passage passage, Lsn end) {
     /** Returns the gap of a copy that no server has recovered yet; empty if it and the source have all its WAL. */
     static Optional<WalGap> ofCopy(UpstreamServer source, DataDirectory data, WalSegments segments)
             throws OperationFailedException, SQLException, IOException {
-        String label = DurableFiles.read(data.path().resolve("backup_label"));
-        Matcher start = START.matcher(label == null ? "" : label);
-        if (!start.find()) {
-            return Optional.empty();
-        }
-        UpstreamServer.Identity identity = source.identify();
-        long bytes = segments.bytes();
-        for (long at = Lsn.parse(start.group(1)).value() / bytes; at < identity.position().value() / bytes; at++) {
-            Timeline timeline = identity.timelineAt(new Lsn((at + 1) * bytes - 1));
-            if (!segments.isFilled(timeline, at)) {
-                return NextLog.refuses(source, timeline, new Lsn(at * bytes))
-                        ? Optional.of(before(source, data, segments)) : Optional.empty();
-            }
-        }
-        return Optional.empty();
+        Optional<Lsn> start = data.startOfCopy();
+        boolean hasGap = start.isPresent() && NextLog.refusesFirstMissing(source, segments, start.get());
+        return hasGap ? Optional.of(before(source, data, segments)) : Optional.empty();
     }
 
     /** PostgreSQL probes for consecutive numbers. The newest file comes first, so that it finds all or none. */

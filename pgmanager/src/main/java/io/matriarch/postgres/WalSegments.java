@@ -13,10 +13,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -98,11 +102,8 @@ final class WalSegments {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(wal, String.format("%08X*", timeline.value()))) {
             for (Path file : files) {
                 Matcher m = SEGMENT.matcher(file.getFileName().toString());
-                if (m.matches()) {
-                    long number = Long.parseLong(m.group(2), 16) * perFile() + Long.parseLong(m.group(3), 16);
-                    if (number >= least) {
-                        found.add(number);
-                    }
+                if (m.matches() && number(m) >= least) {
+                    found.add(number(m));
                 }
             }
         }
@@ -112,6 +113,31 @@ final class WalSegments {
             }
         }
         return OptionalLong.empty();
+    }
+
+    /** Returns the numbers of all filled segments, each with the newest timeline that has it. */
+    NavigableMap<Long, Timeline> filled() throws IOException {
+        NavigableMap<Long, Timeline> filled = new TreeMap<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(wal)) {
+            for (Path file : files) {
+                Matcher m = SEGMENT.matcher(file.getFileName().toString());
+                if (m.matches()) {
+                    Timeline timeline = new Timeline(Integer.parseUnsignedInt(m.group(1), 16));
+                    if (isFilled(timeline, number(m))) {
+                        filled.merge(number(m), timeline, BinaryOperator.maxBy(Comparator.naturalOrder()));
+                    }
+                }
+            }
+        }
+        return filled;
+    }
+
+    private long number(Matcher name) {
+        return Long.parseLong(name.group(2), 16) * perFile() + Long.parseLong(name.group(3), 16);
+    }
+
+    Lsn lastByteOf(long segment) {
+        return new Lsn((segment + 1) * bytes - 1);
     }
 
     /** Whether a segment was begun: one that waits to be used again bears the address of its last use. */

@@ -43,8 +43,10 @@ final class ClosedStandby {
 
         static State of(Path dataDir, ControlFile.Contents contents) {
             ControlData data = contents.data();
+            // The control file tells of a backup only once recovery has found the WAL at which that begins.
+            boolean inBackup = contents.inBackup() || new DataDirectory(dataDir).isFreshCopy();
             return new WalOnDisk(dataDir).find(contents)
-                    .filter(end -> !contents.inBackup() && end.position().compareTo(data.minRecoveryEnd()) >= 0)
+                    .filter(end -> !inBackup && end.position().compareTo(data.minRecoveryEnd()) >= 0)
                     .map(end -> new State(true, end.timeline(), end.position()))
                     .orElseGet(() -> new State(false, data.minRecoveryTimeline(), data.minRecoveryEnd()));
         }

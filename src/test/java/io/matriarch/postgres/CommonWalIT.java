@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.ha.Closed;
 import io.matriarch.ha.LongTaskStatus.Outcome;
 import io.matriarch.ha.Operation;
 import java.nio.file.Files;
@@ -81,6 +82,25 @@ class CommonWalIT extends TwoMembers {
         ArchivingMembers.stop(a);
         Files.delete(ArchivingMembers.wal(a, redo));
         a.mustRun(new Operation.StartReplica(Optional.of(b.asUpstream()), Duration.ofSeconds(5)));
+        assertEquals(Closed.INCONSISTENT,
+                a.awaitStatus("waits for WAL", status -> status.closed() != Closed.NO).closed());
+        assertEquals(Outcome.Kind.WAL_REMOVED, ArchivingMembers.follow(a, b));
+    }
+
+    /** It has no position by which the rules could tell that an archive is helping it. */
+    @Test
+    void anInconsistentMemberIsNotLeftBehindWhileWalArrives() throws Exception {
+        String redo = diverge();
+        String next = redo.substring(0, 16) + String.format("%08X", Long.parseLong(redo.substring(16), 16) + 1);
+        ArchivingMembers.stop(a);
+        Files.move(ArchivingMembers.wal(a, redo), a.home.resolve(redo));
+        a.mustRun(new Operation.StartReplica(Optional.of(b.asUpstream()), Duration.ofSeconds(5)));
+        Files.delete(ArchivingMembers.wal(a, next));
+        a.awaitStatus("waits for WAL", status -> status.closed() == Closed.INCONSISTENT);
+        assertEquals(Outcome.Kind.WAL_REMOVED, ArchivingMembers.follow(a, b));
+
+        Files.move(a.home.resolve(redo), ArchivingMembers.wal(a, redo));
+        assertEquals(Outcome.Kind.ORDINARY, ArchivingMembers.follow(a, b));
         assertEquals(Outcome.Kind.WAL_REMOVED, ArchivingMembers.follow(a, b));
     }
 }

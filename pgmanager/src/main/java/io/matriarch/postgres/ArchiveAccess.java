@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +61,8 @@ final class ArchiveAccess implements AutoCloseable {
     private long starts;
     /** Counts the events after which an answer of the source is out of date. */
     private long changes;
+    /** Only the thread of the operations uses it. */
+    private Optional<Set<Long>> segmentsAtLastCheck = Optional.empty();
     private String lastError = "";
 
     ArchiveAccess(Parts parts, Supplier<ServerSettings> settings) {
@@ -146,10 +149,29 @@ final class ArchiveAccess implements AutoCloseable {
         String outcome = steps.run(work);
         if (source.isPresent() && work.result() == Outcome.Kind.WAL_REMOVED) {
             bridge(segments -> Optional.of(WalGap.before(source.get(), parts.data, segments)));
+            if (isBeingSupplied()) {
+                work.conclude(Outcome.Kind.ORDINARY);
+            }
         } else if (source.isPresent()) {
             preferStreaming(source.get(), startsBefore);
         }
         return outcome;
+    }
+
+    /**
+     * Checks whether an inconsistent standby has received segments since the last check. It reports no position, so the
+     * rules would take it for left behind however fast the archive delivers.
+     */
+    private boolean isBeingSupplied() {
+        Optional<Set<Long>> before = segmentsAtLastCheck;
+        boolean isInconsistent = seen.filter(status -> status.closed() == Closed.INCONSISTENT).isPresent();
+        try {
+            segmentsAtLastCheck = isInconsistent ? Optional.of(segments().filled().keySet()) : Optional.empty();
+        } catch (IOException e) {
+            complain("cannot list the WAL of this replica: " + e);
+            return false;
+        }
+        return isInconsistent && before.isPresent() && !before.get().containsAll(segmentsAtLastCheck.orElseThrow());
     }
 
     /** A call that hangs must not keep a standby from a source that has its WAL. */

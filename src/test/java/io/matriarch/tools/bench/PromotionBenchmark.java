@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -174,5 +175,6 @@ class PromotionBenchmark {
                     each.writer().failedWrites() - writes, each.writer().failedRetries() - retries, outcome.lost()));
             FailoverBench.settle(each);
         }
+        Collections.rotate(observed, 1); // no cluster always runs in the wake of another's recovery
     }
 }

@@ -64,6 +64,7 @@ public final class LocalPostgres implements Postgres {
     private final HbaReader hba;
     private final BacklogArchiver archiver;
     private final ArchiveAccess archive;
+    private final WaitingCommits waitingCommits;
     private final PostgresFactFinder facts;
     private final LocalRestoreSite restores;
     private final Backups.Source backups;
@@ -92,6 +93,7 @@ public final class LocalPostgres implements Postgres {
         heartbeat = new Heartbeat(address::ordinary, dataDirectory::refusesConnections, dataDirectory.path());
         sql = new LocalSql(address::ordinary, heartbeat);
         hba = new HbaReader(heartbeat);
+        waitingCommits = new WaitingCommits(sql);
         PgPass pgpass = new PgPass(local.pgpass().orElse(
                 dataDirectory.realPath().resolveSibling(dataDirectory.realPath().getFileName() + ".pgpass")));
         followed = new FollowedSource(files, server, sql, pgpass);
@@ -193,6 +195,7 @@ public final class LocalPostgres implements Postgres {
         PostgresStatus status = monitor.look(timeout, runner.running());
         timeline = status.timeline();
         archive.observed(status);
+        waitingCommits.observed(status);
         return status.withSync(standbyNames(status), cut.epoch()).withGuard(guard.state(status.alive()));
     }
 
@@ -474,6 +477,7 @@ public final class LocalPostgres implements Postgres {
         restores.close();
         archiver.close();
         archive.close();
+        waitingCommits.close();
         hooks.close();
         slots.close();
         heartbeat.close();

@@ -174,6 +174,25 @@ class GrantsTest {
     }
 
     @Test
+    void theNumberOfAPromotionByHandIsNotUsedAgainAfterTheMemberIsRewound() {
+        Map<String, Object> promoted = Map.of("highest_timeline", 2, "ungranted_timeline", true);
+        TimelineGrants raised = new TimelineGrants(SYSTEM, timeline(2), timeline(1), FOUNDED_BY_A.grants());
+
+        assertEquals(Optional.of(raised), written(publishing(leadingOn(1, FOUNDED_BY_A), C, promoted)));
+        assertEquals(Optional.empty(), written(publishing(leadingOn(1, raised), C, promoted)));
+        assertEquals(Rule.LEADING, leadingOn(1, raised).decision().rule());
+        assertEquals(3, promotedTo(promoting(raised)));
+    }
+
+    @Test
+    void aNumberIsNotReservedWhileItsMemberMayBecomeThePrimaryNorIfItIsFarAhead() {
+        Map<String, Object> promoted = Map.of("highest_timeline", 2, "ungranted_timeline", true);
+        assertEquals(Optional.empty(), written(publishing(leadingOn(1, FOUNDED_BY_A).pausedCluster(), C, promoted)));
+        assertEquals(Optional.empty(), written(publishing(leadingOn(1, FOUNDED_BY_A), C,
+                Map.of("highest_timeline", 102, "ungranted_timeline", true))));
+    }
+
+    @Test
     void aPrimaryWritesOnlyUnderTheLastGrant() {
         TimelineGrants overtaken = FOUNDED_BY_A.with(grant(2, B));
         assertEquals(Rule.STOP_WITHOUT_GRANT, leadingOn(1, overtaken).decision().rule());

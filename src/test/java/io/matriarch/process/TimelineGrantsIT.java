@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.harness.Part;
+import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
@@ -45,6 +46,29 @@ class TimelineGrantsIT {
             }
             switchOver(running);
             assertTrue(SkippedTimeline.of(running.primary()) > 3);
+        }
+    }
+
+    /** The archive may keep the files of the discarded timeline, and refuse others of the same names. */
+    @Test
+    void theNumberOfADiscardedPromotionIsSkipped(@TempDir Path dir) throws Exception {
+        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
+        LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(),
+                AgentLaunch.find(usual.account(), dir, text -> { }), LocalNetwork.loopback(), usual.replication(), "");
+        try (RunningCluster running = RunningCluster.start(plan, agent -> { })) {
+            running.writeSlowly();
+            LocalAgent byHand = running.replica();
+            Freeze.processes(List.of(byHand.pid()));
+            assertEquals(Optional.of(List.of("t")), byHand.sql().ask("SELECT pg_promote(false)"));
+            running.await("it is promoted", () -> byHand.sql().isWritable());
+            Freeze.thaw(List.of(byHand.pid()));
+            running.await("it is a standby again", () -> byHand.sql().ask("SELECT pg_is_in_recovery()")
+                    .equals(Optional.of(List.of("t"))));
+            running.awaitWhole();
+            running.awaitWrites();
+
+            switchOver(running);
+            assertEquals(3, SkippedTimeline.of(running.primary()));
         }
     }
 

@@ -168,8 +168,8 @@ public final class Grants {
         ClusterView view = f.view().orElseThrow();
         Optional<TimelineGrants> key = TimelineGrants.in(view);
         if (key.isPresent() && isLastGrant(f, key.get())) {
-            boolean recorded = key.get().current().equals(mine);
-            return recorded ? Optional.empty() : Optional.of(write(f, key.get().runningOn(mine)));
+            TimelineGrants wanted = key.get().runningOn(mine).reserving(promotedByHand(f, mine));
+            return wanted.equals(key.get()) ? Optional.empty() : Optional.of(write(f, wanted));
         }
         if (key.isEmpty() && !mayGrant(f)) {
             return Optional.empty(); // Patroni's store gets no key that nobody would use
@@ -177,6 +177,20 @@ public final class Grants {
         Timeline highest = max(List.of(mine, key.map(TimelineGrants::highest).orElse(mine)));
         return Optional.of(write(f, new TimelineGrants(f.systemIdentifier().orElseThrow(), highest, mine,
                 List.of(new Grant(mine, f.me(), 0)))));
+    }
+
+    /**
+     * Returns the highest number that a member took without a grant, and at least {@code mine}. The member is about to
+     * be rewound, but the archive may keep files of its timeline. In a pause it may yet become the primary.
+     */
+    private static Timeline promotedByHand(Facts f, Timeline mine) {
+        List<Timeline> used = new ArrayList<>(List.of(mine));
+        for (Member member : f.view().orElseThrow().members().values()) {
+            if (!f.paused() && TimelineGrants.isUngranted(member)) {
+                TimelineGrants.highestOf(member).filter(timeline -> isNear(timeline, mine)).ifPresent(used::add);
+            }
+        }
+        return max(used);
     }
 
     /** Returns the effect that ends all grants in a standby cluster, whose timelines begin elsewhere. */

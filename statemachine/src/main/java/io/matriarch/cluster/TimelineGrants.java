@@ -78,6 +78,11 @@ public record TimelineGrants(String systemIdentifier, Timeline highest, Timeline
         return new TimelineGrants(systemIdentifier, before, current, grants.subList(0, grants.size() - 1));
     }
 
+    /** Returns the key from which no number up to {@code used} is granted any more. */
+    public TimelineGrants reserving(Timeline used) {
+        return used.compareTo(highest) > 0 ? new TimelineGrants(systemIdentifier, used, current, grants) : this;
+    }
+
     public TimelineGrants runningOn(Timeline timeline) {
         return new TimelineGrants(systemIdentifier, highest, timeline, grants);
     }

@@ -162,6 +162,16 @@ class SyncSafetyTest {
     }
 
     @Test
+    void aLostPrimaryIsNotWaitedForWhenAnotherStandbyStreams() {
+        Situation situation = streaming(waiting(STRICT, "b", 1, B), row("c", "async", 5000));
+        assertEquals(List.of(), step(situation), "b is a replica, and may connect at any moment");
+
+        situation.member(B, PostgresRole.PRIMARY, Map.of());
+        assertTrue(step(situation).contains(key(0, Set.of(), new Revision(7))), step(situation).toString());
+        assertEquals(List.of(), step(waiting(STRICT, "b", 1).member(B, PostgresRole.PRIMARY, Map.of())));
+    }
+
+    @Test
     void aStandbyThatIsGoneLeavesTheKeyUnlessTheModeIsStrict() {
         assertEquals(List.of(new Effect.ArmGuard(LEASE, new Revision(5)), key(0, Set.of(), new Revision(7))),
                 step(waiting(PRIORITY, "b", 60, B)));

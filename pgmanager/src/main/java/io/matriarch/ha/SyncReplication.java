@@ -3,6 +3,7 @@ package io.matriarch.ha;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.ha.Decision.Note;
@@ -98,7 +99,8 @@ final class SyncReplication {
         List<MemberName> candidates = SyncCandidates.of(f);
         boolean nobodyIsBack = isOfNobody ? candidates.isEmpty() && !f.settings().sync().strict()
                 : candidates.stream().noneMatch(rule.members()::contains);
-        boolean comingBack = !rule.members().isEmpty() && nobodyIsBack && age.compareTo(RECONNECT) < 0;
+        boolean comingBack = !rule.members().isEmpty() && nobodyIsBack && age.compareTo(RECONNECT) < 0
+                && (candidates.isEmpty() || !rule.members().stream().allMatch(name -> isLostPrimary(f, name)));
         if (comingBack) {
             return Optional.of(Move.waiting(f));
         }
@@ -117,6 +119,11 @@ final class SyncReplication {
                 ? quorum(relaxed, rule, candidates) : priority(relaxed, rule, candidates);
         return step.map(s -> move(relaxed, s, names)).or(() -> relaxed.memory().equals(f.memory()) ? Optional.empty()
                 : Optional.of(new Move(List.of(), relaxed.memory(), List.of(), Facts.CALM)));
+    }
+
+    /** A predecessor that has stepped down says so in its member key. One that has not will not stream at once. */
+    private static boolean isLostPrimary(Facts f, MemberName name) {
+        return f.member(name).filter(member -> member.record().role() == PostgresRole.PRIMARY).isPresent();
     }
 
     /**

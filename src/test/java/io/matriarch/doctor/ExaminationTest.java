@@ -235,6 +235,27 @@ class ExaminationTest {
     }
 
     @Test
+    void aReplicaWithoutASlotThatDependsOnTheArchiveIsReported() {
+        Patient patient = new Patient();
+        patient.plant("b", "server.settings.restores", "on");
+        patient.stopAt("b", 0x1FFFF00);
+
+        Finding found = patient.examine().stream().filter(finding -> finding.check() == Check.WAL_GONE).findFirst().orElseThrow();
+
+        assertEquals(WARNING, found.severity());
+        assertTrue(found.meaning().endsWith("it catches up only if its restore_command finds that WAL."), found.meaning());
+    }
+
+    @Test
+    void anArchiverThatNeitherFailsNorSucceedsIsReported() {
+        Patient patient = new Patient();
+        patient.plant("a", "server.archiver.stalled", 59);
+        assertEquals(List.of(), membersWith(Check.ARCHIVE_FAILS, patient));
+        patient.plant("a", "server.archiver.stalled", 60);
+        assertEquals(List.of("a"), membersWith(Check.ARCHIVE_FAILS, patient));
+    }
+
+    @Test
     void aClusterOnLoopbackAloneIsNotToldToMakeBackups() {
         Patient patient = new Patient();
         patient.plant("a", "backups", "{\"tool\": \"\"}");

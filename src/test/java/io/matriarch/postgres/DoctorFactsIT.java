@@ -12,6 +12,7 @@ import io.matriarch.harness.Part;
 import io.matriarch.postgres.PostgresFactFinder.Logins;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,5 +63,17 @@ class DoctorFactsIT extends TwoMembers {
         } finally {
             TestMember.signal("CONT", postmaster);
         }
+    }
+
+    @Test
+    void anArchiverThatHangsIsSeenToStall() throws Exception {
+        assertTrue(a.postgres.applySettings(Map.of("postgresql", Map.of("parameters", Map.of("archive_mode", "on", "archive_command", "sleep 300")))));
+        a.mustRun(new Operation.Bootstrap());
+        a.sql("CREATE TABLE t (i int)");
+        a.sql("SELECT pg_switch_wal()");
+
+        TestMember.await("stalled", () -> a.postgres.facts().server().archiver().orElseThrow().stalled() > 1);
+        assertFalse(a.postgres.facts().server().archiver().orElseThrow().fails());
+        assertTrue(a.postgres.fence(Duration.ofSeconds(5)));
     }
 }

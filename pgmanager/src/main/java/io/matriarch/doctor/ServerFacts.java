@@ -83,8 +83,14 @@ public record ServerFacts(boolean running, String silence, long version, String 
      * @param fails   whether its last try failed
      * @param segment the one that it cannot archive
      * @param idle    seconds since it archived something; absent when it never has
+     * @param stalled seconds for which WAL has waited while nothing was archived
      */
-    public record Archiver(boolean fails, String segment, Optional<Long> idle) {
+    public record Archiver(boolean fails, String segment, Optional<Long> idle, long stalled) {
+
+        /** Creates the facts of an archiver for which no WAL waits. */
+        public Archiver(boolean fails, String segment, Optional<Long> idle) {
+            this(fails, segment, idle, 0);
+        }
     }
 
     /**

@@ -17,6 +17,7 @@ final class WalChecks {
     /** A slot that keeps less is no trouble. */
     private static final long MUCH = Words.GIB;
     private static final Duration SOON = Duration.ofDays(1);
+    private static final Duration STALLED = Duration.ofMinutes(1);
     private static final String COPY = "Reinitialize it";
     private static final int HEX = 16;
     /** A segment is named by its timeline, the upper half of its position, and its number in that half; all in hexadecimal. */
@@ -33,6 +34,8 @@ final class WalChecks {
             server.slots().forEach(slot -> slot(cluster, name, slot, disk, found));
             unbounded(cluster, name, server, found);
             server.archiver().filter(Archiver::fails).ifPresent(archiver -> archiving(cluster, name, archiver, found));
+            server.archiver().filter(archiver -> !archiver.fails() && archiver.stalled() >= STALLED.toSeconds())
+                    .ifPresent(archiver -> stalled(cluster, name, archiver, found));
             server.backlog().ifPresent(backlog -> gap(name, backlog, found));
         });
         cluster.leader().ifPresent(leader -> gone(cluster, leader, found));
@@ -100,6 +103,13 @@ final class WalChecks {
                             "SHOW archive_command"));
     }
 
+    private static void stalled(ClusterFacts cluster, MemberName member, Archiver archiver, Findings found) {
+        found.add(Check.ARCHIVE_FAILS, Severity.CRITICAL, member, "WAL has waited for the archiver for " + Words.time(Duration.ofSeconds(archiver.stalled()))
+                + " without an error: archive_command hangs or is empty, and WAL is retained.",
+                Remedy.query("Check the archive, and end a call that hangs; PostgreSQL repeats it. To see the command", cluster.cluster(), member,
+                        "SHOW archive_command"));
+    }
+
     private static void gap(MemberName member, ArchiveFacts backlog, Findings found) {
         if (backlog.lost() > 0) {
             found.add(Check.ARCHIVE_GAP, Severity.CRITICAL, member, "An earlier primary was last seen with unarchived WAL of which this member has no copy ("
@@ -123,6 +133,17 @@ final class WalChecks {
         cluster.view().members().keySet().stream().filter(name -> isStranded(cluster, name)).forEach(name -> found.add(Check.WAL_GONE, Severity.CRITICAL, name,
                 "This replica stopped at " + cluster.reports().get(name).position() + ", and " + leader + " has removed the WAL that follows: it cannot catch up.",
                 reinit(COPY, cluster, name)));
+        for (MemberName name : cluster.view().members().keySet()) {
+            if (lacksWal(cluster, name) && restores(cluster, name) && !hasLostSlot(cluster, leader, name)) {
+                lost(cluster, name, "This replica is at " + cluster.reports().get(name).position() + ", and " + leader
+                        + " has removed the WAL that follows: ", found);
+            }
+        }
+    }
+
+    private static boolean hasLostSlot(ClusterFacts cluster, MemberName leader, MemberName replica) {
+        return cluster.members().get(leader).server().stream().flatMap(server -> server.slots().stream())
+                .anyMatch(slot -> slot.name().equals(SlotName.of(replica)) && slot.status().equals("lost"));
     }
 
     private static Remedy reinit(String step, ClusterFacts cluster, MemberName replica) {
@@ -130,8 +151,12 @@ final class WalChecks {
                 "matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(replica));
     }
 
-    /** Whether a replica does not stream, and the primary has its next segment no more. */
     private static boolean isStranded(ClusterFacts cluster, MemberName name) {
+        return lacksWal(cluster, name) && !restores(cluster, name);
+    }
+
+    /** Whether a replica does not stream, and the primary has its next segment no more. */
+    private static boolean lacksWal(ClusterFacts cluster, MemberName name) {
         Optional<MemberFacts> primary = cluster.leader().filter(leader -> !leader.equals(name)).map(cluster.members()::get);
         long segment = primary.flatMap(MemberFacts::server).flatMap(server -> server.number("wal_segment_size")).orElse(0L);
         String oldest = primary.flatMap(MemberFacts::disks).map(DiskFacts::oldestSegment).orElse("");
@@ -142,6 +167,6 @@ final class WalChecks {
                 + Long.parseLong(oldest.substring(NUMBER), HEX) * segment;
         PeerReport report = cluster.reports().get(name);
         boolean streams = cluster.view().member(name).flatMap(member -> member.record().replicationState()).filter("streaming"::equals).isPresent();
-        return report != null && report.running() && !streams && !restores(cluster, name) && report.position().value() < first;
+        return report != null && report.running() && !streams && report.position().value() < first;
     }
 }

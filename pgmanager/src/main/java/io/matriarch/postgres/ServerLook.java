@@ -34,7 +34,9 @@ final class ServerLook {
                'retained', greatest(0, coalesce(pg_wal_lsn_diff((SELECT lsn FROM here), restart_lsn), 0)), 'status', wal_status,
                'kept', coalesce((to_jsonb(s) ->> 'failover')::bool, false))) FROM pg_replication_slots s WHERE NOT temporary),
              'archiver', (SELECT jsonb_build_object('fails', last_failed_time > coalesce(last_archived_time, '-infinity'), 'segment', last_failed_wal,
-               'idle', extract(epoch FROM clock_timestamp() - last_archived_time)::bigint) FROM pg_stat_archiver
+               'idle', extract(epoch FROM clock_timestamp() - last_archived_time)::bigint,
+               'stalled', (SELECT extract(epoch FROM clock_timestamp() - greatest(min(modification), last_archived_time, pg_postmaster_start_time()))::bigint
+                FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready' HAVING count(*) > 0)) FROM pg_stat_archiver
                WHERE current_setting('archive_mode') = 'always' OR current_setting('archive_mode') = 'on' AND NOT pg_is_in_recovery()),
              'databases', (SELECT jsonb_agg(jsonb_build_object('name', datname, 'age', age(datfrozenxid), 'locale', datcollate,
                'provider', coalesce(to_jsonb(d) ->> 'datlocprovider', 'c'), 'recorded', to_jsonb(d) ->> 'datcollversion', 'actual', DATABASE_VERSION))

@@ -174,6 +174,15 @@ class LeaderPlanTest {
     }
 
     @Test
+    void withoutAnAnswerOfTheFormerPrimaryTheLossIsUnknown() {
+        world.leader = Optional.empty();
+        world.replies.put("a", SILENCE);
+        world.replies.put("b", FakeWorld.replica(FakeWorld.POSITION, FakeWorld.POSITION, ""));
+        String plan = plan("failover", "--candidate", "b", "--plan");
+        assertTrue(plan.contains("The possible data loss is unknown."), plan);
+    }
+
+    @Test
     void whatWasTypedStaysAsItWas() {
         assertEquals("matriarch -c '/etc/my file.yml' restart main b --force", TypedCommand.of(
                 List.of("matriarch", "-c", "/etc/my file.yml", "restart", "main", "b", "--plan", "--format", "json"), List.of(List.of("--force"))));

@@ -126,8 +126,10 @@ public final class LeaderPlan {
         if (!silent.isEmpty() && !lossless) {
             remarks.add("WAL that only " + silent + " has is also lost. To lose nothing, start the agent there: systemctl start matriarch");
         }
+        boolean isUnknown = !lossless && !silent.isEmpty() && ground.behind(to) == 0;
+        OptionalLong atRisk = isUnknown ? OptionalLong.empty() : OptionalLong.of(lossless ? 0 : ground.behind(to));
         return new Plan(Optional.empty(), to + " takes the free leader lock",
-                new Plan.Outcome(Optional.of(to), Optional.of(gap(ground, to)), OptionalLong.of(lossless ? 0 : ground.behind(to))),
+                new Plan.Outcome(Optional.of(to), Optional.of(gap(ground, to)), atRisk),
                 List.of(to + " takes the leader lock", to + " is promoted, and accepts writes", "the other members follow " + to), remarks);
     }
 

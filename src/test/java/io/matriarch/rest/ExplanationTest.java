@@ -1,6 +1,7 @@
 package io.matriarch.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.ClusterStatus;
@@ -14,6 +15,7 @@ import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import java.time.Instant;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +41,7 @@ class ExplanationTest {
     private Optional<String> leader = Optional.of("node1");
     private String state = "running";
     private boolean majority = true;
+    private Optional<SyncState> sync = Optional.empty();
 
     ExplanationTest() {
         facts.put(new MemberName("node1"), "{\"facts\": {\"program\": \"0.1.0\"}}");
@@ -89,7 +93,7 @@ class ExplanationTest {
         }
         ClusterView view = new ClusterView(new Revision(7), Optional.of("42"), leader.map(name -> new LeaderLock(new MemberName(name), new LeaseId(1),
                 new Revision(2))), members, new DynamicConfig(Map.copyOf(config), new Revision(5)), Optional.empty(), TimelineHistory.ABSENT,
-                new ClusterStatus(new Lsn(END), Map.of(), List.of()), Optional.empty(), Map.of());
+                new ClusterStatus(new Lsn(END), Map.of(), List.of()), sync, Map.of());
         Evidence seen = Evidence.of("main", view, majority, documents, events, NOW, ZoneOffset.UTC);
         return seen.with(Diagnosis.of("main", view, documents, facts, NOW).findings()).withFacts(facts);
     }
@@ -380,5 +384,25 @@ class ExplanationTest {
                 """, String.join("\n", lost.lines()) + "\n");
         assertEquals(1, lost.exitCode());
         assertEquals(0, ExplanationOfPast.member(seen(), new MemberName("node3")).exitCode());
+    }
+
+    @Test
+    void aSecondPrimaryInAPauseIsNamedBeforeTheAdviceToResume() {
+        config.put("pause", true);
+        primary("node2");
+        String text = String.join("\n", Explanation.of(seen()).lines()).replaceAll("\\s+", " ");
+        assertTrue(text.contains("node2 runs as a second primary, without the leader lock."), text);
+        assertTrue(text.matches(".*save the rows that you need from node2.*matriarch resume.*"), text);
+    }
+
+    @Test
+    void aHigherLagLimitIsNotAdvisedForAReplicaThatIsNotSynchronous() {
+        config.put("synchronous_mode", true);
+        sync = Optional.of(new SyncState(Optional.of(new MemberName("node1")), 0, Set.of(new MemberName("node3")), new Revision(6)));
+        replica("node2", 1000, "");
+        replica("node3", 1000, "");
+        String text = String.join("\n", Explanation.of(seen()).lines());
+        assertTrue(text.contains("let node3 lead despite its lag"), text);
+        assertFalse(text.contains("let node2 lead"), text);
     }
 }

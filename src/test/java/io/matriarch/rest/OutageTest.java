@@ -51,4 +51,14 @@ class OutageTest {
         assertEquals(Duration.ofMillis(600), change.length());
         assertEquals(LeaderChange.Loss.Reason.HANDED_OVER, change.loss().reason());
     }
+
+    @Test
+    void aPromotionByHandIsNotSaidToBeLossless() {
+        JournalEvent acquired = new JournalEvent(Instant.ofEpochMilli(10_200), new MemberName("b"), "ACQUIRE_IN_PLACE", "",
+                Map.of("position", "0/3000000", "synchronous", true, "renewed", Instant.ofEpochMilli(9_500).toString()));
+        LeaderChange change = LeaderChanges.in(List.of(event(0, "a", "LEADING"), event(10_000, "a", "PAUSED_RELEASES"), acquired,
+                event(10_400, "b", "LEADING"))).get(0);
+        assertEquals("Acknowledged commits may be lost: the new primary was promoted by hand.", Messages.loss(change.loss()));
+        assertEquals("PostgreSQL on a was stopped or exited during a pause", Messages.cause(change));
+    }
 }

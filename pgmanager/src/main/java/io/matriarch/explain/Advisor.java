@@ -105,6 +105,8 @@ final class Advisor {
                 }
                 member.ifPresent(this::investigate);
             }
+            case SECOND_PRIMARY -> steps.add(seen.view().isPaused()
+                    ? new Advice(Kind.SAVE_ROWS, member, Optional.empty(), Optional.empty(), Optional.empty()) : WAIT);
             case UNCHECKED -> steps.add(Advice.of(Kind.RUN_DOCTOR, "matriarch doctor"));
             case REPLAY_PAUSED -> member.ifPresent(name -> steps.add(new Advice(Kind.RESUME_REPLAY, member,
                     Remedy.query("", seen.cluster(), name, "SELECT pg_wal_replay_resume()").command(), Optional.empty(), Optional.empty())));
@@ -142,7 +144,8 @@ final class Advisor {
             return;
         }
         removeTags();
-        blockedBy(Obstacle.Kind.LAG).forEach(name -> steps.add(Advice.about(Kind.RAISE_LAG_LIMIT, name, "matriarch edit-config " + cluster, Optional.empty())));
+        blockedBy(Obstacle.Kind.LAG).stream().filter(name -> seen.view().sync().filter(key -> !key.standbys().contains(name)).isEmpty())
+                .forEach(name -> steps.add(Advice.about(Kind.RAISE_LAG_LIMIT, name, "matriarch edit-config " + cluster, Optional.empty())));
         if (steps.isEmpty() && faults.isEmpty() && !seen.view().isPaused()) {
             boolean tooFew = seen.view().members().size() == 1 || outlook.majority() == Truth.NO;
             steps.add(new Advice(tooFew ? Kind.ADD_MEMBER : Kind.REMOVE_OBSTACLES, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));

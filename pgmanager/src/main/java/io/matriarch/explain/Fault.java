@@ -29,6 +29,8 @@ public record Fault(Kind kind, Optional<MemberName> member, String detail, Optio
         NO_MAJORITY,
         /** The detail is the state of PostgreSQL, with the problem that its agent reports. */
         NOT_RUNNING,
+        /** The member runs as a primary while another one holds the lock, as after {@code pg_ctl promote} in a pause. */
+        SECOND_PRIMARY,
         NOT_STREAMING, REPLAY_PAUSED, REPLAY_BACKLOG, CLONING, REWINDING, TOO_FAR_BEHIND,
         /** The checks of the primary gave no result, as when a disk hangs. The detail is the reason. */
         UNCHECKED,

@@ -1,6 +1,7 @@
 package io.matriarch.explain;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Tags;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.RestoreStatus;
@@ -85,6 +86,9 @@ final class Faults {
         }
         if (!member.running()) {
             return Optional.of(Fault.of(Kind.NOT_RUNNING, name, status.state() + status.problem().map(problem -> ": " + problem).orElse("")));
+        }
+        if (seen.primary().isPresent() && seen.reports().get(name).role() == PostgresRole.PRIMARY) {
+            return Optional.of(Fault.of(Kind.SECOND_PRIMARY, name, ""));
         }
         if (member.lag().orElse(0L) > 0 && !status.isStreaming() && !Tags.nostream(seen.reports().get(name).tags())) {
             return Optional.of(Fault.of(Kind.NOT_STREAMING, name, ""));

@@ -53,6 +53,8 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         AGENT_INTERRUPTED,
         /** The former leader handed the lock over, and the journals show no time in which its successor accepted writes. */
         SUCCESSOR_LOST,
+        /** PostgreSQL was not running during a pause, so its agent released the lock. */
+        STOPPED_IN_PAUSE,
         /** The lock expired, and the journals do not show why. */
         LOCK_EXPIRED
     }
@@ -65,7 +67,7 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
      */
     public record Loss(Truth lost, Reason reason, long bytes) {
 
-        public enum Reason { SAME_PRIMARY, HANDED_OVER, SYNCHRONOUS, ASYNCHRONOUS, FORCED, JOURNAL_INCOMPLETE, RESTORED, RESTORE_UNCERTAIN }
+        public enum Reason { SAME_PRIMARY, HANDED_OVER, SYNCHRONOUS, ASYNCHRONOUS, FORCED, JOURNAL_INCOMPLETE, RESTORED, RESTORE_UNCERTAIN, BY_HAND }
     }
 
     public boolean isFailover() {
@@ -119,7 +121,7 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
             return Cause.REBOOT;
         }
         if (during(Rule.START_PRIMARY).noneMatch(this::isOfFormerLeader)) {
-            return Cause.LOCK_EXPIRED;
+            return during(Rule.PAUSED_RELEASES).anyMatch(this::isOfFormerLeader) ? Cause.STOPPED_IN_PAUSE : Cause.LOCK_EXPIRED;
         }
         JournalEvent start = during(Rule.START_PRIMARY).filter(this::isOfFormerLeader).findFirst().orElseThrow();
         return later.stream().anyMatch(event -> !event.at().isAfter(start.at()) && LeaderChanges.is(event, Rule.ACQUIRE, Rule.ADOPT_LOCK))
@@ -164,6 +166,9 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         if (!isFailover()) {
             return during(Rule.FOLLOW, Rule.CLONE, Rule.REINITIALIZE).anyMatch(this::isOfFormerLeader)
                     ? new Loss(Truth.UNKNOWN, Loss.Reason.JOURNAL_INCOMPLETE, 0) : new Loss(Truth.NO, Loss.Reason.SAME_PRIMARY, 0);
+        }
+        if (during(Rule.ACQUIRE_IN_PLACE).anyMatch(event -> event.member().equals(to)) && during(Rule.PROMOTE).findAny().isEmpty()) {
+            return new Loss(Truth.UNKNOWN, Loss.Reason.BY_HAND, 0);
         }
         boolean afterCrash = during(Rule.CRASH_HANDS_OVER).anyMatch(this::isOfFormerLeader) && during(Rule.ACQUIRE).findAny().isEmpty();
         if (afterCrash || (isPlanned() && during(Rule.SWITCHOVER_FENCES, Rule.HAND_OVER_TO_ELECT).findAny().isEmpty())) {

@@ -112,6 +112,7 @@ public final class Messages {
             case VOTER_DOWN -> "The Raft leader gets no response from the voter " + fault.detail() + (name.isEmpty() ? "." : " (" + name + ").");
             case NO_MAJORITY -> "No majority of the store is reachable from here.";
             case NOT_RUNNING -> "PostgreSQL on " + name + " is not ready" + error + ". Its agent is running.";
+            case SECOND_PRIMARY -> name + " runs as a second primary, without the leader lock. What is written there is discarded when it rejoins.";
             case NOT_STREAMING -> name + " is not streaming WAL" + lag;
             case REPLAY_PAUSED -> name + " has a backlog of WAL, because its replay is paused" + lag;
             case REPLAY_BACKLOG -> name + " has a backlog of WAL to replay.";
@@ -137,6 +138,7 @@ public final class Messages {
             case RECOVER_GROUP -> "only after you have confirmed that those nodes are permanently lost, read how to recover the Raft group";
             case READ_LOG -> step.member().flatMap(this::member).flatMap(MemberState::status).flatMap(MemberStatus::problem).isPresent()
                     ? "correct that error on " + name + "; its agent's log has details" : "read the reason in the agent's log on " + name;
+            case SAVE_ROWS -> "keep clients away, and save the rows that you need from " + name + " before you resume management";
             case RESUME_REPLAY -> "resume the replay on " + name;
             case RESUME -> "management is paused" + state.pause().flatMap(Assessment.Pause::event).map(event -> " since " + time.apply(event.at()) + " by "
                     + event.facts().getOrDefault("by", "an operator") + " from " + event.facts().getOrDefault("from", "an unknown address")).orElse("")
@@ -220,6 +222,7 @@ public final class Messages {
             case POSTGRES_EXITED -> "PostgreSQL on " + former + " exited while its agent held the leader lock";
             case AGENT_INTERRUPTED -> "the agent of " + former + " was interrupted, and then found PostgreSQL stopped";
             case SUCCESSOR_LOST -> former + " handed the leader lock to another member, which then lost it";
+            case STOPPED_IN_PAUSE -> "PostgreSQL on " + former + " was stopped or exited during a pause";
             case LOCK_EXPIRED -> former + " stopped renewing the leader lock for an unknown reason";
         };
     }
@@ -233,6 +236,7 @@ public final class Messages {
             case RESTORED -> "The restore gave up the commits that the restored data does not contain.";
             case RESTORE_UNCERTAIN -> "It is unknown whether commits are lost: a restore was under way.";
             case FORCED -> "Acknowledged commits may be lost: an operator forced the promotion.";
+            case BY_HAND -> "Acknowledged commits may be lost: the new primary was promoted by hand.";
             case JOURNAL_INCOMPLETE -> "It is unknown whether commits are lost: another member may have been the primary in between.";
         };
     }

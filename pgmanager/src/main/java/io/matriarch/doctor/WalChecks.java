@@ -106,7 +106,7 @@ final class WalChecks {
     private static void stalled(ClusterFacts cluster, MemberName member, Archiver archiver, Findings found) {
         found.add(Check.ARCHIVE_FAILS, Severity.CRITICAL, member, "WAL has waited for the archiver for " + Words.time(Duration.ofSeconds(archiver.stalled()))
                 + " without an error: archive_command hangs or is empty, and WAL is retained.",
-                Remedy.query("Check the archive, and end a call that hangs; PostgreSQL repeats it. To see the command", cluster.cluster(), member,
+                Remedy.query("Check the archive, and kill a call that hangs; PostgreSQL repeats it. To see the command", cluster.cluster(), member,
                         "SHOW archive_command"));
     }
 

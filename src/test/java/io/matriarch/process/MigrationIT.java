@@ -315,7 +315,9 @@ class MigrationIT {
 
         writer.close();
         LocalAgent former = primary;
+        cluster.awaitSynchronous(1, PATIENCE); // without writes, Patroni has no reason to prefer another standby
         String candidate = cluster.synchronousReplicas(former).iterator().next();
+        await("the sync key names it", () -> candidate.equals(syncStandbyForPatroni()));
         PatroniPrograms.ctl(oldFile(former), "switchover", "demo", "--candidate", candidate, "--force");
         await("Patroni has switched over", () -> cluster.primary().filter(p -> p != former).isPresent());
         assertEquals(0, writer.lostOn(cluster.awaitStreaming(2, PATIENCE)), "acknowledged rows that are missing");
@@ -331,6 +333,14 @@ class MigrationIT {
         String out = migrate("run", "");
         assertTrue(out.contains("Done. Cluster management is resumed."), out);
         assertNobodyNoticed();
+    }
+
+    private String syncStandbyForPatroni() {
+        try {
+            return new ObjectMapper().readTree(etcd.etcdctl("get", "--print-value-only", "/service/demo/sync")).path("sync_standby").asText();
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private String value(String key) throws Exception {

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.matriarch.cluster.SyncState;
 import io.matriarch.tools.migrate.Orders.Agent;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +59,13 @@ class MigrationTest {
         assertBack(world);
         world.run();
         assertMoved(world);
+    }
+
+    @Test
+    void patroniIsMadeToChooseItsSynchronousStandbysAnew() {
+        world.run();
+        world.migration().rollback();
+        assertEquals(Optional.of(Set.of()), MigrationWorld.picture(world.old).view().sync().map(SyncState::standbys));
     }
 
     @Test

@@ -28,6 +28,7 @@ record Picture(ClusterKeys keys, long revision, SortedMap<String, KeyValue> raw,
     static final String LEADER = "leader";
     static final String CONFIG = "config";
     static final String FAILOVER = "failover";
+    static final String SYNC = "sync";
     static final String MEMBERS = "members/";
     /** The journals of agents that live. */
     static final String EVENTS = "events/";

@@ -1,6 +1,9 @@
 package io.matriarch.tools.migrate;
 
+import io.matriarch.cluster.ClusterDocuments;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SyncState;
 import io.matriarch.store.Bytes;
 import java.util.Optional;
 import java.util.Set;
@@ -45,6 +48,7 @@ final class Rollback {
         }
         MemberName leader = old.read().leader().or(() -> primary)
                 .orElseThrow(() -> new MigrationException(old.name() + " has no leader; start Patroni on the primary"));
+        old.settle(seen -> withoutSynchronousStandbys(seen, leader));
         others(leader).forEach(member -> movers.follow(member, leader));
         end();
     }
@@ -93,6 +97,19 @@ final class Rollback {
         old.settle(seen -> seen.isSealed() ? Optional.of(seen.change().delete(Picture.LEADER)) : Optional.empty());
         say.accept("The primary can now take the leader lock in " + old.name() + ".");
         return Optional.of(primary);
+    }
+
+    /**
+     * Patroni 3.0 clears {@code synchronous_standby_names} when it starts, and sets it again only if its choice differs from
+     * the sync key. That key would name a standby that no commit waits for.
+     */
+    private static Optional<Change> withoutSynchronousStandbys(Picture seen, MemberName leader) {
+        boolean namesStandbys = seen.view().sync().filter(key -> !key.standbys().isEmpty()).isPresent();
+        if (!namesStandbys || !seen.view().isPaused()) {
+            return Optional.empty();
+        }
+        SyncState alone = new SyncState(Optional.of(leader), 0, Set.of(), Revision.ABSENT);
+        return Optional.of(seen.change().put(Picture.SYNC, Bytes.of(ClusterDocuments.sync(alone))));
     }
 
     private static Optional<MemberName> noted(Picture seen) {

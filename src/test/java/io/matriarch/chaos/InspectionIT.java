@@ -96,6 +96,7 @@ class InspectionIT {
     private void pauseReplay(Node replica) {
         execute(replica, "select pg_wal_replay_pause()");
         await(() -> replica.sql().value("select pg_get_wal_replay_pause_state()").equals(Optional.of("paused")));
+        execute(primary(), "create table after_the_pause ()"); // the clients may not have written since
         assertFinds(Kind.NO_REPLAY, replica.name() + " does not replay", brief.replay(System.nanoTime()));
         execute(replica, "select pg_wal_replay_resume()");
     }

@@ -6,12 +6,15 @@ import static io.matriarch.ha.Situation.NOW;
 
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Member;
+import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.TimelineHistory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -46,6 +49,14 @@ final class Changes {
 
     static Situation configured(Situation situation, Consumer<HaSettings.Draft> change) {
         situation.settings = situation.settings.with(change);
+        return situation;
+    }
+
+    static Situation publishing(Situation situation, MemberName name, Map<String, Object> fields) {
+        MemberRecord r = situation.members.get(name).record();
+        situation.members.put(name, new Member(name, new Revision(4), new MemberRecord(r.connUrl(), r.apiUrl(),
+                r.state(), r.role(), r.version(), r.xlogLocation(), r.receiveLsn(), r.replayLsn(),
+                r.replicationState(), r.timeline(), r.pause(), r.tags(), fields)));
         return situation;
     }
 

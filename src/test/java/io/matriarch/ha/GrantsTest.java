@@ -5,6 +5,7 @@ import static io.matriarch.ha.Changes.PRIORITY;
 import static io.matriarch.ha.Changes.configured;
 import static io.matriarch.ha.Changes.facts;
 import static io.matriarch.ha.Changes.with;
+import static io.matriarch.ha.Changes.publishing;
 import static io.matriarch.ha.Situation.A;
 import static io.matriarch.ha.Situation.B;
 import static io.matriarch.ha.Situation.C;
@@ -18,8 +19,6 @@ import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Lineage;
 import io.matriarch.cluster.Lsn;
-import io.matriarch.cluster.Member;
-import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
@@ -355,14 +354,6 @@ class GrantsTest {
     private static Situation upgraded(Situation situation, TimelineGrants key) {
         situation.timelines = new Versioned<>(Optional.of(key), KEY);
         List.of(A, B, C).forEach(name -> publishing(situation, name, Map.of("highest_timeline", 1)));
-        return situation;
-    }
-
-    private static Situation publishing(Situation situation, MemberName name, Map<String, Object> fields) {
-        MemberRecord r = situation.members.get(name).record();
-        situation.members.put(name, new Member(name, new Revision(4), new MemberRecord(r.connUrl(), r.apiUrl(),
-                r.state(), r.role(), r.version(), r.xlogLocation(), r.receiveLsn(), r.replayLsn(),
-                r.replicationState(), r.timeline(), r.pause(), r.tags(), fields)));
         return situation;
     }
 

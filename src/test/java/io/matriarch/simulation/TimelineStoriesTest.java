@@ -74,6 +74,36 @@ class TimelineStoriesTest {
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"PRIORITY", "QUORUM"})
+    void aStandbyWithoutItsAgentConfirmsNothingAfterItsSourceWasRewound(Mode mode) {
+        try (Story story = new Story(1, Options.quiet().of(3, 2).with(new SyncSettings(mode, true, 2, -1)))) {
+            story.pass(15);
+            Streaming streaming = story.world().operations().streaming();
+            Host first = story.primary();
+            Host second = story.replicas().get(0);
+            Host orphan = story.replicas().get(1);
+            story.world().killAgent(orphan);
+            story.nemesis().isolate(second, SECOND);
+            server(first).append(Promotions.UNSENT);
+            streaming.grown(server(first));
+            story.pass(0.5);
+            story.world().crash(first);
+            story.isPrimary(second);
+            story.pass(5);
+            story.world().boot(first);
+            story.until("the rewind", 60, () -> streaming.isConnected(server(first)));
+            story.world().crash(second);
+            story.isPrimary(first);
+            story.world().boot(second);
+            story.until("a standby", 60, () -> streaming.isConnected(server(second)));
+            streaming.reconnect(server(orphan)); // PostgreSQL's own attempt can come at any moment
+            Promotions.awaitCommits(story);
+            story.world().startAgent(orphan);
+            story.whole(60);
+        }
+    }
+
+    @ParameterizedTest
     @EnumSource(Mode.class)
     void aStandbyWhoseLinkBreaksInTheSegmentOfTheForkKeepsItsCommits(Mode mode) {
         try (Story story = Promotions.story(mode, mode != Mode.OFF, Variation.NONE)) {

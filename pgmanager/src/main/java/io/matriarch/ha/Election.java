@@ -130,22 +130,27 @@ final class Election {
         if (key.leader().equals(Optional.of(f.me()))) {
             return new SyncStep.Key(f.me(), key.quorum(), key.standbys());
         }
-        Set<MemberName> others = new TreeSet<>(key.standbys());
-        key.leader().ifPresent(others::add);
-        others.remove(f.me());
+        Set<MemberName> others = votersOf(f, f.me(), key);
         return switch (f.settings().sync().mode()) {
-            case QUORUM -> ledBy(f.me(), key);
+            case QUORUM -> ledBy(f, f.me(), key);
             case PRIORITY -> new SyncStep.Key(f.me(), 0, f.settings().sync().strict() && key.quorum() == 0 ? others : Set.of());
             case OFF -> new SyncStep.Key(f.me(), 0, Set.of());
         };
     }
 
     /** The key with another leader, who has every commit: the former one, which has them too, becomes a voter. */
-    private static SyncStep.Key ledBy(MemberName leader, SyncState key) {
+    private static SyncStep.Key ledBy(Facts f, MemberName leader, SyncState key) {
+        Set<MemberName> others = votersOf(f, leader, key);
+        return new SyncStep.Key(leader, others.isEmpty() ? 0 : Math.min(key.quorum(), others.size() - 1), others);
+    }
+
+    /** The members of the key that the first commits of a new leader may wait for. */
+    private static Set<MemberName> votersOf(Facts f, MemberName leader, SyncState key) {
         Set<MemberName> others = new TreeSet<>(key.standbys());
+        others.removeIf(voter -> MissedTimeline.beforePromotion(f, voter));
         key.leader().ifPresent(others::add);
         others.remove(leader);
-        return new SyncStep.Key(leader, others.isEmpty() ? 0 : Math.min(key.quorum(), others.size() - 1), others);
+        return others;
     }
 
     /** What commits have to wait for once this member begins to write under the sync key as it is. */
@@ -319,7 +324,7 @@ final class Election {
         Optional<SyncState> mine = key(f).filter(k -> k.leader().equals(Optional.of(f.me())));
         if (f.settings().sync().mode() == SyncSettings.Mode.QUORUM) {
             return List.of(new Effect.HandOverLeaderLock(successor, last, mine.map(k ->
-                    new Effect.WriteSync(ledBy(successor, k).state(), k.modified()))));
+                    new Effect.WriteSync(ledBy(f, successor, k).state(), k.modified()))));
         }
         SyncStep.Key key = new SyncStep.Key(f.me(), 0, Set.of(successor));
         List<Effect> effects = new ArrayList<>();

@@ -35,6 +35,7 @@ final class SyncCandidates {
         Map<MemberName, Member> fit = new LinkedHashMap<>();
         connected.keySet().forEach(name -> f.member(name).filter(member -> isFit(member, state) && !RestoreRules.withdraws(f, name))
                 .ifPresent(member -> fit.put(name, member)));
+        fit.keySet().removeIf(name -> MissedTimeline.afterPromotion(f, name));
         fit.values().removeIf(member -> Optional.ofNullable(member.record().tags().get("replicatefrom"))
                 .map(String::valueOf).filter(from -> fit.keySet().stream().anyMatch(n -> n.value().equals(from))).isPresent());
         Lsn newest = fit.size() > 1 ? fit.keySet().stream().map(name -> connected.get(name).flushed()).reduce(Lsn.ZERO, Lsn::max)

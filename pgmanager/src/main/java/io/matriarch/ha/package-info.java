@@ -20,7 +20,7 @@
  * <li>Nobody holds the lock (who takes it, and when): {@link LeaderRace}, {@link Liveness}, {@link RaceBackoff},
  * {@link Candidates}, {@link Succession}
  * <li>Elections (no acknowledged commit is lost where replication is synchronous): {@link Election}, {@link CutRules},
- * {@link CutVote}, {@link Grants}, {@link Ungranted}
+ * {@link CutVote}, {@link Grants}, {@link Ungranted}, {@link MissedTimeline}
  * <li>The holder of the lock (is the primary, or leads a standby cluster): {@link Holder}, {@link PrimaryDuties},
  * {@link Recovery}, {@link StaleData},
  * {@link CrashHandover}, {@link CrashCandidates}, {@link CrashMemory}, {@link CrashedWal}, {@link StandbyLeader}

@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A standby connects to a source only after its WAL is known to be in the history of that source. */
 class ComparisonIT extends ThreeMembers {
@@ -152,6 +154,45 @@ class ComparisonIT extends ThreeMembers {
         c.mustRun(new Operation.StartReplica(Optional.of(a.asUpstream()), START));
 
         awaitRows(c, "1");
+    }
+
+    /** Before PostgreSQL 16, pg_rewind takes the timeline of the last checkpoint for that of the data. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStandbyWithoutACheckpointOnItsAbandonedTimelineIsRewound(boolean sourceIsPromoted) throws Exception {
+        trio();
+        cut(c);
+        cut(b);
+        a.sql(FILLER + "; INSERT INTO t VALUES (1)");
+        String checkpointer = b.ask("SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'");
+        TestMember.signal("STOP", Long.parseLong(checkpointer));
+        promote(b, 2, 7);
+        c.mustRun(follow(b));
+        awaitRows(c, "7");
+        assertTrue(b.postgres.fence(START));
+        if (sourceIsPromoted) {
+            a.mustRun(new Operation.Stop(Operation.StopMode.FAST, false, START));
+            a.mustRun(new Operation.StartReplica(Optional.empty(), START));
+            promote(a, 3, 9);
+        }
+
+        c.mustRun(follow(a));
+
+        awaitRows(c, sourceIsPromoted ? "1,9" : "1");
+        assertFalse(wasCloned(c));
+    }
+
+    @Test
+    void aDivergedStandbyThatPgRewindLeavesAsItIsIsReinitialized() throws Exception {
+        cAheadOfB();
+        promote(b, 2, 9);
+        // with this abbreviation of --dry-run, pg_rewind succeeds and does nothing
+        assertTrue(c.postgres.applySettings(Map.of("postgresql", Map.of("rewind", List.of("dry")))));
+
+        c.mustRun(follow(b));
+
+        awaitRows(c, "9");
+        assertTrue(wasCloned(c));
     }
 
     /** A receiver that is held in the middle of the segment stands for one on a slow link. */

@@ -23,9 +23,13 @@ record CrashRecovery(DataDirectory dataDirectory, ControlFile control, Configura
     void run(Work work, ServerSettings settings) throws OperationFailedException {
         ControlFile.Contents contents = control.read().orElseThrow(() -> new OperationFailedException(
                 "the control file of " + dataDirectory.path() + " cannot be read"));
-        if (!Rewind.wasKilledPrimary(contents.data())) {
-            return;
+        if (Rewind.wasKilledPrimary(contents.data())) {
+            writeCheckpoint(work, settings, contents);
         }
+    }
+
+    /** Replays all local WAL and ends it with a checkpoint. The data of a standby is then of no use without a rewind. */
+    void writeCheckpoint(Work work, ServerSettings settings, ControlFile.Contents contents) throws OperationFailedException {
         if (dataDirectory.isFreshCopy()) {
             LOG.info("Skipping single-user crash recovery because backup_label exists");
             return;

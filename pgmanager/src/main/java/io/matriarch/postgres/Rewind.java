@@ -20,6 +20,7 @@ final class Rewind {
 
     private static final Logger LOG = LoggerFactory.getLogger(Rewind.class);
     private static final int TAKES_CONFIG_FILE = 15;
+    private static final int READS_RECOVERY_TIMELINE = 16;
     /** In bytes, of which a character has at most four. */
     private static final int LONGEST_COMMAND = 1024 / 4;
     private static final Pattern MISSING_WAL = Pattern.compile("could not open file \"[^\"]*/pg_wal/([0-9A-F]{24})\"");
@@ -118,12 +119,16 @@ final class Rewind {
         LOG.info("running pg_rewind from {}", upstream.name());
         work.goOn();
         saveUnarchivedWal(work);
-        int segmentBytes = control.read().orElseThrow(() -> new OperationFailedException(
-                "the control file of " + dataDirectory.path() + " cannot be read")).walSegmentBytes();
-        try (CommonWal common = new CommonWal(dataDirectory, new WalSegments(dataDirectory.path(), segmentBytes))) {
+        ControlFile.Contents before = control.read().orElseThrow(() -> new OperationFailedException(
+                "the control file of " + dataDirectory.path() + " cannot be read"));
+        boolean wasStandby = wasReplica(before.data());
+        try (CommonWal common = new CommonWal(dataDirectory, new WalSegments(dataDirectory.path(), before.walSegmentBytes()))) {
             common.hold(upstream.identify());
             dataDirectory.markRewind();
             dataDirectory.unmarkStandby(); // single-user mode, which pg_rewind uses to recover, refuses to run with it
+            if (wasStandby && mistakesTimeline(before.data())) {
+                new CrashRecovery(dataDirectory, control, files, programs).writeCheckpoint(work, settings, before);
+            }
             List<String> arguments = new ArrayList<>(List.of("-D", dataDirectory.path().toString(),
                     "--source-server=" + upstream.rewindConninfo()));
             boolean configElsewhere = !files.main().equals(dataDirectory.path().resolve("postgresql.conf"));
@@ -149,12 +154,17 @@ final class Rewind {
                 result = run(work, arguments, environment, restores ? Optional.empty() : restore);
             }
             boolean touched = (result.output() + result.errors()).contains("rewinding from last common checkpoint");
-            if (result.ok() || !touched) {
+            // a standby is rewound only if it has replayed WAL that the source lacks, and a rewind leaves a backup label
+            boolean done = result.ok() && (!wasStandby || dataDirectory.isFreshCopy());
+            // single-user mode has written into a timeline that is another member's
+            boolean hasOwnRecord = wasStandby && control.read().filter(c -> wasReplica(c.data())).isEmpty();
+            if (done || (!touched && !hasOwnRecord)) {
                 dataDirectory.markStandby();
                 dataDirectory.unmarkRewind();
             }
-            if (!result.ok()) {
-                throw new OperationFailedException("pg_rewind from " + upstream + " failed: " + result.complaint());
+            if (!done) {
+                throw new OperationFailedException("pg_rewind from " + upstream
+                        + (result.ok() ? " left the diverged data as it was" : " failed: " + result.complaint()));
             }
             new ReadyWal(dataDirectory.path(), files, programs).dropCopiedMarks();
             common.putBack();
@@ -162,6 +172,12 @@ final class Rewind {
         } catch (IOException e) {
             throw new OperationFailedException("cannot prepare pg_rewind: " + e, e);
         }
+    }
+
+    /** Checks whether pg_rewind would go by the timeline of the last checkpoint, which the standby has left since. */
+    private boolean mistakesTimeline(ControlData data) {
+        return programs.binaries().majorVersion() < READS_RECOVERY_TIMELINE
+                && data.minRecoveryTimeline().compareTo(data.checkpointTimeline()) > 0;
     }
 
     /** pg_rewind asks only for segments that are missing. They are those of the local, abandoned timeline. */

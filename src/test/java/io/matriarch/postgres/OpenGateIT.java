@@ -43,6 +43,25 @@ class OpenGateIT extends ArchivingMembers {
         b.awaitStatus("the gate is closed", status -> !status.restores());
     }
 
+    /** A source that was restored from the archive has every history file in it, and sends them all. */
+    @Test
+    void anAbandonedHistoryFileOfTheSourceDoesNotKeepAReplicaFromTheArchive() throws Exception {
+        pair();
+        stop(b);
+        recycle(a);
+        stop(a);
+        a.mustRun(new Operation.StartReplica(Optional.empty(), START));
+        a.mustRun(new Operation.Promote(new Timeline(3)));
+        Files.writeString(wal(a, "00000002.history"), "1\t0/1000028\ta trial restore\n");
+        a.sql("INSERT INTO t VALUES (1)");
+        b.mustRun(new Operation.StartReplica(Optional.of(a.asUpstream()), START));
+        TestMember.await("the history files", () -> Files.exists(wal(b, "00000003.history")));
+
+        assertEquals(Outcome.Kind.WAL_REMOVED, follow(b, a));
+
+        awaitRow(b, 1);
+    }
+
     /** The archive has the old timeline's version of the segment with the fork, and not yet the new one's. */
     @Test
     void aReplicaDoesNotReplayAbandonedWalFromTheArchive() throws Exception {

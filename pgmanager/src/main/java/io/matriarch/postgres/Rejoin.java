@@ -26,6 +26,8 @@ final class Rejoin {
     private final Operations.Parts parts;
     private final Supplier<ServerSettings> settings;
     private final Comparison comparison;
+    /** The timeline of the primary with which the stopped data was last compared. */
+    private volatile Timeline startedTowards = Timeline.UNKNOWN;
 
     Rejoin(Operations.Parts parts, Supplier<ServerSettings> settings) {
         this.parts = parts;
@@ -86,6 +88,7 @@ final class Rejoin {
             LOG.info("{} is still in recovery; starting as a secondary{}", upstream, behind ? "" : " without a source");
             return behind;
         }
+        startedTowards = other.timeline();
         Divergence.Verdict verdict = comparison.ofStopped(contents, upstream, other);
         LOG.info("local data: {} on timeline {} at {}; {} is on timeline {}: rewind {}", data.clusterState(), data.checkpointTimeline(),
                 data.checkpoint(), upstream.name(), other.timeline(), verdict);
@@ -219,7 +222,13 @@ final class Rejoin {
         ControlFile.Contents contents = parts.control().read().orElseThrow(() -> new IOException("the control file cannot be read"));
         HistoryFiles files = new HistoryFiles(parts.dataDirectory());
         boolean mayLagArchive = upstream.isRemote() && other.inRecovery();
-        for (Timeline known : files.above(WalOnDisk.dataTimeline(parts.dataDirectory().path(), contents))) {
+        List<Timeline> unreached = files.above(WalOnDisk.dataTimeline(parts.dataDirectory().path(), contents));
+        // The source sends all its history files, abandoned ones too, and would do so again after each restart. Only the newest counts then.
+        boolean cameFromSource = other.timeline().equals(startedTowards) && unreached.contains(other.timeline());
+        for (Timeline known : unreached) {
+            if (cameFromSource && known.compareTo(other.timeline()) < 0) {
+                continue;
+            }
             TimelineHistory history = parts.dataDirectory().history(known).orElse(TimelineHistory.ABSENT);
             if (!other.contains(known, history) && !mayLagArchive) {
                 return Step.RESTART;

@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import static io.matriarch.ha.Changes.QUORUM;
 import static io.matriarch.ha.Changes.remembering;
 import static io.matriarch.ha.Changes.withLaterLock;
 import static io.matriarch.ha.RuleTable.on;
@@ -74,6 +75,19 @@ class UnfinishedPromotionTest {
         assertEquals(Set.of(B, C), written(elected().postgres(KILLED_STANDBY)).orElseThrow().standbys());
         Situation lagging = elected(Situation.leading().postgres(replica()).synchronous(PRIORITY, B, 1, A, C));
         assertEquals(Set.of(B), written(lagging.postgres(KILLED_STANDBY)).orElseThrow().standbys());
+    }
+
+    @Test
+    void aRefusedSuccessorVotesAgainInQuorumModeUnlessItMayHaveWritten() {
+        Situation elected = elected(Situation.leading().postgres(replica()).synchronous(QUORUM, B, 1, A, C));
+        assertEquals(Optional.of(new SyncStep.Key(B, 1, Set.of(A, C)).state()), written(refusedInQuorum(elected)));
+        assertEquals(Optional.empty(), written(refusedInQuorum(Situation.leading().postgres(replica()))));
+    }
+
+    private static Situation refusedInQuorum(Situation situation) {
+        situation.task = Optional.of(new LongTaskStatus(PROMOTE, NOW,
+                Optional.of(new Outcome(false, "refused", Outcome.Kind.PRE_PROMOTE_FAILED))));
+        return situation.synchronous(QUORUM, A, 1, B, C);
     }
 
     @Test

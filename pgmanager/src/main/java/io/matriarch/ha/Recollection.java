@@ -70,7 +70,8 @@ final class Recollection {
     }
 
     private static void view(Facts facts, ClusterView view, Draft memory) {
-        if (memory.noRaceUntil.filter(until -> facts.now().isBefore(until)).isEmpty()) {
+        boolean hasPrimary = view.leader().flatMap(lock -> view.member(lock.holder())).filter(Upstreams::publishesPrimary).isPresent();
+        if (hasPrimary || memory.noRaceUntil.filter(until -> facts.now().isBefore(until)).isEmpty()) {
             memory.hooks = memory.hooks.withPrePromoteFailed(false);
         }
         view.leader().map(LeaderLock::holder).ifPresent(leader -> {

@@ -38,7 +38,7 @@ final class RunningTask {
             return Switchover.whileStarting(f).or(() -> Recovery.overtaken(f)).or(() -> StallRules.whileDown(f));
         }
         boolean toPrimary = operation instanceof Operation.Promote || (operation instanceof Operation.Restart && f.standbyCluster().isEmpty());
-        return toPrimary ? StallRules.whileDown(f) : Optional.empty();
+        return toPrimary ? Switchover.whilePromoting(f).or(() -> StallRules.whileDown(f)) : Optional.empty();
     }
 
     /** A start ends by waiting for connections. Cancelling that wait leaves the standby running, free to vote, to follow or to be promoted. */

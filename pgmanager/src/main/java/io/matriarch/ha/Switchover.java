@@ -52,8 +52,20 @@ final class Switchover {
     static Optional<Decision> whileStarting(Facts f) {
         Optional<FailoverRequest> request = f.view().flatMap(view -> view.failover()).filter(Switchover::isNamed)
                 .filter(r -> r.scheduledAt().isEmpty() && f.holds() && !f.paused() && f.postgres().role() != PostgresRole.REPLICA);
-        Optional<Decision> wish = request.map(r -> validate(f, r));
-        return wish.map(d -> d.rule() != Rule.SWITCHOVER_STOPS ? d : Recovery.release(f, d.rule(), d.reason(), d.notes()));
+        return request.map(r -> giveWay(f, r));
+    }
+
+    /** A manual failover ends a promotion that is slow, as when {@code pre_promote} hangs. */
+    static Optional<Decision> whilePromoting(Facts f) {
+        if (!f.holds() || !PromotionTrouble.isSlow(f.seen())) {
+            return Optional.empty();
+        }
+        return f.view().flatMap(view -> view.failover()).filter(r -> !r.isSwitchover() && r.candidate().isPresent()).map(r -> giveWay(f, r));
+    }
+
+    private static Decision giveWay(Facts f, FailoverRequest request) {
+        Decision wish = validate(f, request);
+        return wish.rule() != Rule.SWITCHOVER_STOPS ? wish : Recovery.release(f, wish.rule(), wish.reason(), wish.notes());
     }
 
     private static Decision scheduled(Facts f, FailoverRequest request, String at) {

@@ -77,9 +77,27 @@ final class UnfinishedPromotion {
             return decision;
         }
         List<Effect> effects = new ArrayList<>(decision.effects());
-        restoration(f).ifPresent(write -> effects.add(0, write));
+        restoration(f).or(() -> formerQuorum(f)).ifPresent(write -> effects.add(0, write));
         return new Decision(decision.rule(), decision.reason(), effects, decision.memory(), decision.next(),
                 decision.notes());
+    }
+
+    /**
+     * Makes this member a voter again. As the leader of the key it has no vote, and the election would need that of
+     * the lost primary. The write compares the lock, which is released with it, so it cannot follow a promotion.
+     */
+    private static Optional<Effect> formerQuorum(Facts f) {
+        Optional<SyncState> key = currentKey(f).filter(k -> k.leader().equals(Optional.of(f.me())) && k.quorum() > 0);
+        Set<MemberName> complete = f.memory().sync().formerVoters();
+        if (key.isEmpty() || complete.size() != 1) {
+            return Optional.empty();
+        }
+        MemberName formerLeader = complete.iterator().next();
+        Set<MemberName> voters = new HashSet<>(key.get().standbys());
+        voters.remove(formerLeader);
+        voters.add(f.me());
+        SyncState former = new SyncStep.Key(formerLeader, key.get().quorum(), voters).state();
+        return Optional.of(new Effect.WriteSync(former, key.get().modified()));
     }
 
     /** Kills a standby whose volume hangs if a former voter can take over. Until then its promotion could still end. */

@@ -14,7 +14,8 @@
  * <li>What is seen (of PostgreSQL, its guard, the lock and the other members): {@link PostgresStatus}, {@link PostgresFacts},
  * {@link Closed}, {@link ControlData}, {@link HandoverFacts}, {@link LongTaskStatus}, {@link TaskProgress}, {@link GuardState}, {@link LockHold}, {@link PeerReport}
  * <li>Failures in which no process dies (a volume that is full or hangs, a frozen postmaster): {@link StallRules}, {@link StallClock},
- * {@link Vitals}, {@link VolumeState}, {@link StallReport}, {@link StalledStandbys}, {@link FlushWait}, {@link UnfinishedPromotion}
+ * {@link Vitals}, {@link VolumeState}, {@link StallReport}, {@link StalledStandbys}, {@link FlushWait}, {@link UnfinishedPromotion},
+ * {@link PromotionTrouble}
  * <li>Safety (the rules that come before all others): {@link LockSafety}, {@link GuardDuty}, {@link WrongCluster},
  * {@link StoreAway}, {@link FailsafeSlots}, {@link Stalls}
  * <li>Nobody holds the lock (who takes it, and when): {@link LeaderRace}, {@link Liveness}, {@link RaceBackoff},

@@ -32,13 +32,18 @@ public record MemberCard(Optional<String> connUrl, Optional<String> apiUrl, Opti
         return fields;
     }
 
-    /** The tags in force: a member whose server is about to stop has those of one that no commit waits for. */
+    /**
+     * The tags in force: a member whose server is about to stop has those of one that no commit waits for. One whose
+     * {@code pre_promote} has failed may not lead, so that the others do not stand back for it.
+     */
     Map<String, Object> tags(HaMemory memory) {
-        if (memory.leavesSync().isEmpty()) {
-            return tags;
-        }
         Map<String, Object> all = new LinkedHashMap<>(tags);
-        all.putAll(Map.of("nosync", true, "sync_priority", 0));
+        if (memory.leavesSync().isPresent()) {
+            all.putAll(Map.of("nosync", true, "sync_priority", 0));
+        }
+        if (memory.hooks().prePromoteFailed()) {
+            all.put("nofailover", true);
+        }
         return all;
     }
 }

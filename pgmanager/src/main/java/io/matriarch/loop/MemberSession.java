@@ -15,6 +15,7 @@ import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Observation;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.PromotionTrouble;
 import io.matriarch.ha.Tick;
 import io.matriarch.ha.Ungranted;
 import java.time.Duration;
@@ -137,6 +138,7 @@ final class MemberSession {
         Map<String, Object> extra = new TreeMap<>(card.extra(seen));
         extra.putAll(ports.settings().remarks());
         problem.ifPresent(text -> extra.put("problem", text));
+        PromotionTrouble.of(seen).ifPresent(trouble -> extra.put(PromotionTrouble.FIELD, trouble.wire()));
         extra.put(TimelineGrants.HIGHEST_FIELD, postgres.lineage().highest().value());
         // A primary with the lock is about to record its timeline.
         if (!seen.lock().isValidAt(seen.now()) && seen.cluster().filter(view -> new Ungranted(view, seen.settings().me(), postgres.lineage()).holds()).isPresent()) {

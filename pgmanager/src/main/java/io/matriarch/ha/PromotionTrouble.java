@@ -1,0 +1,42 @@
+package io.matriarch.ha;
+
+import io.matriarch.cluster.Member;
+import io.matriarch.config.Internal;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Why an elected member has not become the primary. It publishes that in its member key. */
+@Internal
+public enum PromotionTrouble {
+    /** Its {@code pre_promote} has failed, and no member has been promoted since. */
+    REFUSED,
+    /** Its promotion has run for {@link #SLOW_AFTER}. */
+    SLOW;
+
+    public static final String FIELD = "promotion";
+    public static final Duration SLOW_AFTER = Duration.ofSeconds(10);
+
+    /** Returns the trouble of the local member. */
+    public static Optional<PromotionTrouble> of(Observation seen) {
+        if (isSlow(seen)) {
+            return Optional.of(SLOW);
+        }
+        return seen.memory().hooks().prePromoteFailed() ? Optional.of(REFUSED) : Optional.empty();
+    }
+
+    public static Optional<PromotionTrouble> publishedBy(Member member) {
+        Object published = member.record().extra().get(FIELD);
+        return Stream.of(values()).filter(trouble -> trouble.wire().equals(published)).findFirst();
+    }
+
+    static boolean isSlow(Observation seen) {
+        return seen.task().filter(task -> task.isRunning() && task.operation() instanceof Operation.Promote
+                && seen.now().since(task.begun()).compareTo(SLOW_AFTER) >= 0).isPresent();
+    }
+
+    public String wire() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

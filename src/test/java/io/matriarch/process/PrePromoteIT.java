@@ -1,0 +1,92 @@
+package io.matriarch.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.LocalNetwork;
+import io.matriarch.tools.drill.Replication;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The primary is lost in quorum mode, and {@code pre_promote} fails or hangs on the standby with the most WAL. */
+@Needs(Program.POSTGRES)
+@Tag(Part.CLUSTERS)
+class PrePromoteIT {
+
+    @TempDir
+    private Path dir;
+    private LocalAgent ahead;
+    private LocalAgent behind;
+
+    @Test
+    void theOtherStandbyCatchesUpAndLeadsIfItFails() throws IOException {
+        try (RunningCluster running = start()) {
+            losePrimary(running, "exit 1");
+
+            assertEquals(behind, running.primary());
+            running.awaitWrites();
+            running.assertNothingLost();
+            assertTrue(Files.readString(ahead.site().log()).contains("the pre-promote script failed"));
+            running.await("the member may lead again", () -> ahead.rest().get("/patroni")
+                    .filter(reply -> !reply.text().contains("nofailover")).isPresent());
+        }
+    }
+
+    @Test
+    void aManualFailoverEndsAPromotionThatHangs() throws IOException {
+        try (RunningCluster running = start()) {
+            losePrimary(running, "exec sleep 600");
+            running.await("the script runs", () -> Files.exists(ahead.site().dir().resolve("called")));
+
+            behind.rest().post("/failover", Map.of("candidate", behind.name()));
+
+            assertEquals(behind, running.primary());
+            running.awaitWrites();
+        }
+    }
+
+    private RunningCluster start() throws IOException {
+        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
+        AgentLaunch launch = AgentLaunch.find(usual.account(), dir, text -> { });
+        return RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), launch,
+                LocalNetwork.loopback(), Replication.QUORUM, ""), PrePromoteIT::configureScript);
+    }
+
+    private static void configureScript(LocalAgent agent) throws IOException {
+        Files.writeString(script(agent), "exit 0");
+        Path config = agent.site().configFile();
+        Files.writeString(config, Files.readString(config).replaceFirst("(?m)^postgresql:$",
+                "postgresql:\n  pre_promote: sh " + script(agent)));
+    }
+
+    private static Path script(LocalAgent agent) {
+        return agent.site().dir().resolve("pre-promote");
+    }
+
+    private void losePrimary(RunningCluster running, String command) throws IOException {
+        running.writeSlowly();
+        LocalAgent old = running.primary();
+        running.await("two voters", () -> running.cluster().synchronousReplicas(old).size() == 2);
+        List<LocalAgent> standbys = running.cluster().agents().stream().filter(agent -> !agent.equals(old)).toList();
+        ahead = standbys.get(0);
+        behind = standbys.get(1);
+        Files.writeString(script(ahead), "touch " + ahead.site().dir().resolve("called") + "; " + command);
+        String sender = old.sql().ask("select pid from pg_stat_replication where application_name = '"
+                + behind.name() + "'").orElseThrow().get(0);
+        Freeze.processes(List.of(Long.parseLong(sender)));
+        running.awaitRows(5);
+        old.killNode();
+    }
+}

@@ -17,6 +17,7 @@ final class MeshChecks {
 
     /** PostgreSQL's SQLSTATE {@code invalid_password}. */
     static final String INVALID_PASSWORD = "28P01";
+    private static final String STARTING_OR_STOPPING = "57P";
     private static final Duration EXACT = Duration.ofSeconds(1);
 
     private MeshChecks() {
@@ -75,7 +76,7 @@ final class MeshChecks {
     }
 
     private static void login(MemberName name, Link link, String user, String problem, String sqlState, Findings found) {
-        if (!problem.isEmpty() && !sqlState.equals(INVALID_PASSWORD)) {
+        if (!problem.isEmpty() && !sqlState.equals(INVALID_PASSWORD) && !sqlState.startsWith(STARTING_OR_STOPPING)) {
             found.add(Check.HBA_MESH, Severity.CRITICAL, name, "This member's " + user + " user cannot log in to " + link.member()
                     + ", which is necessary after a failover: "
                     + problem + ".", Remedy.run("Add a rule for that user and all members to postgresql.pg_hba", "matriarch edit-config"));

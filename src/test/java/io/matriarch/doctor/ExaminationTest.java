@@ -126,6 +126,8 @@ class ExaminationTest {
             p.plant("a", "server.commit_settings", List.of(Map.of("role", "", "database", "", "value", "remote_apply"),
                     Map.of("role", "app", "database", "shop", "value", "local")));
         }));
+        all.put(Check.PROMOTION_STUCK, new Fault(CRITICAL, "pre_promote has failed",
+                p -> p.publish("b", "streaming", Map.of(), Map.of("promotion", "refused", "highest_timeline", 1))));
         all.put(Check.COLLATION, new Fault(CRITICAL, "different versions of glibc (a: 2.36, b: 2.36, c: 2.41)",
                 p -> p.plant("c", "server.collations.c", "2.41")));
         all.put(Check.XID_AGE, new Fault(CRITICAL, "age of database postgres is 1600 million", p -> p.plant("a", "server.databases.0.age", 1_600_000_000L)));
@@ -244,6 +246,28 @@ class ExaminationTest {
 
         assertEquals(WARNING, found.severity());
         assertTrue(found.meaning().endsWith("it catches up only if its restore_command finds that WAL."), found.meaning());
+    }
+
+    private static Patient synchronous() {
+        Patient patient = new Patient();
+        patient.config.put("synchronous_mode", true);
+        patient.sync = Optional.of(new SyncState(Optional.of(new MemberName("a")), 0, Set.of(new MemberName("b")), new Revision(4)));
+        return patient;
+    }
+
+    @Test
+    void commitsThatWaitAreCriticalAlthoughTheSyncKeyNamesAStandby() {
+        Patient patient = synchronous();
+        patient.plant("a", "server.settings.commits_wait", "on");
+        assertEquals(List.of(CRITICAL), patient.examine().stream().filter(found -> found.check() == Check.SYNC_MISSING).map(Finding::severity).toList());
+    }
+
+    @Test
+    void aSynchronousCommitOfAllRolesIsReportedOnce() {
+        Patient patient = synchronous();
+        List.of("a", "b").forEach(member -> patient.plant(member, "server.commit_settings", List.of(Map.of("role", "", "database", "", "value", "off"))));
+        assertEquals(List.of("Unless that is intended, run in SQL: ALTER ROLE ALL RESET synchronous_commit"),
+                patient.examine().stream().filter(found -> found.check() == Check.SYNC_COMMIT).map(Finding::remedy).toList());
     }
 
     @Test

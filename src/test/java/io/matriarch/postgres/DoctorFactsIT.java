@@ -32,7 +32,8 @@ class DoctorFactsIT extends TwoMembers {
         a.sql("ALTER SYSTEM SET synchronous_commit = local");
 
         ServerFacts facts = a.postgres.facts().server();
-        assertEquals(List.of(new ServerFacts.CommitSetting("", "", "local"), new ServerFacts.CommitSetting("stream", "template1", "off")), facts.commitSettings());
+        assertEquals(List.of(new ServerFacts.CommitSetting("", "", "local", true), new ServerFacts.CommitSetting("stream", "template1", "off", false)),
+                facts.commitSettings());
         assertEquals("", facts.silence());
         assertTrue(facts.running() && !facts.replica() && facts.version() >= 130000 && facts.clients() > 0, facts.toString());
         assertEquals(facts.version() / 10000 + "." + facts.version() % 10000, facts.programs());
@@ -63,6 +64,19 @@ class DoctorFactsIT extends TwoMembers {
         } finally {
             TestMember.signal("CONT", postmaster);
         }
+    }
+
+    @Test
+    void aCommitThatWaitsForAStandbyIsSeen() throws Exception {
+        a.mustRun(new Operation.Bootstrap());
+        assertEquals("off", a.postgres.facts().server().settings().get("commits_wait"));
+        assertTrue(a.postgres.setStandbyNames("absent"));
+        TestMember.await("the names", () -> "absent".equals(a.quietly("SHOW synchronous_standby_names")));
+        a.sql("CHECKPOINT"); // the checkpointer publishes that commits have to wait
+        new Thread(() -> a.quietly("CREATE TABLE t (i int)")).start();
+
+        TestMember.await("a waiting commit", () -> a.postgres.facts().server().settings().get("commits_wait").equals("on"));
+        assertTrue(a.postgres.fence(Duration.ofSeconds(5)));
     }
 
     @Test

@@ -368,7 +368,7 @@ class ExplainFaultsTest {
         world.sync = Optional.of(new SyncState(Optional.of(new MemberName("a")), 1, Set.of(new MemberName("b"), new MemberName("c")), new Revision(4)));
         facts("a", peer("a", false, true) + """
                 , "server": {"running": true, "commit_settings": [{"role": "app", "database": "", "value": "local"}]}""");
-        assertExplains(0, List.of("The most recent commits may be lost"), "No acknowledged commit is lost");
+        assertExplains(0, List.of("The most recent commits may be lost: not all wait for a standby"), "No acknowledged commit is lost");
     }
 
     @Test

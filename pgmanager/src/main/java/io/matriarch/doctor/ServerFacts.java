@@ -38,9 +38,9 @@ public record ServerFacts(boolean running, String silence, long version, String 
                 remoteClients, backlog, transactions, List.of());
     }
 
-    /** A value of {@code synchronous_commit}. An empty role or database stands for all. */
+    /** A value of {@code synchronous_commit}, from a file or from the catalog. An empty role or database stands for all. */
     @Internal
-    public record CommitSetting(String role, String database, String value) {
+    public record CommitSetting(String role, String database, String value, boolean file) {
     }
 
     /** Creates the facts of a server without a backlog, whose transactions are unknown. */

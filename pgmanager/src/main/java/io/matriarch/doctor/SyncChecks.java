@@ -38,11 +38,12 @@ final class SyncChecks {
 
     /** Replicas have the primary's roles and databases, but their own configuration files. */
     private static void weakCommits(MemberName member, ServerFacts server, ServerFacts.CommitSetting setting, Findings found) {
-        boolean ofServer = setting.role().isEmpty() && setting.database().isEmpty();
+        boolean ofServer = setting.file();
         if (!WEAK_COMMITS.contains(setting.value().toLowerCase(Locale.ROOT)) || (server.replica() && !ofServer)) {
             return;
         }
-        String role = setting.role().isEmpty() ? "" : "ROLE " + identifier(setting.role());
+        String anyRole = setting.database().isEmpty() ? "ROLE ALL" : "";
+        String role = setting.role().isEmpty() ? anyRole : "ROLE " + identifier(setting.role());
         String database = setting.database().isEmpty() ? "" : "DATABASE " + identifier(setting.database());
         String target = role.isEmpty() || database.isEmpty() ? role + database : role + " IN " + database;
         found.add(Check.SYNC_COMMIT, Severity.WARNING, member, "synchronous_commit is " + setting.value() + " for " + (ofServer ? "this server" : target)
@@ -63,6 +64,9 @@ final class SyncChecks {
             found.add(Check.SYNC_MISSING, strict ? Severity.CRITICAL : Severity.WARNING, "Synchronous mode is on, but there is no synchronous standby: "
                     + (strict ? "commits wait indefinitely." : "acknowledged commits exist only on the primary."),
                     Remedy.run("Find out why no replica is synchronous", "matriarch explain"));
+        } else if (cluster.primary().filter(server -> server.isOn("commits_wait")).isPresent()) {
+            found.add(Check.SYNC_MISSING, Severity.CRITICAL, "Commits wait for a synchronous standby, one of them in a statement that began over 10 s ago.",
+                    "Check that the replicas are running, and that their data volumes and their network work");
         }
     }
 }

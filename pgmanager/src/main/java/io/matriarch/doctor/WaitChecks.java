@@ -1,11 +1,32 @@
 package io.matriarch.doctor;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.ha.PromotionTrouble;
+import java.util.Optional;
 
-/** Settings that make a promotion or the start of a replica wait for something that the agent cannot interrupt. */
+/** What makes a promotion or the start of a replica wait for something that the agent does not interrupt. */
 final class WaitChecks {
 
     private WaitChecks() {
+    }
+
+    /** Reports the elected members that have not become the primary. */
+    static void promotions(ClusterFacts cluster, Findings found) {
+        cluster.view().members().forEach((name, member) -> {
+            Optional<PromotionTrouble> trouble = PromotionTrouble.publishedBy(member);
+            if (trouble.isEmpty() || !cluster.reports().containsKey(name)) {
+                return;
+            }
+            String meaning = switch (trouble.get()) {
+                case REFUSED -> "pre_promote has failed, so this member gave up the leader lock. It shows the tag"
+                        + " nofailover until it tries again or another member is promoted.";
+                case SLOW -> "The promotion of this member has run for over " + PromotionTrouble.SLOW_AFTER.toSeconds()
+                        + " s. It is replaying WAL, or waits for a command such as pre_promote. A manual failover to"
+                        + " another member cancels it.";
+            };
+            found.add(Check.PROMOTION_STUCK, Severity.CRITICAL, name, meaning,
+                    Remedy.run("Read the agent's log", "journalctl -u matriarch -n 50").on(name));
+        });
     }
 
     static void look(MemberName name, ServerFacts server, Findings found) {

@@ -10,6 +10,7 @@ import io.matriarch.doctor.Words;
 import io.matriarch.explain.Advice.Kind;
 import io.matriarch.explain.Assessment.Outlook;
 import io.matriarch.explain.Assessment.Situation;
+import io.matriarch.ha.PromotionTrouble;
 import io.matriarch.ha.Succession.Obstacle;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -50,7 +51,8 @@ final class Advisor {
 
     private void advise(Situation situation) {
         boolean undecided = situation == Situation.HOLDER_UNREACHABLE && seen.missing().contains(seen.holder().orElseThrow());
-        boolean recovers = situation == Situation.PROMOTING || (situation == Situation.NO_LEADER && !outlook.successors().isEmpty());
+        boolean recovers = (situation == Situation.PROMOTING && !hasFinding(Check.PROMOTION_STUCK))
+                || (situation == Situation.NO_LEADER && !outlook.successors().isEmpty());
         if (undecided || recovers) {
             steps.add(WAIT);
         }
@@ -177,8 +179,10 @@ final class Advisor {
     }
 
     private void removeTags() {
-        blockedBy(Obstacle.Kind.NOFAILOVER).forEach(name -> steps.add(Advice.about(Kind.REMOVE_NOFAILOVER, name,
-                "matriarch reload " + cluster + " " + Words.shell(name.value()), Optional.empty())));
+        // after a failed pre_promote the tag is the agent's own
+        blockedBy(Obstacle.Kind.NOFAILOVER).stream().filter(name -> seen.view().member(name).flatMap(PromotionTrouble::publishedBy).isEmpty())
+                .forEach(name -> steps.add(Advice.about(Kind.REMOVE_NOFAILOVER, name,
+                        "matriarch reload " + cluster + " " + Words.shell(name.value()), Optional.empty())));
     }
 
     private List<MemberName> blockedBy(Obstacle.Kind kind) {

@@ -162,7 +162,12 @@ public final class Messages {
         boolean partial = outlook.cost().isEmpty() && outlook.majority() != Truth.NO && isOutlookPartial();
         return "If " + leader + " is lost now, " + successor(outlook) + (partial ? ", based on the members that are reachable from here." : ".")
                 + outlook.cost().map(cost -> cost.lossless()
-                ? " No acknowledged commit is lost." : " The most recent commits may be lost: replication is asynchronous.").orElse("");
+                ? " No acknowledged commit is lost." : " The most recent commits may be lost: " + whyNotLossless()).orElse("");
+    }
+
+    private String whyNotLossless() {
+        return state.members().stream().anyMatch(MemberState::synchronous)
+                ? "not all wait for a standby; see matriarch doctor." : "replication is asynchronous.";
     }
 
     /** Returns a clause that says who would take over, and when. */
@@ -230,7 +235,7 @@ public final class Messages {
     public static String loss(LeaderChange.Loss loss) {
         return switch (loss.reason()) {
             case SAME_PRIMARY, HANDED_OVER -> "No acknowledged commit is lost.";
-            case SYNCHRONOUS -> "No acknowledged commit is lost: replication is synchronous.";
+            case SYNCHRONOUS -> "No acknowledged commit is lost that waited for a synchronous standby.";
             case ASYNCHRONOUS -> loss.bytes() > 0 ? "At least " + Words.bytes(loss.bytes()) + " of WAL are lost, with any commits in them: replication is asynchronous."
                     : "The most recent commits may be lost: replication is asynchronous.";
             case RESTORED -> "The restore gave up the commits that the restored data does not contain.";

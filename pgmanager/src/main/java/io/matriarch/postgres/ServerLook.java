@@ -29,6 +29,8 @@ final class ServerLook {
                'superuser_reserved_connections', 'shared_buffers', 'work_mem', 'data_checksums', 'wal_log_hints', 'wal_segment_size',
                'tcp_keepalives_idle', 'recovery_min_apply_delay'))
               || jsonb_build_object('restores', CASE current_setting('restore_command') WHEN '' THEN 'off' ELSE 'on' END,
+                'commits_wait', CASE WHEN EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep'
+                  AND query_start < clock_timestamp() - interval '10 s') THEN 'on' ELSE 'off' END,
                 'replay_paused', CASE WHEN NOT pg_is_in_recovery() THEN 'off' WHEN pg_is_wal_replay_paused() THEN 'on' ELSE 'off' END),
              'slots', (SELECT jsonb_agg(jsonb_build_object('name', slot_name, 'logical', slot_type = 'logical', 'active', active,
                'retained', greatest(0, coalesce(pg_wal_lsn_diff((SELECT lsn FROM here), restart_lsn), 0)), 'status', wal_status,
@@ -45,8 +47,8 @@ final class ServerLook {
                FROM pg_collation WHERE collprovider = 'c' AND collcollate !~ '^(C|POSIX)' OR collname = 'und-x-icu' GROUP BY 1) v WHERE version IS NOT NULL),
              'standbys', (SELECT jsonb_agg(jsonb_build_object('name', application_name, 'state', state, 'sync', sync_state,
                'lag', greatest(0, pg_wal_lsn_diff((SELECT lsn FROM here), flush_lsn)))) FROM pg_stat_replication),
-             'commit_settings', (SELECT jsonb_agg(c) FROM (SELECT '' AS role, '' AS database, setting AS value FROM pg_file_settings
-               WHERE lower(name) = 'synchronous_commit' AND applied UNION ALL SELECT coalesce(rolname, ''), coalesce(datname, ''), split_part(item, '=', 2)
+             'commit_settings', (SELECT jsonb_agg(c) FROM (SELECT '' AS role, '' AS database, setting AS value, true AS file FROM pg_file_settings
+               WHERE lower(name) = 'synchronous_commit' AND applied UNION ALL SELECT coalesce(rolname, ''), coalesce(datname, ''), split_part(item, '=', 2), false
                FROM pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) item
                WHERE item ILIKE 'synchronous_commit=%') c),
              'unreplayed', greatest(0, coalesce(pg_wal_lsn_diff(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()), 0)),

@@ -54,7 +54,7 @@ export const leadership = ({leader, next, outages: [last]}) => !leader ? nothing
       <h2>If ${leader.name} is lost now</h2>
       ${next.successors.length ? html`
         <p class="figure">${next.successors.join(' or ')} <small>leads after about ${next.seconds} s</small></p>
-        <p>${next.lossless ? 'No acknowledged commit is lost.' : 'The most recent commits may be lost: replication is asynchronous.'}
+        <p>${next.lossless ? 'No acknowledged commit is lost.' : 'The most recent commits may be lost: not all wait for a standby.'}
           ${next.majority === 'unknown' ? 'This requires a majority of the store, and it is unknown whether one would be left.' : ''}</p>`
       : html`<p class="figure alarm">No member can take over</p>
         ${next.majority === 'no' ? html`<p>No majority of the Raft voters would be left.</p>` : nothing}`}

@@ -53,9 +53,16 @@ class PlantedBugsTest {
                 + System.lineSeparator() + String.join(System.lineSeparator(), found));
     }
 
-    /** Few seeds stop a voter's replay just when the primary's agent fails, so that defect has a story instead. */
+    /** Few seeds stop a voter's replay just when the primary's agent fails, or promote a clone while a member is away. These defects have stories. */
     static Stream<Defect> foundBySeeds() {
-        return defects().filter(bug -> bug != PlantedBug.RELOAD_ONLY_CUT);
+        return defects().filter(bug -> bug != PlantedBug.RELOAD_ONLY_CUT && bug != TimelineBug.HISTORY_NOT_COMPLETED);
+    }
+
+    @Test
+    void aHistoryThatIsNotCompletedIsFound() {
+        AssertionError stuck = assertThrows(AssertionError.class, () -> TimelineStoriesTest.returnToAClonedPrimary(TimelineBug.HISTORY_NOT_COMPLETED));
+        assertTrue(stuck.getMessage().startsWith("a whole cluster did not come"), stuck::getMessage);
+        found.add(String.format("  %-40s by its story", TimelineBug.HISTORY_NOT_COMPLETED));
     }
 
     @Test

@@ -166,7 +166,11 @@ class TimelineStoriesTest {
 
     @Test
     void aPrimaryThatWasClonedServesTheHistoryFilesOfEarlierTimelines() {
-        try (Story story = new Story(1, Options.quiet().of(5, 0).with(SyncSettings.OFF))) {
+        returnToAClonedPrimary(Variation.NONE);
+    }
+
+    static void returnToAClonedPrimary(Variation variation) {
+        try (Story story = new Story(1, Options.quiet().of(5, 0).with(SyncSettings.OFF), variation)) {
             Host absent = story.replicas().get(0);
             Host cloned = story.replicas().get(1);
             Host other = story.replicas().get(2);

@@ -141,7 +141,10 @@ class PlaceholderArchiveIT extends ArchivingMembers {
         switchOverTo(3);
         a.mustRun(new Operation.StartReplica(Optional.of(b.asUpstream()), START));
         String segment = archiveRow(b, 9);
-        TestMember.await("archived by the standby", () -> Files.exists(wal(a, "archive_status/" + segment + ".done")));
+        TestMember.await("archived by the standby", () -> {
+            a.quietly("SELECT pg_reload_conf()"); // an archiver that has met the placeholder sleeps for a minute
+            return Files.exists(wal(a, "archive_status/" + segment + ".done"));
+        });
         assertTrue(HistoryFiles.isPlaceholder(wal(a, "00000002.history")));
         try (Stream<Path> marks = Files.list(wal(a, "archive_status"))) {
             assertFalse(marks.anyMatch(mark -> mark.toString().endsWith(".history.ready")));

@@ -29,12 +29,13 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** A promotion hangs or fails, and the former primary is the only member that could take over. */
+/** A promotion hangs or fails, and another member has to take over. */
 class UnfinishedPromotionTest {
 
     private static final SyncSettings PRIORITY = new SyncSettings(SyncSettings.Mode.PRIORITY, false, 1, -1);
     private static final PostgresStatus KILLED_STANDBY = stopped(PostgresRole.REPLICA, "in archive recovery", false);
     private static final Operation PROMOTE = new Operation.Promote();
+    private static final Map<String, Object> NOFAILOVER = Map.of("nofailover", true);
 
     @Test
     void aCrashedFormerPrimaryStartsWithoutASourceWhileNobodyIsPromoted() {
@@ -77,17 +78,34 @@ class UnfinishedPromotionTest {
         assertEquals(Set.of(B), written(lagging.postgres(KILLED_STANDBY)).orElseThrow().standbys());
     }
 
-    @Test
-    void aRefusedSuccessorVotesAgainInQuorumModeUnlessItMayHaveWritten() {
-        Situation elected = elected(Situation.leading().postgres(replica()).synchronous(QUORUM, B, 1, A, C));
-        assertEquals(Optional.of(new SyncStep.Key(B, 1, Set.of(A, C)).state()), written(refusedInQuorum(elected)));
-        assertEquals(Optional.empty(), written(refusedInQuorum(Situation.leading().postgres(replica()))));
+    @TestFactory
+    Stream<DynamicTest> theLeaderOfTheKeyVotesOnlyAfterItsRefusal() {
+        return Stream.of(
+                on("quorum", refusedByB(racing().synchronous(QUORUM, B, 1, A, C)), Rule.ACQUIRE, "AcquireLeaderLock"),
+                on("priority", refusedByB(racing().synchronous(PRIORITY, B, 0)), Rule.ACQUIRE, "AcquireLeaderLock"),
+                on("a standby that is never synchronous", refusedByB(racing().synchronous(PRIORITY, B, 0))
+                        .member(A, PostgresRole.REPLICA, Map.of("nosync", true)), Rule.RACE_NOT_HEALTHIEST, ""),
+                on("no refusal, no race", racing().synchronous(PRIORITY, B, 0), Rule.RACE_NOT_HEALTHIEST, ""),
+                on("no refusal, no vote", voting().vote(B, 1, 5000), Rule.COLLECT_CUTS, "CollectCuts"),
+                on("its vote is missing", refusedByB(voting()), Rule.COLLECT_CUTS, "CollectCuts"),
+                on("it has more", refusedByB(voting()).vote(B, 1, 5001), Rule.CATCH_UP_WITH_VOTER, "BeginFollow"),
+                on("it has as much", refusedByB(voting()).vote(B, 1, 5000), Rule.PROMOTE,
+                        "WriteSync ArmGuard BeginPromote"));
     }
 
-    private static Situation refusedInQuorum(Situation situation) {
-        situation.task = Optional.of(new LongTaskStatus(PROMOTE, NOW,
-                Optional.of(new Outcome(false, "refused", Outcome.Kind.PRE_PROMOTE_FAILED))));
-        return situation.synchronous(QUORUM, A, 1, B, C);
+    private static Situation racing() {
+        return Situation.unlocked().asked(Purpose.RACE)
+                .answer(B, Situation.report(PostgresRole.REPLICA, 5001, 1, NOFAILOVER));
+    }
+
+    private static Situation voting() {
+        return Situation.leading().postgres(Situation.replicaFollowing(Optional.empty(), false))
+                .synchronous(QUORUM, B, 1, A, C).names("ANY 1 (b,c)").vote(A, 1, 5000);
+    }
+
+    private static Situation refusedByB(Situation situation) {
+        return Changes.publishing(situation.member(B, PostgresRole.REPLICA, NOFAILOVER), B,
+                Map.of(PromotionTrouble.FIELD, PromotionTrouble.REFUSED.wire()));
     }
 
     @Test

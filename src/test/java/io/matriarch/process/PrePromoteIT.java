@@ -19,8 +19,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The primary is lost in quorum mode, and {@code pre_promote} fails or hangs on the standby with the most WAL. */
+/** The primary is lost, and {@code pre_promote} fails or hangs on the standby with the most WAL. */
 @Needs(Program.POSTGRES)
 @Tag(Part.CLUSTERS)
 class PrePromoteIT {
@@ -32,8 +34,8 @@ class PrePromoteIT {
 
     @Test
     void theOtherStandbyCatchesUpAndLeadsIfItFails() throws IOException {
-        try (RunningCluster running = start()) {
-            losePrimary(running, "exit 1");
+        try (RunningCluster running = start(Replication.QUORUM)) {
+            losePrimary(running, Replication.QUORUM, "exit 1");
 
             assertEquals(behind, running.primary());
             running.awaitWrites();
@@ -44,10 +46,28 @@ class PrePromoteIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"QUORUM, false", "SYNC, false", "SYNC, true"})
+    void theOtherStandbyLeadsIfItFailsAfterARestartOfTheNode(Replication mode, boolean strict) throws IOException {
+        try (RunningCluster running = start(mode)) {
+            running.changeConfig(Map.of("synchronous_mode_strict", strict));
+            losePrimary(running, mode, "exec sleep 60");
+            running.await("the script runs", () -> Files.exists(ahead.site().dir().resolve("called")));
+
+            ahead.killNode();
+            Files.writeString(script(ahead), "exit 1");
+            ahead.start();
+
+            assertEquals(behind, running.primary());
+            running.awaitWrites();
+            running.assertNothingLost();
+        }
+    }
+
     @Test
     void aManualFailoverEndsAPromotionThatHangs() throws IOException {
-        try (RunningCluster running = start()) {
-            losePrimary(running, "exec sleep 600");
+        try (RunningCluster running = start(Replication.QUORUM)) {
+            losePrimary(running, Replication.QUORUM, "exec sleep 600");
             running.await("the script runs", () -> Files.exists(ahead.site().dir().resolve("called")));
 
             behind.rest().post("/failover", Map.of("candidate", behind.name()));
@@ -57,11 +77,11 @@ class PrePromoteIT {
         }
     }
 
-    private RunningCluster start() throws IOException {
+    private RunningCluster start(Replication mode) throws IOException {
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
         AgentLaunch launch = AgentLaunch.find(usual.account(), dir, text -> { });
         return RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), launch,
-                LocalNetwork.loopback(), Replication.QUORUM, ""), PrePromoteIT::configureScript);
+                LocalNetwork.loopback(), mode, ""), PrePromoteIT::configureScript);
     }
 
     private static void configureScript(LocalAgent agent) throws IOException {
@@ -75,13 +95,14 @@ class PrePromoteIT {
         return agent.site().dir().resolve("pre-promote");
     }
 
-    private void losePrimary(RunningCluster running, String command) throws IOException {
+    private void losePrimary(RunningCluster running, Replication mode, String command) throws IOException {
         running.writeSlowly();
         LocalAgent old = running.primary();
-        running.await("two voters", () -> running.cluster().synchronousReplicas(old).size() == 2);
-        List<LocalAgent> standbys = running.cluster().agents().stream().filter(agent -> !agent.equals(old)).toList();
-        ahead = standbys.get(0);
-        behind = standbys.get(1);
+        int voters = mode == Replication.QUORUM ? 2 : 1;
+        running.await("the voters", () -> running.cluster().synchronousReplicas(old).size() == voters);
+        ahead = running.cluster().agent(running.cluster().synchronousReplicas(old).iterator().next());
+        behind = running.cluster().agents().stream().filter(agent -> !agent.equals(old) && !agent.equals(ahead))
+                .findFirst().orElseThrow();
         Files.writeString(script(ahead), "touch " + ahead.site().dir().resolve("called") + "; " + command);
         String sender = old.sql().ask("select pid from pg_stat_replication where application_name = '"
                 + behind.name() + "'").orElseThrow().get(0);

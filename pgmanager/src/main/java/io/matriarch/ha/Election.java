@@ -8,6 +8,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.cluster.Tags;
 import io.matriarch.ha.Decision.Note;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,6 +76,13 @@ final class Election {
         return key.leader().equals(Optional.of(name)) || key.standbys().contains(name);
     }
 
+    /** Returns the members whose votes count. */
+    static Set<MemberName> electorate(Facts f, SyncState key) {
+        Set<MemberName> voters = new TreeSet<>(key.standbys());
+        UnfinishedPromotion.refusedLeader(f, key).ifPresent(voters::add);
+        return voters;
+    }
+
     /**
      * Whether the holder of a new lock has yet to ask for this member's vote, or to do without. To follow it before would
      * keep it waiting, and there is nothing to follow yet.
@@ -83,7 +91,7 @@ final class Election {
         boolean asked = f.leader().filter(lock -> lock.epoch().compareTo(f.postgres().cutEpoch()) <= 0).isPresent();
         boolean elected = f.member(holder).filter(Upstreams::publishesPrimary).isPresent();
         return f.standbyCluster().isEmpty() && !asked && !elected && key(f).filter(key -> !key.leader().equals(Optional.of(holder))
-                && key.standbys().contains(f.me())).isPresent();
+                && electorate(f, key).contains(f.me())).isPresent();
     }
 
     /** Whether this member leads by the sync key, or there is no key that says otherwise. */
@@ -114,7 +122,9 @@ final class Election {
     static boolean mayTry(Facts f, MemberName name) {
         Optional<SyncState> key = key(f);
         boolean bySwitchover = f.view().flatMap(ClusterView::failover).flatMap(r -> r.leader()).isPresent();
-        boolean outsidersToo = f.settings().sync().mode() == SyncSettings.Mode.QUORUM && !bySwitchover;
+        boolean replacesRefused = key.flatMap(k -> UnfinishedPromotion.refusedLeader(f, k)).isPresent()
+                && f.member(name).filter(member -> !Tags.nosync(member.record().tags())).isPresent();
+        boolean outsidersToo = (f.settings().sync().mode() == SyncSettings.Mode.QUORUM || replacesRefused) && !bySwitchover;
         return key.isEmpty() || isNamed(key.get(), name) || outsidersToo || isForced(f, name);
     }
 
@@ -122,7 +132,7 @@ final class Election {
     static boolean canWin(Facts f, MemberName name, Map<MemberName, PeerReport> answers) {
         Optional<SyncState> key = key(f);
         boolean needsNone = key.isEmpty() || key.get().leader().equals(Optional.of(name)) || isForced(f, name);
-        return needsNone || mayTry(f, name) && answers.keySet().stream().filter(key.get().standbys()::contains).count() > key.get().quorum();
+        return needsNone || mayTry(f, name) && answers.keySet().stream().filter(electorate(f, key.get())::contains).count() > key.get().quorum();
     }
 
     /** What a promoted member writes into the sync key first. */
@@ -201,16 +211,16 @@ final class Election {
         Map<MemberName, CutVote> cuts = new TreeMap<>(f.seen().cuts());
         cuts.values().removeIf(vote -> !vote.epoch().equals(lock.epoch()));
         int needed = key.quorum() + 1;
-        long votes = cuts.keySet().stream().filter(key.standbys()::contains).count();
+        Set<MemberName> voters = electorate(f, key);
+        long votes = cuts.keySet().stream().filter(voters::contains).count();
         boolean enough = cuts.containsKey(f.me()) && votes >= needed;
         if (!enough) {
             SyncMemory.Round round = f.memory().sync().round();
             int tries = round.epoch().equals(lock.epoch()) ? round.tries() : 0;
             if (tries < MOST_TRIES || isForced(f) && !isHeldFor(f, f.longestLife())) {
-                return Optional.of(f.decide(Rule.COLLECT_CUTS, "collecting the votes of " + needed + " of "
-                        + new TreeSet<>(key.standbys()), Facts.SOON,
+                return Optional.of(f.decide(Rule.COLLECT_CUTS, "collecting the votes of " + needed + " of " + voters, Facts.SOON,
                         f.memory().with(m -> m.sync.round = new SyncMemory.Round(lock.epoch(), tries + 1)),
-                        new Effect.CollectCuts(lock.epoch(), key.standbys(), needed, VOTES)));
+                        new Effect.CollectCuts(lock.epoch(), voters, needed, VOTES)));
             }
             if (!isForced(f)) {
                 return Optional.of(release(f, lock, Rule.RELEASE_WITHOUT_VOTES, "released the leader lock: only " + votes

@@ -309,7 +309,7 @@ final class LeaderRace {
                 notes.add(Note.info("Ignoring the former leader being ahead of us"));
             } else if (losesTo(f, name, report, key.leader(), notes)) {
                 best = false;
-            } else if (Candidates.hasPosition(report) && key.standbys().contains(name)) {
+            } else if (Candidates.hasPosition(report) && Election.electorate(f, key).contains(name)) {
                 votes++; // a member that may not lead can still vote
             }
         }

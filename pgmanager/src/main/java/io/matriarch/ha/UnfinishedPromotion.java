@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lets the former primary take over from a successor whose promotion hangs or fails.
+ * Lets another member take over from a successor whose promotion hangs or fails.
  *
  * <p>The former primary has to run as a standby for that, and the sync key has to name it. In priority mode the
  * successor removes all voters from the key before its promotion. It puts them back if its server has provably
@@ -77,27 +77,18 @@ final class UnfinishedPromotion {
             return decision;
         }
         List<Effect> effects = new ArrayList<>(decision.effects());
-        restoration(f).or(() -> formerQuorum(f)).ifPresent(write -> effects.add(0, write));
+        restoration(f).ifPresent(write -> effects.add(0, write));
         return new Decision(decision.rule(), decision.reason(), effects, decision.memory(), decision.next(),
                 decision.notes());
     }
 
     /**
-     * Makes this member a voter again. As the leader of the key it has no vote, and the election would need that of
-     * the lost primary. The write compares the lock, which is released with it, so it cannot follow a promotion.
+     * Returns the leader of the sync key if its {@code pre_promote} has failed. It has every commit and is still a
+     * standby, so its vote counts. Otherwise the election could depend on the vote of the lost primary.
      */
-    private static Optional<Effect> formerQuorum(Facts f) {
-        Optional<SyncState> key = currentKey(f).filter(k -> k.leader().equals(Optional.of(f.me())) && k.quorum() > 0);
-        Set<MemberName> complete = f.memory().sync().formerVoters();
-        if (key.isEmpty() || complete.size() != 1) {
-            return Optional.empty();
-        }
-        MemberName formerLeader = complete.iterator().next();
-        Set<MemberName> voters = new HashSet<>(key.get().standbys());
-        voters.remove(formerLeader);
-        voters.add(f.me());
-        SyncState former = new SyncStep.Key(formerLeader, key.get().quorum(), voters).state();
-        return Optional.of(new Effect.WriteSync(former, key.get().modified()));
+    static Optional<MemberName> refusedLeader(Facts f, SyncState key) {
+        Optional<PromotionTrouble> trouble = key.leader().flatMap(f::member).flatMap(PromotionTrouble::publishedBy);
+        return trouble.equals(Optional.of(PromotionTrouble.REFUSED)) ? key.leader() : Optional.empty();
     }
 
     /** Kills a standby whose volume hangs if a former voter can take over. Until then its promotion could still end. */

@@ -10,6 +10,7 @@ import io.matriarch.ha.Decision;
 import io.matriarch.ha.Effect;
 import io.matriarch.ha.HaMemory;
 import io.matriarch.ha.Observation;
+import io.matriarch.ha.RewindAdvice;
 import io.matriarch.ha.Tick;
 import java.time.Duration;
 import java.time.Instant;
@@ -227,6 +228,7 @@ public final class HaLoop {
         log.decided(seen, decision);
         keeper.lenient(Decider.lenience(seen, decision.memory())); // before an effect that arms the guard
         ArchiveAdvice.of(seen).ifPresent(ports.postgres()::advise);
+        RewindAdvice.of(seen).ifPresent(ports.postgres()::advise);
         List<Effect> undone = perform(seen, decision);
         List<Effect> effects = decision.effects();
         boolean complete = undone.isEmpty();

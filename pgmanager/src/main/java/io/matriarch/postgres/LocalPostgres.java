@@ -17,6 +17,7 @@ import io.matriarch.ha.Drained;
 import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.RewindAdvice;
 import io.matriarch.ha.SlotStep;
 import io.matriarch.ha.StandbyNames;
 import io.matriarch.ha.TaskProgress;
@@ -64,6 +65,7 @@ public final class LocalPostgres implements Postgres {
     private final HbaReader hba;
     private final BacklogArchiver archiver;
     private final ArchiveAccess archive;
+    private final Operations operations;
     private final WaitingCommits waitingCommits;
     private final PostgresFactFinder facts;
     private final LocalRestoreSite restores;
@@ -109,7 +111,7 @@ public final class LocalPostgres implements Postgres {
         drain = new Drain(new ClientSessions(sql, server), guard, exits::tell);
         Operations.Parts parts = new Operations.Parts(dataDirectory, files, control, server, sql, starter,
                 new ReplicaCreation(dataDirectory, programs, new BaseBackup(dataDirectory, programs), ports), new Rewind(dataDirectory, control, files, programs), founding, hooks);
-        Operations operations = new Operations(parts, settings::get, pgpass, drain);
+        operations = new Operations(parts, settings::get, pgpass, drain);
         restores = new LocalRestoreSite(dataDirectory, programs, settings::get, exits::tell);
         backups = dynamic -> LocalBackups.of(settings.get().withDynamic(dynamic), programs, address::ordinary, restores);
         archive = new ArchiveAccess(new ArchiveAccess.Parts(dataDirectory, files, control, server, pgpass), settings::get);
@@ -219,6 +221,11 @@ public final class LocalPostgres implements Postgres {
         boolean begun = runner.begin(operation, now, permit);
         archiver.onOperation(operation);
         return begun;
+    }
+
+    @Override
+    public void advise(RewindAdvice advice) {
+        operations.advise(advice);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.matriarch.ha.LongTaskStatus.Outcome;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.Operation.StopMode;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.RewindAdvice;
 import io.matriarch.ha.StandbyCluster;
 import io.matriarch.ha.Upstream;
 import io.matriarch.ha.VolumeState;
@@ -50,6 +51,10 @@ final class Operations {
         this.settings = settings;
         this.pgpass = pgpass;
         this.rejoin = new Rejoin(parts, settings);
+    }
+
+    void advise(RewindAdvice advice) {
+        rejoin.advise(advice);
     }
 
     String run(Work work) throws OperationFailedException {

@@ -12,6 +12,7 @@ import io.matriarch.ha.Drained;
 import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.RewindAdvice;
 import io.matriarch.ha.SlotStep;
 import io.matriarch.ha.Tick;
 import java.time.Duration;
@@ -160,6 +161,10 @@ public interface Postgres extends AutoCloseable {
 
     /** Tells whether a replica is to use the WAL archive; holds until the next call. Never waits. */
     default void advise(ArchiveAdvice advice) {
+    }
+
+    /** Tells whether diverged data may be rewound at once; holds until the next call. Never waits. */
+    default void advise(RewindAdvice advice) {
     }
 
     /** Calls {@code listener} soon after the postmaster or the running operation ended. */

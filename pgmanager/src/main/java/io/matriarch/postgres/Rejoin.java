@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.ha.ControlData;
+import io.matriarch.ha.RewindAdvice;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -19,6 +20,7 @@ final class Rejoin {
 
     private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
     private static final Duration TO_CHECKPOINT = Duration.ofSeconds(10);
+    private static final Duration TO_LEAVE_SYNC = Duration.ofSeconds(10);
     private static final Duration TO_SETTLE = Duration.ofSeconds(2);
     /** Every question needs a new connection, and is put while the server is busy with its promotion. */
     private static final Duration POLL = Duration.ofMillis(100);
@@ -28,11 +30,16 @@ final class Rejoin {
     private final Comparison comparison;
     /** The timeline of the primary with which the stopped data was last compared. */
     private volatile Timeline startedTowards = Timeline.UNKNOWN;
+    private volatile RewindAdvice advice = RewindAdvice.PROCEED;
 
     Rejoin(Operations.Parts parts, Supplier<ServerSettings> settings) {
         this.parts = parts;
         this.settings = settings;
         this.comparison = new Comparison(parts.dataDirectory(), parts.control(), parts.sql());
+    }
+
+    void advise(RewindAdvice now) {
+        advice = now;
     }
 
     /**
@@ -92,6 +99,9 @@ final class Rejoin {
         Divergence.Verdict verdict = comparison.ofStopped(contents, upstream, other);
         LOG.info("local data: {} on timeline {} at {}; {} is on timeline {}: rewind {}", data.clusterState(), data.checkpointTimeline(),
                 data.checkpoint(), upstream.name(), other.timeline(), verdict);
+        if (verdict == Divergence.Verdict.NEED || verdict == Divergence.Verdict.TWIN) {
+            awaitSubstitute(work, upstream);
+        }
         if (verdict == Divergence.Verdict.NEED) {
             bringBack(work, upstream, source, data);
         } else if (verdict == Divergence.Verdict.TWIN) {
@@ -118,6 +128,18 @@ final class Rejoin {
             identity = upstream.identify();
         }
         return identity;
+    }
+
+    /** Keeps the data while an election would need it. The wait has a limit, because commits may be waiting for this member. */
+    private void awaitSubstitute(Work work, UpstreamServer upstream) throws OperationFailedException {
+        if (advice == RewindAdvice.POSTPONE) {
+            LOG.info("waiting up to {} s for another standby to replace this member in the sync key", TO_LEAVE_SYNC.toSeconds());
+        }
+        long deadline = System.nanoTime() + TO_LEAVE_SYNC.toNanos();
+        while (advice == RewindAdvice.POSTPONE && System.nanoTime() - deadline < 0) {
+            work.pause(POLL);
+            upstream.identify(); // fails if the primary is lost, which frees this member to vote
+        }
     }
 
     /** Rewinds, or where that is impossible moves the data directory aside and clones. */

@@ -1,5 +1,7 @@
 package io.matriarch.process;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
@@ -56,7 +58,7 @@ class InterruptedRewindIT {
     private static void loseWithWalOfItsOwn(LocalAgent primary) {
         Freeze.processes(primary.sql().ask("select pid from pg_stat_replication").orElseThrow().stream()
                 .map(Long::valueOf).toList());
-        primary.sql().ask("select pg_create_restore_point('unsent'), pg_switch_wal()").orElseThrow();
+        assertTrue(primary.sql().ask("select pg_create_restore_point('unsent'), pg_switch_wal()").isPresent());
         primary.killNode();
     }
 

@@ -123,16 +123,21 @@ class ComparisonIT extends ThreeMembers {
     }
 
     /** pg_rewind would take the twin for common history, and keep what was written on it. */
-    @Test
-    void aFormerPrimaryWhoseAncestorIsATwinIsReinitialized() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFormerPrimaryWhoseAncestorIsATwinIsReinitialized(boolean equallyLong) throws Exception {
         trio();
         loseA();
         promote(c, 2, 7);
+        if (equallyLong) {
+            c.sql("SELECT pg_switch_wal()");
+        }
         c.mustRun(new Operation.Stop(Operation.StopMode.FAST, false, START));
         c.mustRun(new Operation.StartReplica(Optional.empty(), START));
         promote(c, 3, 8);
         c.mustRun(new Operation.Stop(Operation.StopMode.FAST, false, START));
         promote(b, 2, 9);
+        b.sql("SELECT pg_switch_wal()");
         b.mustRun(new Operation.Stop(Operation.StopMode.FAST, false, START));
         b.mustRun(new Operation.StartReplica(Optional.empty(), START));
         promote(b, 4, 10);

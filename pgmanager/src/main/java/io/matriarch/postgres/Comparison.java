@@ -161,8 +161,7 @@ record Comparison(DataDirectory dataDirectory, ControlFile control, LocalSql sql
             common = new Timeline(forks.get(depth).timeline());
             end = forks.get(depth).switchpoint();
         }
-        boolean endsWhereTheOtherDoes = other.endOf(common).equals(Optional.of(end));
-        if (depth == 0 || endsWhereTheOtherDoes) {
+        if (depth == 0) {
             return false;
         }
         Lsn fork = forks.get(depth - 1).switchpoint();

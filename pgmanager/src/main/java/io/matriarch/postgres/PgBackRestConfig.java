@@ -61,17 +61,11 @@ record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSetting
     }
 
     String text() {
-        Map<String, String> global = new TreeMap<>(Map.of("repo1-path", settings.path(), "repo1-retention-full-type", "time",
+        Map<String, String> global = new TreeMap<>(Map.of("repo1-retention-full-type", "time",
                 "repo1-retention-full", Long.toString(settings.keepDays()), "repo1-bundle", "y", "compress-type", "zst", "start-fast", "y",
                 "log-level-file", "off", "log-path", directory().toString(), "lock-path", directory().resolve("lock").toString(),
                 "spool-path", directory().resolve("spool").toString()));
-        settings.s3().ifPresent(s3 -> {
-            String[] address = s3.endpoint().split(":", 2);
-            global.putAll(Map.of("repo1-type", "s3", "repo1-s3-endpoint", address[0], "repo1-storage-port", address.length > 1 ? address[1] : "443",
-                    "repo1-s3-bucket", s3.bucket(), "repo1-s3-region", s3.region(), "repo1-s3-uri-style", address[0].endsWith(".amazonaws.com") ? "host" : "path"));
-            access.s3Key().ifPresent(key -> global.put("repo1-s3-key", key.reveal()));
-            access.s3Secret().ifPresent(secret -> global.put("repo1-s3-key-secret", secret.reveal()));
-        });
+        global.putAll(PgBackRestStorage.options(settings, access));
         access.passphrase().ifPresent(secret -> global.putAll(Map.of("repo1-cipher-type", "aes-256-cbc", "repo1-cipher-pass", secret.reveal())));
         global.putAll(settings.options());
         global.putAll(access.options());

@@ -40,7 +40,7 @@ class BackupSettingsTest {
 
     @Test
     void onlyTheRepositoryIsRequired() {
-        assertEquals(new BackupSettings("/mnt/b", Optional.empty(), schedule("sun 02:00"), Optional.of(schedule("daily 02:00")), 14,
+        assertEquals(new BackupSettings("/mnt/b", Optional.empty(), schedule("sun 02:00"), Optional.of(schedule("daily 02:00")), 14, false,
                 Optional.of(Duration.ofDays(7)), Map.of()), settings("repository: {path: /mnt//b/}"));
         assertEquals(Optional.empty(), BackupSettings.of(Map.of("ttl", 30)));
     }

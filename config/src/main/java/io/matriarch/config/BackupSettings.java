@@ -14,12 +14,13 @@ import java.util.regex.Pattern;
  * @param path        the directory, or the prefix in the bucket
  * @param incremental empty if it is {@code off}
  * @param keepDays    how far back a restore can go
+ * @param keepIsSet   false if {@code keepDays} is the default
  * @param test        the time between restore tests; empty if it is {@code off}
  * @param options     further options of pgBackRest
  */
 @Internal
 public record BackupSettings(String path, Optional<S3> s3, BackupSchedule full, Optional<BackupSchedule> incremental, long keepDays,
-                             Optional<Duration> test, Map<String, String> options) {
+                             boolean keepIsSet, Optional<Duration> test, Map<String, String> options) {
 
     public static final String KEY = "backup";
     private static final String OPTIONS = "a mapping of pgBackRest's option names to values of one line";
@@ -71,7 +72,8 @@ public record BackupSettings(String path, Optional<S3> s3, BackupSchedule full, 
         Map<String, String> options = options(backup, false);
         backup.block().ifPresent(block -> refuseSecrets(block, dynamic.full(KEY), dynamic.findings()));
         return dynamic.findings().problems().size() > faults ? Optional.empty() : Optional.of(new BackupSettings(
-                ("/" + path).replaceAll("/+", "/").replaceFirst("(?<=.)/$", ""), s3, full.orElseThrow(), incremental, keep.getAsLong() / DAY, test, options));
+                ("/" + path).replaceAll("/+", "/").replaceFirst("(?<=.)/$", ""), s3, full.orElseThrow(), incremental, keep.getAsLong() / DAY,
+                backup.text("keep").isPresent(), test, options));
     }
 
     /** Refuses secrets in {@code bootstrap.dcs}. Other faults there are only warnings, and the section is copied to the store. */

@@ -72,6 +72,18 @@ class BackupFormatsTest {
     }
 
     @Test
+    void theOptionalFieldsOfTheBackupKey() throws IOException {
+        BackupState state = BackupState.EMPTY.with(next -> {
+            next.stanza = Optional.of(new BackupState.Stanza("/mnt/backup", "42").ownedBy("me"));
+            next.catalog = Optional.of(new BackupCatalog("42", 16L << 20, List.of(), List.of(new BackupCatalog.Branch(TWO, AT, true, List.of(), Optional.of(AT))),
+                    List.of(), Optional.of(new BackupInventory(true, List.of(new BackupInventory.BackupSet(List.of("F"), AT, 900, Optional.of("me"))),
+                            Map.of("F", List.of("base/5/16384")), Map.of("0000000100000000", 700L), List.of("bogus")))));
+        });
+        assertWritten("backup-inventory", List.of(Versioned.text(state)));
+        assertEquals(Optional.of(state), view(KEYS.backup(), golden("backup-inventory").get(0)).backup().value());
+    }
+
+    @Test
     void theOperationKey() throws IOException {
         assertWritten("operation-key", List.of(Versioned.text(BEGUN), Versioned.text(COMMITTED)));
         assertEquals(List.of(BEGUN, COMMITTED), golden("operation-key").stream().map(line -> view(KEYS.operation(), line).operation().value().orElseThrow()).toList());

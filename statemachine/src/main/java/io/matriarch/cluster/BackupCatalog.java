@@ -14,9 +14,11 @@ import java.util.stream.Stream;
  * @param backups          completed backups, oldest first
  * @param branches         the timelines that have a history file in the archive, in ascending order
  * @param wal              the runs of consecutive segments in the archive
+ * @param inventory        empty if an earlier release has last written the key
  */
 @Internal
-public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Backup> backups, List<Branch> branches, List<WalRun> wal) {
+public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Backup> backups, List<Branch> branches, List<WalRun> wal,
+                            Optional<BackupInventory> inventory) {
 
     public BackupCatalog {
         if (segmentBytes <= 0) {
@@ -25,6 +27,10 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
         backups = List.copyOf(backups);
         branches = List.copyOf(branches);
         wal = List.copyOf(wal);
+    }
+
+    public BackupCatalog(String systemIdentifier, long segmentBytes, List<Backup> backups, List<Branch> branches, List<WalRun> wal) {
+        this(systemIdentifier, segmentBytes, backups, branches, wal, Optional.empty());
     }
 
     /**
@@ -41,11 +47,16 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
     /**
      * A timeline after the first.
      *
-     * @param began    when its history file was archived
+     * @param began    the time of its history file, by which only earlier releases choose a timeline
      * @param restored whether it began at a recovery target, so that later commits of its parent were given up
      * @param forks    where each ancestor was left, oldest first
+     * @param restoredAt when a cluster went over to it, if the agents restored it and have recorded that
      */
-    public record Branch(Timeline timeline, Instant began, boolean restored, List<Fork> forks) {
+    public record Branch(Timeline timeline, Instant began, boolean restored, List<Fork> forks, Optional<Instant> restoredAt) {
+
+        public Branch(Timeline timeline, Instant began, boolean restored, List<Fork> forks) {
+            this(timeline, began, restored, forks, Optional.empty());
+        }
     }
 
     /** The position at which a timeline was left. */
@@ -74,7 +85,23 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
 
     /** Returns the parts that cannot change in the repository, so that a listing reads all WAL again and no manifest. */
     public BackupCatalog withoutWal() {
-        return new BackupCatalog(systemIdentifier, segmentBytes, backups, branches, List.of());
+        return new BackupCatalog(systemIdentifier, segmentBytes, backups, branches, List.of(), inventory);
+    }
+
+    /** Checks whether a backup has found pages with a wrong checksum. */
+    public boolean isDamaged(String label) {
+        return inventory.filter(known -> known.damaged().containsKey(label)).isPresent();
+    }
+
+    /** Returns the backup, or, if it has damaged pages, the newest earlier one that has none and reaches as far. Damage is not in the WAL. */
+    public Backup soundest(Backup backup, Timeline timeline) {
+        if (!isDamaged(backup.label())) {
+            return backup;
+        }
+        Optional<Lsn> end = reach(backup, timeline).map(WalRun::to);
+        return backupsOn(timeline).stream().takeWhile(earlier -> !earlier.equals(backup))
+                .filter(earlier -> !isDamaged(earlier.label()) && earlier.tablespaces().containsAll(backup.tablespaces()))
+                .filter(earlier -> reach(earlier, timeline).map(WalRun::to).equals(end)).reduce((earlier, later) -> later).orElse(backup);
     }
 
     public Timeline newestTimeline() {

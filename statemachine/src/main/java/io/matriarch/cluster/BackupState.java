@@ -28,8 +28,20 @@ public record BackupState(Optional<Stanza> stanza, Optional<BackupCatalog> catal
             Optional.empty(), Optional.empty(), Optional.empty());
     private static final int ANSWERED_KEPT = 8;
 
-    /** The stanza in a repository, whose location is given as {@code BackupSettings.location()}. */
-    public record Stanza(String location, String systemIdentifier) {
+    /**
+     * The stanza in a repository, whose location is given as {@code BackupSettings.location()}.
+     *
+     * @param owner the identifier with which this cluster marks its backups there
+     */
+    public record Stanza(String location, String systemIdentifier, Optional<String> owner) {
+
+        public Stanza(String location, String systemIdentifier) {
+            this(location, systemIdentifier, Optional.empty());
+        }
+
+        public Stanza ownedBy(String identifier) {
+            return new Stanza(location, systemIdentifier, Optional.of(identifier));
+        }
     }
 
     /** What a command can ask for. */

@@ -17,6 +17,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -222,7 +223,7 @@ final class RestoredCopy {
             throw new OperationFailedException("the copy has taken timeline " + taken + ", which the cluster may have used since; repeat the restore with --force");
         }
         Path history = historyFile(data, taken.value());
-        DurableFiles.write(history, withoutUnreached(Files.readString(history)), false);
+        DurableFiles.write(history, RestoreMark.line(taken, Instant.now()) + withoutUnreached(Files.readString(history)), false);
     }
 
     /**

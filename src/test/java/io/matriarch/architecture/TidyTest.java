@@ -30,16 +30,17 @@ class TidyTest {
             Map.entry("dcs", Set.of("cluster", "store", "config")),
             Map.entry("raft", Set.of("tls", "dcs", "store", "cluster", "config")),
             Map.entry("etcd", Set.of("tls", "dcs", "store", "cluster", "config")),
-            Map.entry("ha", Set.of("cluster", "config")),
-            Map.entry("doctor", Set.of("ha", "cluster", "config")),
+            Map.entry("backup", Set.of("cluster", "config")),
+            Map.entry("ha", Set.of("backup", "cluster", "config")),
+            Map.entry("doctor", Set.of("backup", "ha", "cluster", "config")),
             Map.entry("explain", Set.of("doctor", "ha", "cluster", "config")),
             Map.entry("postgres", Set.of("doctor", "ha", "cluster", "config")),
-            Map.entry("loop", Set.of("ha", "postgres", "dcs", "cluster", "config")),
+            Map.entry("loop", Set.of("backup", "ha", "postgres", "dcs", "cluster", "config")),
             Map.entry("rest", Set.of("tls", "explain", "doctor", "loop", "ha", "dcs", "cluster", "config")),
             Map.entry("rest.console", Set.of("rest", "explain", "doctor", "loop", "ha", "dcs", "cluster", "config")),
             Map.entry("router", Set.of("loop", "ha", "dcs", "cluster", "config")),
             Map.entry("etcdapi", Set.of("tls", "dcs", "store", "cluster", "config")),
-            Map.entry("tools", Set.of("tls", "tools.drill", "tools.bench", "tools.migrate", "tools.roll", "tools.setup", "explain", "doctor",
+            Map.entry("tools", Set.of("backup", "tls", "tools.drill", "tools.bench", "tools.migrate", "tools.roll", "tools.setup", "explain", "doctor",
                     "rest.console", "rest", "raft", "etcd", "dcs",
                     "store", "cluster", "config")),
             Map.entry("tools.bench", Set.of("tools.drill", "config")),
@@ -51,7 +52,7 @@ class TidyTest {
             Map.entry("agent", Set.of("tls", "agent.doctor", "doctor", "tools", "rest.console", "rest", "router", "etcdapi", "loop", "postgres", "ha", "raft", "etcd",
                     "dcs", "store", "cluster", "config")));
 
-    private static final Set<String> PURE = Set.of("cluster", "store", "ha", "doctor", "explain");
+    private static final Set<String> PURE = Set.of("backup", "cluster", "store", "ha", "doctor", "explain");
 
     private static final Map<String, String> BANNED_IN_PURE = Map.ofEntries(
             Map.entry("System\\.(nanoTime|currentTimeMillis|getenv|getProperty|out|err|exit)", "pass it in"),

@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.backup.Retention;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupCatalog.Backup;
 import io.matriarch.cluster.BackupReport;
@@ -53,7 +54,7 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
     public record OrderTest(MemberName member, String backup, List<String> requests) implements Task {
     }
 
-    /** The member that was to test is gone. */
+    /** The member that was to test is gone, or a restore has begun. */
     public record WithdrawTest() implements Task {
     }
 
@@ -64,10 +65,9 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
         return view.backup().value().orElse(BackupState.EMPTY);
     }
 
-    /** Checks whether the cluster has created its stanza in this repository. */
-    public static boolean isCreated(ClusterView view, BackupSettings settings) {
-        return view.backup().value().flatMap(BackupState::stanza)
-                .filter(stanza -> stanza.location().equals(settings.location()) && view.initialize().equals(Optional.of(stanza.systemIdentifier()))).isPresent();
+    /** Checks whether a restore is under way, next to which no restore test runs. */
+    public static boolean isRestoring(ClusterView view) {
+        return view.operation().value().filter(RestoreOperation::isUnderWay).isPresent();
     }
 
     /**
@@ -79,9 +79,9 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
         Optional<String> newest = view.backup().value().flatMap(BackupState::catalog).stream().flatMap(known -> known.backups().stream())
                 .map(Backup::label).reduce((earlier, later) -> later);
         boolean same = labels.filter(seen -> newest.isEmpty() || seen.contains(newest.get())).isPresent();
-        return !isCreated(view, settings) || same ? Optional.empty() : Optional.of(new Problem(Fault.OTHER_REPOSITORY, settings.location()
+        return !Retention.hasStanza(view, settings) || same ? Optional.empty() : Optional.of(new Problem(Fault.OTHER_REPOSITORY, settings.location()
                 + (labels.isEmpty() ? " is empty on this node" : " lacks backup " + newest.orElseThrow() + " on this node")
-                + ": mount the same repository on every node. If it is lost, run 'matriarch backup now --create-stanza'"));
+                + (settings.s3().isEmpty() ? ": mount the same repository on every node" : ": check that every node reaches the same storage") + ". If it is lost, run 'matriarch backup now --create-stanza'"));
     }
 
     /** Returns why the primary takes no backups. */
@@ -100,7 +100,7 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
         Optional<Problem> obstacle = obstacle().filter(found -> found.fault() != Fault.OTHER_TIMELINE);
         boolean listed = problem.filter(found -> found.fault() != Fault.ARCHIVE_MODE && found.fault() != Fault.OWN_ARCHIVE_COMMAND).isEmpty();
         boolean ours = obstacle.filter(found -> found.fault() == Fault.OTHER_CLUSTER).isEmpty();
-        if (!busy && listed && ours && (!state().open(Kind.CREATE).isEmpty() || (!isCreated(view, settings) && !hasJustFailed()))) {
+        if (!busy && listed && ours && (!state().open(Kind.CREATE).isEmpty() || (!Retention.hasStanza(view, settings) && !hasJustFailed()))) {
             return Optional.of(new CreateStanza(state().open(Kind.CREATE)));
         }
         if (obstacle.isPresent() || catalog.isEmpty()) {
@@ -108,7 +108,7 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
             return obstacle.map(Problem::detail).or(() -> state().lastBackup().flatMap(BackupState.Outcome::error)).filter(reason -> !requests.isEmpty() && !busy)
                     .map(reason -> new Refuse(reason, requests));
         }
-        if (state().test().filter(order -> view.member(order.member()).flatMap(BackupReport::of).isEmpty()).isPresent()) {
+        if (state().test().filter(order -> isRestoring(view) || view.member(order.member()).flatMap(BackupReport::of).isEmpty()).isPresent()) {
             return Optional.of(new WithdrawTest());
         }
         return state().open(Kind.TEST).isEmpty() ? backup().or(this::test) : test().or(this::backup);
@@ -130,7 +130,8 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
         List<Backup> all = catalog.orElseThrow().backups();
         boolean fullIsDue = usable().stream().noneMatch(backup -> backup.full() && !backup.started().isBefore(settings.full().last(now)));
         // pgBackRest bases an incremental backup on the newest one, which a restore may have given up
-        boolean full = fullIsDue || !state().open(Kind.FULL).isEmpty() || !newest().equals(Optional.of(all.get(all.size() - 1)));
+        boolean full = fullIsDue || !state().open(Kind.FULL).isEmpty() || !newest().equals(Optional.of(all.get(all.size() - 1)))
+                || Retention.of(view, settings, catalog.orElseThrow()).filter(Retention::endsWithInherited).isPresent();
         List<String> requests = state().open(Kind.FULL, Kind.INCREMENTAL);
         Optional<String> reason = !requests.isEmpty() ? Optional.of("requested") : hasJustFailed() ? Optional.empty()
                 : fullIsDue ? Optional.of("due") : reasonForIncremental(newest().orElseThrow());
@@ -160,7 +161,7 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
         }
         Optional<Backup> backup = newest().filter(found -> found.tablespaces().containsAll(primary.tablespaces));
         Optional<MemberName> member = tester();
-        boolean restoring = view.operation().value().filter(RestoreOperation::isUnderWay).isPresent();
+        boolean restoring = isRestoring(view);
         if (backup.isPresent() && member.isPresent() && !restoring) {
             return Optional.of(new OrderTest(member.get(), backup.get().label(), requests));
         }

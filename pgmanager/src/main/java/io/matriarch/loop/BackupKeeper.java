@@ -95,6 +95,9 @@ public final class BackupKeeper implements AutoCloseable {
         if (jobLock.isPresent() && status.filter(now -> now.postgres().alive() && now.lock().lock().isPresent()).isEmpty()) {
             job.interrupt();
         }
+        if (jobLock.isEmpty() && status.flatMap(NodeStatus::cluster).filter(BackupPlanner::isRestoring).isPresent()) {
+            job.interrupt(); // a restore needs the space and the bandwidth of the test
+        }
         if (status.flatMap(NodeStatus::cluster).filter(view -> view.config().document().get(BackupSettings.KEY) != null).isEmpty()) {
             return Map.of();
         }
@@ -234,7 +237,8 @@ public final class BackupKeeper implements AutoCloseable {
         if (task instanceof BackupPlanner.CreateStanza create) {
             createStanza(round, create);
         } else if (task instanceof BackupPlanner.TakeBackup backup) {
-            start(round.lock, () -> backup(round, backup));
+            BackupCatalog before = catalog.orElseThrow();
+            start(round.lock, () -> backup(round, backup, before));
         } else if (task instanceof BackupPlanner.OrderTest test) {
             orderTest(round, test);
         } else if (task instanceof BackupPlanner.Refuse refuse) {
@@ -255,19 +259,18 @@ public final class BackupKeeper implements AutoCloseable {
         publish(round, state -> state.answering(task.requests(), outcome).with(next -> {
             next.lastBackup = Optional.of(outcome).filter(failed -> failed.error().isPresent());
             if (outcome.error().isEmpty()) {
-                next.stanza = round.status.postgres().systemIdentifier().map(identifier -> new BackupState.Stanza(round.settings.location(), identifier));
+                next.stanza = round.status.postgres().systemIdentifier().map(identifier -> new BackupState.Stanza(round.settings.location(), identifier,
+                        state.stanza().flatMap(BackupState.Stanza::owner)));
                 next.lastTest = Optional.empty();
                 next.proof = Optional.empty();
             }
         }));
     }
 
-    private void backup(Round round, BackupPlanner.TakeBackup task) {
+    private void backup(Round round, BackupPlanner.TakeBackup task, BackupCatalog before) {
         LOG.info("taking {} backup: {}", task.full() ? "a full" : "an incremental", task.reason());
-        Outcome outcome = perform(round, () -> {
-            round.backups.backup(task.full(), now -> activity = Optional.of(now));
-            return round.backups.labels().flatMap(labels -> labels.stream().reduce((earlier, later) -> later));
-        });
+        Outcome outcome = perform(round, () -> Optional.of(new BackupRun(round.backups, round.settings, key, round.lock, wall)
+                .take(round.view, before, task.full(), now -> activity = Optional.of(now))));
         if (Thread.currentThread().isInterrupted()) {
             LOG.info("the backup is cancelled; the next primary takes it");
             return;
@@ -289,7 +292,7 @@ public final class BackupKeeper implements AutoCloseable {
     }
 
     private void test(Round round, TestOrder order) {
-        if (key.read().flatMap(view -> view.backup().value()).flatMap(BackupState::test).filter(order::equals).isEmpty()) {
+        if (key.read().filter(view -> !BackupPlanner.isRestoring(view)).flatMap(view -> view.backup().value()).flatMap(BackupState::test).filter(order::equals).isEmpty()) {
             return;
         }
         start(Optional.empty(), () -> {
@@ -298,6 +301,7 @@ public final class BackupKeeper implements AutoCloseable {
                 return Optional.empty();
             });
             if (Thread.currentThread().isInterrupted()) {
+                LOG.info("the restore test is cancelled");
                 return;
             }
             Outcome outcome = new Outcome(result.member(), result.ended(), result.took(), Optional.of(order.backup()), result.error());

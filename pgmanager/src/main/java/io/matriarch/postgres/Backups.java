@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupReport.Activity;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.BackupReport.Problem;
@@ -67,8 +68,14 @@ public interface Backups {
     /** Creates the stanza of the running primary. */
     void create() throws Failure;
 
-    /** Takes a backup of the running primary. */
-    void backup(boolean full, Consumer<Activity> progress) throws Failure;
+    /** Takes a backup of the running primary, and marks it as taken by this owner. */
+    void backup(boolean full, String owner, Consumer<Activity> progress) throws Failure;
+
+    /** Marks an existing full backup as taken by this owner. */
+    void mark(String label, String owner) throws Failure;
+
+    /** Removes these backups, and with {@code wal} the WAL that precedes all remaining ones. */
+    void expire(List<BackupSet> sets, boolean wal) throws Failure;
 
     /** Makes a restore point and a commit on the running primary, and returns the name of the point once both are in the archive. */
     String archivePoint(String id) throws Failure;

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupReport.Activity;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.BackupReport.Phase;
@@ -28,6 +29,9 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
     static final String TEST_POINT = "matriarch-";
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration ARCHIVE_STALLED = Duration.ofSeconds(20);
+    /** After a failure, the archiver sleeps for a minute. */
+    private static final Duration STALLED_BEFORE_BACKUP = Duration.ofSeconds(75);
+    private static final String SWITCH = "SELECT pg_walfile_name(pg_switch_wal())";
     private static final Duration POLL = Duration.ofMillis(50);
 
     private interface Step<T> {
@@ -56,12 +60,13 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
         return new DataDirectory(settings.local().dataDir());
     }
 
-    /** A copy needs its files, the WAL of its recovery, and must leave space for the live server. */
+    /** A copy needs its files, the WAL of its recovery, and must leave space for the live server. A restore test gives its space to a restore. */
     @Override
     public Local local(long bytes) throws Failure {
         return attempt(() -> {
             Path parent = Files.createDirectories(live().realPath().getParent());
-            return new Local(Files.getFileStore(parent).getUsableSpace() > bytes + bytes / 4, CopyDirectory.isLinked(live().realPath()),
+            boolean space = Files.exists(scratch().home()) || Files.getFileStore(parent).getUsableSpace() > bytes + bytes / 4;
+            return new Local(space, CopyDirectory.isLinked(live().realPath()),
                     CopyDirectory.tablespaces(live().path()), backlog() > 0);
         });
     }
@@ -134,12 +139,25 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
     }
 
     @Override
-    public void backup(boolean full, Consumer<Activity> progress) throws Failure {
+    public void backup(boolean full, String owner, Consumer<Activity> progress) throws Failure {
         attempt(() -> {
             progress.accept(new Activity(Phase.BACKING_UP, false, Optional.empty()));
-            repository.backup(accepted(), full, percent -> progress.accept(new Activity(Phase.BACKING_UP, false, Optional.of(percent))));
+            try (Connection connection = connect()) { // pgBackRest is told to wait long for the archive, so a broken one is detected here
+                awaitArchive(LocalSql.ask(connection, SWITCH).orElseThrow(), false, STALLED_BEFORE_BACKUP);
+            }
+            repository.backup(accepted(), full, owner, percent -> progress.accept(new Activity(Phase.BACKING_UP, false, Optional.of(percent))));
             return null;
         });
+    }
+
+    @Override
+    public void mark(String label, String owner) throws Failure {
+        repository.mark(label, owner);
+    }
+
+    @Override
+    public void expire(List<BackupSet> sets, boolean wal) throws Failure {
+        repository.expire(sets, wal);
     }
 
     /** A time target is reached only at a later commit, which a restore point is not. */
@@ -148,16 +166,16 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
         return attempt(() -> {
             try (Connection connection = connect()) {
                 LocalSql.ask(connection, "SELECT pg_create_restore_point('" + TEST_POINT + id.replaceAll("\\W", "") + "'), txid_current()");
-                awaitArchive(LocalSql.ask(connection, "SELECT pg_walfile_name(pg_switch_wal())").orElseThrow());
+                awaitArchive(LocalSql.ask(connection, SWITCH).orElseThrow(), true, ARCHIVE_STALLED);
             }
             return TEST_POINT + id.replaceAll("\\W", "");
         });
     }
 
-    private void awaitArchive(String segment) throws IOException, InterruptedException, OperationFailedException {
+    private void awaitArchive(String segment, boolean withBacklog, Duration stalled) throws IOException, InterruptedException, OperationFailedException {
         long fewest = Long.MAX_VALUE;
-        for (long moved = System.nanoTime(); System.nanoTime() - moved < ARCHIVE_STALLED.toNanos(); Thread.sleep(POLL.toMillis())) {
-            long waiting = backlog() + CopyDirectory.entries(live().path().resolve("pg_wal/archive_status"), ".*\\.ready").stream()
+        for (long moved = System.nanoTime(); System.nanoTime() - moved < stalled.toNanos(); Thread.sleep(POLL.toMillis())) {
+            long waiting = (withBacklog ? backlog() : 0) + CopyDirectory.entries(live().path().resolve("pg_wal/archive_status"), ".*\\.ready").stream()
                     .filter(mark -> mark.getFileName().toString().compareTo(segment + ".ready") <= 0).count();
             if (waiting == 0) {
                 return;
@@ -165,7 +183,7 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
             moved = waiting < fewest ? System.nanoTime() : moved;
             fewest = Math.min(fewest, waiting);
         }
-        throw new OperationFailedException("the primary has archived nothing for " + HumanUnits.duration(ARCHIVE_STALLED) + ", and " + fewest
+        throw new OperationFailedException("the primary has archived nothing for " + HumanUnits.duration(stalled) + ", and " + fewest
                 + " WAL files wait; see the PostgreSQL log");
     }
 

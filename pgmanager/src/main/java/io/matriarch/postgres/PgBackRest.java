@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.postgres.Backups.Failure;
@@ -24,25 +25,32 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The {@link Repository} of pgBackRest 2.45 or later. */
 final class PgBackRest implements Repository {
 
+    /** The annotation of a backup that identifies the cluster that took it. */
+    static final String OWNER = "matriarch-owner";
+    private static final Logger LOG = LoggerFactory.getLogger(PgBackRest.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(45);
     /** With a wrong passphrase, messages quote what was decrypted. */
     private static final JsonMapper JSON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS).build();
     private static final Pattern PERCENT = Pattern.compile(", (\\d{1,3})\\.\\d\\d%\\)");
-    private static final Pattern ERROR = Pattern.compile("ERROR: (\\[\\d+]: .*)");
     private static final Pattern CANNOT_DECRYPT = Pattern.compile("\\[(Format|Crypto|Checksum|JsonFormat)Error].*", Pattern.DOTALL);
     private static final Set<Integer> NO_STANZA = Set.of(1, 3);
     private static final Set<Integer> READABLE = Set.of(0, 2);
     private static final List<String> LIBPQ_OPTIONS = List.of("sslmode", "sslcert", "sslkey", "sslrootcert", "sslcrl", "krbsrvname");
-    private static final int LONGEST_DETAIL = 400;
+    /** The exit codes of {@code env} and the like for a program that cannot be run. */
+    private static final Set<Integer> NOT_RUN = Set.of(126, 127);
+    /** Since 2.60, a backup with a damaged page would not be restored. Earlier versions refuse the option, but ignore the variable. */
+    private static final Map<String, String> DESPITE_DAMAGE = Map.of("PGBACKREST_CHECKSUM_PAGE_ERROR", "n");
 
     private final PgBackRestConfig config;
     private final Programs programs;
+    private volatile List<String> ignoredOptions = List.of();
 
     PgBackRest(PgBackRestConfig config, Programs programs) {
         this.config = config;
@@ -56,7 +64,7 @@ final class PgBackRest implements Repository {
 
     @Override
     public String archiveCommand() {
-        return config.archiveCommand();
+        return config.plainArchiveCommand();
     }
 
     @Override
@@ -66,7 +74,7 @@ final class PgBackRest implements Repository {
 
     @Override
     public Optional<List<String>> labels() throws Failure {
-        return info().map(info -> info.path("backup").findValuesAsText("label"));
+        return info().map(info -> info.path("backup").valueStream().map(backup -> backup.path("label").asText()).toList());
     }
 
     @Override
@@ -93,7 +101,7 @@ final class PgBackRest implements Repository {
         }
         String message = status.path("message").asText();
         throw CANNOT_DECRYPT.matcher(message).matches() ? new Failure(Fault.UNREADABLE, "the files in " + config.settings().location()
-                + " cannot be decrypted, or are damaged; check backup.passphrase in this node's file") : new Failure(Fault.UNREACHABLE, printable(message));
+                + " cannot be decrypted, or are damaged; check backup.passphrase in this node's file") : new Failure(Fault.UNREACHABLE, summary(message));
     }
 
     /** Lists a directory of the stanza's archive. */
@@ -106,40 +114,88 @@ final class PgBackRest implements Repository {
         return query(List.of("repo-get", "archive/" + config.stanza() + "/" + name));
     }
 
-    private static JsonNode json(String text) throws Failure {
+    private JsonNode json(String text) throws Failure {
         try {
             return JSON.readTree(text);
         } catch (JsonProcessingException e) {
-            throw new Failure(Fault.UNREADABLE, "the output of pgBackRest is not valid JSON: " + printable(e.getOriginalMessage()));
+            throw new Failure(Fault.UNREACHABLE, "the output of pgBackRest is not valid JSON, and begins with: " + summary(text));
         }
     }
 
+    /** Returns the options of which the last query has warned. */
+    List<String> ignoredOptions() {
+        return ignoredOptions;
+    }
+
     private String query(List<String> arguments) throws Failure {
+        List<String> all = new ArrayList<>(arguments);
+        if (!config.options().containsKey("io-timeout")) { // otherwise the retries outlast the query, and the cause is lost
+            all.add(0, "--io-timeout=10");
+        }
+        return call(all, Map.of(), QUERY_TIMEOUT);
+    }
+
+    private String call(List<String> arguments, Map<String, String> environment, Duration timeout) throws Failure {
+        boolean started = true;
         try {
             Queue<String> output = new ConcurrentLinkedQueue<>(); // the result keeps only the end of a long listing
-            run("off", arguments, Map.of(), QUERY_TIMEOUT, output::add);
-            return String.join("", output);
+            Programs.Result result = run("off", arguments, environment, timeout, output::add);
+            started = !NOT_RUN.contains(result.exitCode());
+            check(result);
+            String text = String.join("", output);
+            ignoredOptions = PgBackRestOutput.ignoredOptions(result.errors() + text);
+            return PgBackRestOutput.withoutWarnings(text);
         } catch (OperationFailedException e) {
-            throw e.getCause() instanceof IOException ? new Failure(Fault.NOT_INSTALLED, e.getMessage() + "; install pgBackRest, or set backup.program")
+            throw !started || e.getCause() instanceof IOException ? new Failure(Fault.NOT_INSTALLED, e.getMessage() + "; install pgBackRest, or set backup.program")
                     : new Failure(Fault.UNREACHABLE, e.getMessage());
         }
     }
 
     @Override
     public void create(Connections.Target primary) throws OperationFailedException {
-        onPrimary(primary, List.of("stanza-create"), percent -> { });
+        check(onPrimary(primary, List.of("stanza-create"), "UTC", percent -> { }));
     }
 
     @Override
-    public void backup(Connections.Target primary, boolean full, IntConsumer percent) throws OperationFailedException {
-        onPrimary(primary, List.of("--type=" + (full ? "full" : "incr"), "backup"), percent);
+    public void backup(Connections.Target primary, boolean full, String owner, IntConsumer percent) throws OperationFailedException {
+        List<String> command = new ArrayList<>(List.of("--type=" + (full ? "full" : "incr"), "--no-expire-auto", annotation(owner), "backup"));
+        if (config.options().containsKey("annotation")) { // the command line replaces the value in the file
+            command.add(0, "--annotation=" + config.options().get("annotation"));
+        }
+        Programs.Result result = onPrimary(primary, command, "UTC", percent);
+        Optional<String> zone = result.ok() ? Optional.empty() : PgBackRestOutput.zoneForLaterLabel(PgBackRestOutput.error(result));
+        check(zone.isPresent() ? onPrimary(primary, command, zone.get(), percent) : result);
+    }
+
+    private static String annotation(String owner) {
+        return "--annotation=" + OWNER + "=" + owner;
+    }
+
+    @Override
+    public void mark(String label, String owner) throws Failure {
+        query(List.of("--set=" + label, annotation(owner), "annotate"));
+    }
+
+    @Override
+    public void expire(List<BackupSet> sets, boolean wal) throws Failure {
+        if ("n".equals(config.options().get("expire-auto"))) {
+            return;
+        }
+        for (BackupSet set : sets) {
+            call(List.of("--set=" + set.full(), "expire"), DESPITE_DAMAGE, Programs.UNLIMITED);
+            LOG.info("expired backups: {}", String.join(", ", set.labels()));
+        }
+        long fulls = wal ? labels().orElse(List.of()).stream().filter(label -> label.endsWith("F")).count() : 0;
+        if (fulls > 0) { // the file may name another repository by now
+            call(List.of("--repo1-path=" + config.options().get("repo1-path"), "--repo1-retention-archive=" + fulls, "expire"), DESPITE_DAMAGE, Programs.UNLIMITED);
+        }
     }
 
     /** pgBackRest connects as the agent does. libpq takes the host from the environment. */
-    private void onPrimary(Connections.Target primary, List<String> command, IntConsumer percent) throws OperationFailedException {
+    private Programs.Result onPrimary(Connections.Target primary, List<String> command, String zone, IntConsumer percent) throws OperationFailedException {
         Path passwords = config.directory().resolve("pgpass");
         Map<String, String> environment = new HashMap<>(Map.of("PGHOST", primary.libpqHost(), "PGPASSFILE", passwords.toString(),
-                "PGOPTIONS", SessionOptions.WRITABLE + " -c statement_timeout=0"));
+                "PGOPTIONS", SessionOptions.unlimited(programs.binaries().majorVersion()), "TZ", zone));
         LIBPQ_OPTIONS.stream().filter(primary.login().options()::containsKey)
                 .forEach(name -> environment.put("PG" + name.toUpperCase(Locale.ROOT), primary.login().options().get(name)));
         try {
@@ -151,7 +207,7 @@ final class PgBackRest implements Repository {
         List<String> arguments = new ArrayList<>(List.of("--pg1-port=" + primary.port(), "--pg1-user=" + primary.login().username(),
                 "--pg1-database=" + primary.database()));
         arguments.addAll(command);
-        run("detail", arguments, environment, Programs.UNLIMITED, progress(percent));
+        return run("detail", arguments, environment, Programs.UNLIMITED, progress(percent));
     }
 
     @Override
@@ -166,8 +222,10 @@ final class PgBackRest implements Repository {
                 Files.move(Files.createSymbolicLink(own, OuterDirectories.end(wal)), wal, StandardCopyOption.ATOMIC_MOVE);
                 arguments.add("--link-map=pg_wal=" + OuterDirectories.end(wal));
             }
+            // since 2.56 a restore takes a lock, which must keep out only another restore to the same place
+            arguments.add("--lock-path=" + config.directory().resolve("lock-" + Integer.toHexString(place.data().toString().hashCode())));
             arguments.add("restore");
-            run("detail", arguments, Map.of(), Programs.UNLIMITED, progress(percent));
+            check(run("detail", arguments, DESPITE_DAMAGE, Programs.UNLIMITED, progress(percent)));
             Path auto = place.data().resolve("postgresql.auto.conf");
             DurableFiles.write(auto, ConfigurationFiles.strip(Files.readString(auto)).replaceAll("\n*# Recovery settings generated by pgBackRest.*", ""),
                     new DataDirectory(place.data()).groupMayRead());
@@ -180,7 +238,7 @@ final class PgBackRest implements Repository {
         return output -> PERCENT.matcher(output).results().reduce((earlier, later) -> later).ifPresent(last -> percent.accept(Integer.parseInt(last.group(1))));
     }
 
-    private void run(String logLevel, List<String> arguments, Map<String, String> environment, Duration timeout, Consumer<String> output)
+    private Programs.Result run(String logLevel, List<String> arguments, Map<String, String> environment, Duration timeout, Consumer<String> output)
             throws OperationFailedException {
         try {
             config.write();
@@ -191,15 +249,16 @@ final class PgBackRest implements Repository {
         words.addAll(config.words());
         words.addAll(List.of("--log-level-console=" + logLevel, "--log-level-stderr=error"));
         words.addAll(arguments);
-        Programs.Result result = programs.watch(words, environment, timeout, output);
+        return programs.watch(words, environment, timeout, output);
+    }
+
+    private void check(Programs.Result result) throws OperationFailedException {
         if (!result.ok()) {
-            Matcher error = ERROR.matcher(result.errors() + "\n" + result.output());
-            throw new OperationFailedException("pgBackRest failed: " + printable(error.find() ? error.group(1) : result.complaint()));
+            throw new OperationFailedException("pgBackRest failed: " + summary(PgBackRestOutput.error(result)));
         }
     }
 
-    private static String printable(String message) {
-        String line = message.lines().findFirst().orElse("").replaceAll("[\\p{Cntrl}\\x{FFFD}]", "?");
-        return line.substring(0, Math.min(line.length(), LONGEST_DETAIL));
+    private String summary(String error) {
+        return PgBackRestOutput.summary(error, config.secrets());
     }
 }

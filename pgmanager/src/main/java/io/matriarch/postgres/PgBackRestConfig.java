@@ -6,10 +6,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The private configuration of pgBackRest, in a directory next to the data directory, and the command lines that name it. */
@@ -17,6 +21,10 @@ record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSetting
 
     static final String DIRECTORY = "pgbackrest";
     static final String FILE = "pgbackrest.conf";
+    private static final String PUSH = " archive-push \"%p\"";
+    private static final String VARIABLE = "PGBACKREST_";
+    private static final Pattern STORAGE_ACCESS = Pattern.compile("repo1-(cipher|s3|azure|gcs|sftp|storage)-.*");
+    private static final Pattern SECRET = Pattern.compile("(?!repo1-gcs-key$).*-(pass|passphrase|key|secret|token)");
 
     /** Returns empty unless the agents manage backups. A standby cluster takes none. */
     static Optional<PgBackRestConfig> of(ServerSettings server) {
@@ -34,11 +42,34 @@ record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSetting
 
     /** Returns the words with which every call begins. */
     List<String> words() {
+        List<String> words = new ArrayList<>();
+        disturbing(System.getenv().keySet()).forEach(name -> words.addAll(List.of("-u", name)));
+        if (!words.isEmpty()) {
+            words.add(0, "env");
+        }
+        words.addAll(program());
+        return words;
+    }
+
+    private List<String> program() {
         return List.of(access.program().map(Path::toString).orElse("pgbackrest"), "--config=" + directory().resolve(FILE), "--stanza=" + stanza());
     }
 
+    /** Variables overrule the file, and a node may have some for another stanza. They may only supply access to the storage that the file lacks. */
+    List<String> disturbing(Set<String> variables) {
+        return variables.stream().filter(name -> name.startsWith(VARIABLE)).filter(name -> {
+            String option = name.substring(VARIABLE.length()).toLowerCase(Locale.ROOT).replace('_', '-');
+            return !STORAGE_ACCESS.matcher(option).matches() || options().containsKey(option);
+        }).sorted().toList();
+    }
+
     String archiveCommand() {
-        return shell(words()) + " archive-push \"%p\"";
+        return shell(words()) + PUSH;
+    }
+
+    /** Returns the part of {@link #archiveCommand} that does not depend on the node's environment. */
+    String plainArchiveCommand() {
+        return shell(program()) + PUSH;
     }
 
     /** The queue of asynchronous mode belongs to the member's own server. */
@@ -60,19 +91,32 @@ record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSetting
         }
     }
 
-    String text() {
-        Map<String, String> global = new TreeMap<>(Map.of("repo1-retention-full-type", "time",
-                "repo1-retention-full", Long.toString(settings.keepDays()), "repo1-bundle", "y", "compress-type", "zst", "start-fast", "y",
+    /** Returns the values that no message may contain. */
+    List<String> secrets() {
+        return options().entrySet().stream().filter(option -> SECRET.matcher(option.getKey()).matches()).map(Map.Entry::getValue).toList();
+    }
+
+    /** Returns the options for all commands. Nothing expires by them: the agent names each backup that is to go. */
+    Map<String, String> options() {
+        Map<String, String> global = new TreeMap<>(Map.of("repo1-retention-full", "9999999", "repo1-bundle", "y", "compress-type", "zst", "start-fast", "y",
                 "log-level-file", "off", "log-path", directory().toString(), "lock-path", directory().resolve("lock").toString(),
                 "spool-path", directory().resolve("spool").toString()));
         global.putAll(PgBackRestStorage.options(settings, access));
         access.passphrase().ifPresent(secret -> global.putAll(Map.of("repo1-cipher-type", "aes-256-cbc", "repo1-cipher-pass", secret.reveal())));
         global.putAll(settings.options());
         global.putAll(access.options());
+        return global;
+    }
+
+    String text() {
+        Map<String, String> global = options();
         StringBuilder text = new StringBuilder("# Matriarch overwrites this file.\n[global]\n");
         global.forEach((name, value) -> text.append(name).append('=').append(value).append('\n'));
         if (!global.containsKey("process-max")) {
             text.append("\n[global:restore]\nprocess-max=").append(Math.min(4, Runtime.getRuntime().availableProcessors())).append('\n');
+        }
+        if (!global.containsKey("archive-timeout")) { // a busy primary can be more than the default minute ahead of its archiver
+            text.append("\n[global:backup]\narchive-timeout=1800\n");
         }
         return text.append("\n[").append(stanza()).append("]\npg1-path=").append(dataDirectory.path()).append('\n').toString();
     }

@@ -6,6 +6,8 @@ import io.matriarch.cluster.BackupCatalog.Backup;
 import io.matriarch.cluster.BackupCatalog.Branch;
 import io.matriarch.cluster.BackupCatalog.Fork;
 import io.matriarch.cluster.BackupCatalog.WalRun;
+import io.matriarch.cluster.BackupInventory;
+import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
@@ -25,12 +27,15 @@ final class PgBackRestListing {
     private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}-[0-9a-f]{40}(\\.(gz|bz2|lz4|zst))?");
     private static final long USUAL_SEGMENT = 16 << 20;
     private static final long DIRECTORY_BYTES = 1L << 32;
+    private static final int DAMAGED_FILES_NAMED = 5;
     private static final String FAILOVER = "no recovery target specified";
 
     private final PgBackRest tool;
     private final JsonNode info;
     private final JsonNode database;
     private final Optional<BackupCatalog> known;
+    private final Map<String, List<String>> damaged = new TreeMap<>();
+    private final Map<String, Long> walBytes = new TreeMap<>();
 
     PgBackRestListing(PgBackRest tool, JsonNode info, Optional<BackupCatalog> known) {
         this.tool = tool;
@@ -66,21 +71,41 @@ final class PgBackRestListing {
                 addDirectory(entry.getKey(), segmentBytes, wal);
             }
         }
-        return new BackupCatalog(database.path("system-id").asText(), segmentBytes, backups, branches, wal);
+        return new BackupCatalog(database.path("system-id").asText(), segmentBytes, backups, branches, wal,
+                Optional.of(new BackupInventory(!info.path("cipher").asText().equals("none"), sets(), damaged, walBytes, tool.ignoredOptions())));
+    }
+
+    /** The label of a backup begins with that of its full backup. */
+    private List<BackupSet> sets() {
+        SortedMap<String, List<JsonNode>> byFull = new TreeMap<>();
+        for (JsonNode backup : info.path("backup")) {
+            byFull.computeIfAbsent(backup.path("label").asText().replaceFirst("_.*", ""), full -> new ArrayList<>()).add(backup);
+        }
+        return byFull.values().stream().map(set -> new BackupSet(set.stream().map(backup -> backup.path("label").asText()).toList(),
+                time(set.get(0).path("timestamp").path("stop")), set.stream().mapToLong(PgBackRestListing::storedBytes).sum(),
+                Optional.ofNullable(set.get(0).path("annotation").path(PgBackRest.OWNER).textValue()))).toList();
+    }
+
+    private static long storedBytes(JsonNode backup) {
+        return backup.path("info").path("repository").path("delta").asLong();
     }
 
     private Backup backup(JsonNode backup) throws Failure {
         String label = backup.path("label").asText();
         Optional<Backup> listed = known.stream().flatMap(earlier -> earlier.backups().stream()).filter(earlier -> earlier.label().equals(label)).findFirst();
         if (listed.isPresent()) {
+            known.flatMap(BackupCatalog::inventory).map(earlier -> earlier.damaged().get(label)).ifPresent(files -> damaged.put(label, files));
             return listed.get();
         }
-        List<Long> tablespaces = tool.info("--set=" + label).stream().flatMap(one -> one.path("backup").path(0).path("tablespace").findValues("oid").stream())
-                .map(JsonNode::asLong).sorted().toList();
+        JsonNode details = tool.info("--set=" + label).map(one -> one.path("backup").path(0)).orElse(backup);
+        if (backup.path("error").asBoolean()) {
+            damaged.put(label, details.path("error-list").valueStream().limit(DAMAGED_FILES_NAMED).map(JsonNode::asText).toList());
+        }
+        List<Long> tablespaces = details.path("tablespace").findValues("oid").stream().map(JsonNode::asLong).sorted().toList();
         return new Backup(label, backup.path("type").asText().equals("full"), time(backup.path("timestamp").path("start")),
                 time(backup.path("timestamp").path("stop")), timeline(backup.path("archive").path("start").asText()),
                 Lsn.parse(backup.path("lsn").path("start").asText()), Lsn.parse(backup.path("lsn").path("stop").asText()),
-                backup.path("info").path("size").asLong(), backup.path("info").path("repository").path("delta").asLong(), tablespaces);
+                backup.path("info").path("size").asLong(), storedBytes(backup), tablespaces);
     }
 
     /** Derives the size of a segment from the position and the segment at which a backup begins. */
@@ -96,9 +121,12 @@ final class PgBackRestListing {
         if (listed.isPresent()) {
             return listed.get();
         }
-        List<TimelineHistory.Entry> history = DataDirectory.parseHistory(tool.file(archiveId(info) + "/" + file)).entries();
-        return new Branch(timeline(file), archived, !history.isEmpty() && !history.get(history.size() - 1).reason().equals(FAILOVER),
-                history.stream().map(entry -> new Fork(new Timeline(entry.timeline()), entry.switchpoint())).toList());
+        String text = tool.file(archiveId(info) + "/" + file);
+        List<TimelineHistory.Entry> history = DataDirectory.parseHistory(text).entries();
+        Optional<Instant> restoredAt = RestoreMark.in(text, timeline(file));
+        boolean hadTarget = !history.isEmpty() && !history.get(history.size() - 1).reason().equals(FAILOVER);
+        return new Branch(timeline(file), archived, hadTarget || restoredAt.isPresent(),
+                history.stream().map(entry -> new Fork(new Timeline(entry.timeline()), entry.switchpoint())).toList(), restoredAt);
     }
 
     /** A directory holds 4 GB of one timeline. It is not listed again if a known run covers it and continues after it. */
@@ -107,11 +135,13 @@ final class PgBackRestListing {
         Optional<WalRun> covering = known.stream().flatMap(earlier -> earlier.wal().stream()).filter(run -> run.timeline().equals(timeline(name))
                 && run.from().value() <= from && from + DIRECTORY_BYTES < run.to().value()).findFirst();
         if (covering.isPresent()) {
+            known.flatMap(BackupCatalog::inventory).map(earlier -> earlier.walBytes().get(name)).ifPresent(bytes -> walBytes.put(name, bytes));
             add(new WalRun(timeline(name), new Lsn(from), new Lsn(from + DIRECTORY_BYTES), covering.get().archived()), wal);
             return;
         }
         sorted(tool.list(archiveId(info) + "/" + name)).forEach((file, attributes) -> {
             if (SEGMENT.matcher(file).matches()) {
+                walBytes.merge(name, attributes.path("size").asLong(), Long::sum);
                 long start = from + Long.parseLong(file.substring(16, 24), 16) * segmentBytes;
                 add(new WalRun(timeline(file), new Lsn(start), new Lsn(start + segmentBytes), time(attributes.path("time"))), wal);
             }

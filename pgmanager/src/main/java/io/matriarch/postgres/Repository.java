@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.postgres.Backups.Failure;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ interface Repository {
     record Place(Path data, Optional<Path> tablespaces) {
     }
 
-    /** Returns the shell command for {@code archive_command}. */
+    /** Returns the shell command that {@code archive_command} has to contain. */
     String archiveCommand();
 
     /** Returns the shell command for {@code restore_command} of the server in this directory. */
@@ -41,8 +42,14 @@ interface Repository {
     /** Creates the stanza of the running primary. May be repeated. */
     void create(Connections.Target primary) throws OperationFailedException;
 
-    /** Takes a backup of the running primary, and expires old ones. */
-    void backup(Connections.Target primary, boolean full, IntConsumer percent) throws OperationFailedException;
+    /** Takes a backup of the running primary, and marks it as taken by this owner. */
+    void backup(Connections.Target primary, boolean full, String owner, IntConsumer percent) throws OperationFailedException;
+
+    /** Marks an existing full backup as taken by this owner. */
+    void mark(String label, String owner) throws Failure;
+
+    /** Removes these backups, and with {@code wal} the WAL that precedes all remaining ones. */
+    void expire(List<BackupSet> sets, boolean wal) throws Failure;
 
     /** Restores a backup without recovery settings. Files that are already there are kept if they match. */
     void restore(String label, Place place, IntConsumer percent) throws OperationFailedException;

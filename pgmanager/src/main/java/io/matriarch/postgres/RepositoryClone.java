@@ -41,7 +41,8 @@ record RepositoryClone(DataDirectory dataDirectory, Programs programs) {
                 && catalog.window(source.timeline()).filter(window -> !window.gap()
                         && source.position().value() - window.end().value() <= 2 * catalog.segmentBytes()).isPresent();
         List<BackupCatalog.Backup> backups = catalog.backupsOn(source.timeline());
-        return backups.stream().filter(backup -> safe && catalog.reach(backup, source.timeline()).isPresent()).reduce((earlier, later) -> later);
+        return backups.stream().filter(backup -> safe && catalog.reach(backup, source.timeline()).isPresent()).reduce((earlier, later) -> later)
+                .map(newest -> catalog.soundest(newest, source.timeline()));
     }
 
     private void restore(Work work, Repository repository, BackupCatalog.Backup backup, ServerSettings settings)

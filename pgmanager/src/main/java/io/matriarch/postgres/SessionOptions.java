@@ -23,6 +23,12 @@ final class SessionOptions {
     private SessionOptions() {
     }
 
+    /** Returns {@code PGOPTIONS} for a program whose session may be busy or idle for hours. */
+    static String unlimited(int version) {
+        return PLAIN + " -c statement_timeout=0 -c idle_in_transaction_session_timeout=0" + (version >= HAS_IDLE_TIMEOUT ? " -c idle_session_timeout=0" : "")
+                + (version >= HAS_TRANSACTION_TIMEOUT ? " -c transaction_timeout=0" : "");
+    }
+
     /** Lifts the limits that older servers do not know, and therefore refuse as options. */
     static void lift(Connection connection) throws SQLException {
         int version = connection.getMetaData().getDatabaseMajorVersion();

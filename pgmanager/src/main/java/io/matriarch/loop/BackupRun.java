@@ -1,0 +1,77 @@
+package io.matriarch.loop;
+
+import io.matriarch.backup.Retention;
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupInventory.BackupSet;
+import io.matriarch.cluster.BackupReport.Activity;
+import io.matriarch.cluster.BackupReport.Fault;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.LeaderLock;
+import io.matriarch.cluster.RestoreOperation;
+import io.matriarch.config.BackupSettings;
+import io.matriarch.postgres.Backups;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One backup of the primary, and the expiry that follows it. An interrupt cancels it. */
+record BackupRun(Backups backups, BackupSettings settings, BackupKey key, Optional<LeaderLock> lock,
+                 InstantSource wall) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupRun.class);
+
+    /** Returns the label of the new backup. */
+    String take(ClusterView view, BackupCatalog before, boolean full, Consumer<Activity> progress)
+            throws Backups.Failure {
+        backups.backup(full, claim(Retention.of(view, settings, before).orElseThrow()), progress);
+        Optional<BackupCatalog> listed = backups.catalog(Optional.of(before));
+        if (listed.isEmpty() || listed.get().backups().isEmpty()) {
+            throw new Backups.Failure(Fault.OTHER_REPOSITORY, settings.location() + " does not list the new backup");
+        }
+        BackupCatalog after = listed.get();
+        key.update(lock, state -> state.with(next -> next.catalog = listed));
+        String label = after.backups().get(after.backups().size() - 1).label();
+        if (after.isDamaged(label)) {
+            LOG.error("backup {} has found pages with a wrong checksum; see 'matriarch backup list'", label);
+        }
+        try {
+            expire(after);
+        } catch (Backups.Failure e) {
+            throw new Backups.Failure(e.problem().fault(),
+                    "backup " + label + " is complete, but older ones cannot be expired: " + e.getMessage());
+        }
+        return label;
+    }
+
+    /** Returns the identifier of this cluster's backups, which is the time at which it first needed one. */
+    private String claim(Retention retention) throws Backups.Failure {
+        String owner = retention.owner().orElse(wall.instant().toString());
+        for (BackupSet set : retention.unmarked()) {
+            backups.mark(set.full(), owner);
+        }
+        key.update(lock, state -> state.with(next -> next.stanza = next.stanza.map(stanza -> stanza.ownedBy(owner))));
+        return owner;
+    }
+
+    /** During the backup, {@code keep} may have changed, or a restore may have begun to read the oldest backup. */
+    private void expire(BackupCatalog catalog) throws Backups.Failure {
+        Optional<ClusterView> view = key.read();
+        if (view.isEmpty() || view.get().operation().value().filter(BackupRun::readsRepository).isPresent()) {
+            return;
+        }
+        Optional<BackupSettings> present = BackupSettings.of(view.get().config().document());
+        if (present.isEmpty() || !present.get().location().equals(settings.location())) {
+            return;
+        }
+        Retention retention = Retention.of(view.get(), present.get(), catalog).orElseThrow();
+        backups.expire(retention.expired(wall.instant()), retention.inherited().isEmpty());
+    }
+
+    /** A copy that has failed or is only read may be forgotten, and must not fill the repository. */
+    private static boolean readsRepository(RestoreOperation restore) {
+        boolean onlyRead = restore.order().beside() && restore.recovered().isPresent();
+        return restore.isUnderWay() && restore.error().isEmpty() && !onlyRead;
+    }
+}

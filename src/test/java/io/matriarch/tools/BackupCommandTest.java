@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupCatalog.Backup;
+import io.matriarch.cluster.BackupInventory;
+import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.BackupState.Kind;
 import io.matriarch.cluster.BackupState.Outcome;
-import io.matriarch.cluster.Lsn;
-import io.matriarch.cluster.Timeline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -93,13 +94,16 @@ class BackupCommandTest {
 
     @Test
     void thePlanOfASmallerKeepNamesWhatExpires() {
-        List<Backup> old = Stream.of(13, 12, 9, 8, 2).map(days -> new Backup("B" + days, days % 3 != 0 || days == 9, FakeWorld.NOW.minus(Duration.ofDays(days)),
-                FakeWorld.NOW.minus(Duration.ofDays(days)), new Timeline(1), Lsn.ZERO, Lsn.ZERO, 1, 1, List.of())).toList();
-        backups.state(state -> state.catalog = Optional.of(BackupWorld.catalog(old, List.of())));
+        List<BackupSet> old = Stream.of(List.of(13, 12), List.of(9), List.of(8), List.of(2)).map(ages -> new BackupSet(
+                ages.stream().map(days -> "B" + days).toList(), FakeWorld.NOW.minus(Duration.ofDays(ages.get(0))), 1, Optional.empty())).toList();
+        backups.state(state -> state.catalog = Optional.of(new BackupCatalog("42", BackupWorld.SEGMENT, List.of(), List.of(), List.of(),
+                Optional.of(new BackupInventory(true, old, Map.of(), Map.of(), List.of())))));
         assertEquals(0, world.run("", "edit-config", "--set", "backup.keep=30d", "--plan"), world::err);
-        assertFalse(world.out().contains("smaller"), world::out);
+        assertFalse(world.out().contains("for good"), world::out);
         assertEquals(0, world.run("", "edit-config", "--set", "backup.keep=7d", "--plan"), world::err);
         assertTrue(world.out().contains("for good: B13, B12, B9.\n"), world::out);
+        assertEquals(0, world.run("", "edit-config", "--set", "backup.keep=7d", "--set", "backup.repository.path=/other", "--plan"), world::err);
+        assertTrue(world.out().contains("It is unknown which backups /other has."), world::out);
     }
 
     @ParameterizedTest

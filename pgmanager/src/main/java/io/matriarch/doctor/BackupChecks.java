@@ -30,16 +30,17 @@ final class BackupChecks {
     static void look(ClusterFacts cluster, Findings found) {
         BackupStatus.of(cluster.view()).ifPresent(status -> BackupSettings.of(cluster.dynamic()).ifPresentOrElse(settings -> {
             cluster.view().members().forEach((name, member) -> BackupReport.of(member).flatMap(BackupReport::problem)
-                    .ifPresent(problem -> repository(cluster, name, problem.fault(), found)));
+                    .ifPresent(problem -> repository(cluster, settings, name, problem.fault(), found)));
             backups(cluster, settings, status, found);
             gaps(status, found);
+            InventoryChecks.look(cluster, settings, status, found);
             tests(cluster, settings, status, found);
         }, () -> found.add(Check.BACKUP_CONFIG, Severity.CRITICAL, "No backups are taken, because the section backup of the dynamic configuration is invalid: "
                 + String.join("; ", DynamicCheck.broken(Map.of(), Map.of(BackupSettings.KEY, cluster.dynamic().get(BackupSettings.KEY)))) + ".",
                 Remedy.run("matriarch edit-config"))));
     }
 
-    private static void repository(ClusterFacts cluster, MemberName name, Fault fault, Findings found) {
+    private static void repository(ClusterFacts cluster, BackupSettings settings, MemberName name, Fault fault, Findings found) {
         if (fault == Fault.OTHER_CLUSTER && isRestoring(cluster)) {
             return; // a lost cluster is being rebuilt
         }
@@ -56,13 +57,15 @@ final class BackupChecks {
         };
         Remedy remedy = switch (fault) {
             case NOT_INSTALLED -> Remedy.of("Install pgBackRest, or set backup.program in the member's configuration file").on(name);
-            case UNREACHABLE -> Remedy.run("Check the mount or the S3 endpoint, its free space and the credentials. To see the error", LIST);
+            case UNREACHABLE -> Remedy.run("Check " + (settings.s3().isEmpty() ? "the mount, its free space" : "the address, the credentials, the clock")
+                    + " and backup.options. To see the error", LIST);
             case UNREADABLE -> Remedy.run("Check backup.passphrase in the member's configuration file. To see the error", LIST);
-            case OTHER_REPOSITORY -> Remedy.run("Mount the same repository on every node. Only if the repository is lost, create a new one",
+            case OTHER_REPOSITORY -> Remedy.run((settings.s3().isEmpty() ? "Mount the same repository on every node" : "Check that every node reaches the same storage")
+                    + ". Only if the repository is lost, create a new one",
                     BACK_UP + " --create-stanza");
             case OTHER_CLUSTER -> Remedy.run("Set backup.repository to an empty location. To bring back that other cluster instead, start with",
                     "matriarch restore --to latest --plan");
-            case OTHER_TIMELINE -> Remedy.run("Stop the archiving of that server, and set backup.repository to an empty location", "matriarch edit-config");
+            case OTHER_TIMELINE -> Remedy.run("Stop the archiving of that server, then begin a later timeline", "matriarch switchover " + Words.shell(cluster.cluster()));
             case OWN_ARCHIVE_COMMAND -> Remedy.run("Remove that setting from the dynamic configuration and the members' files, or remove the section backup",
                     "matriarch edit-config");
             case ARCHIVE_MODE -> Remedy.run("Remove archive_mode from the configuration if you have set it, then",

@@ -1,5 +1,6 @@
 package io.matriarch.tools;
 
+import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupState.Kind;
 import io.matriarch.cluster.BackupState.Outcome;
 import io.matriarch.config.HumanUnits;
@@ -48,6 +49,9 @@ final class BackupCommand implements Runnable {
             }
             Outcome outcome = request(session, store, full ? Kind.FULL : Kind.INCREMENTAL, full ? "a full backup" : "an incremental backup");
             session.terminal().line("Success: " + outcome.member() + " took backup " + outcome.backup().orElse("(label unknown)") + " in " + HumanUnits.duration(outcome.took()));
+            String label = outcome.backup().orElse("");
+            store.read().state().catalog().flatMap(BackupCatalog::inventory).map(inventory -> inventory.damaged().get(label))
+                    .ifPresent(files -> session.terminal().warning("Warning: " + BackupText.damage(label, files)));
             return 0;
         }
     }

@@ -1,9 +1,12 @@
 package io.matriarch.tools;
 
+import io.matriarch.backup.Retention;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupCatalog.Backup;
 import io.matriarch.cluster.BackupCatalog.WalRun;
 import io.matriarch.cluster.BackupCatalog.Window;
+import io.matriarch.cluster.BackupInventory;
+import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.BackupState.Outcome;
 import io.matriarch.cluster.Lsn;
@@ -43,6 +46,7 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
     List<String> lines() {
         BackupState state = cluster.state();
         List<String> lines = new ArrayList<>(List.of("Repository: " + cluster.settings().location()));
+        inventory().ifPresent(known -> lines.add("Encrypted: " + (known.encrypted() ? "yes" : "no") + " (this cannot be changed)"));
         stale.ifPresent(why -> lines.add("This is the stored catalog, which may be out of date: " + why));
         lines.addAll(entries().isEmpty() ? List.of("There is no backup.") : table().lines().toList());
         state.catalog().filter(catalog -> !cluster.owns(catalog)).ifPresent(catalog -> lines.add("These backups belong to another cluster (system identifier "
@@ -52,6 +56,10 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
         gaps().forEach(gap -> lines.add("Gap: the archive breaks off at " + gap + ". Earlier backups cannot be recovered past it."));
         if (window().filter(Window::gap).isPresent()) {
             lines.add("No backup reaches the present. Take one: matriarch backup now");
+        }
+        damaged().keySet().stream().sorted().forEach(label -> lines.add("Damaged: " + BackupText.damage(label, damaged().get(label))));
+        if (!inherited().isEmpty()) {
+            lines.add("Inherited, and kept with all WAL until backup.keep is set: " + String.join(", ", inherited().stream().map(BackupSet::full).toList()));
         }
         state.lastBackup().filter(last -> last.error().isPresent()).ifPresent(last -> lines.add("Last backup: " + text(last)));
         lines.add("Last restore test: " + state.lastTest().map(BackupListing::text).orElse("none"));
@@ -74,7 +82,7 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
                     case CUT_OFF -> "only up to " + entry.gap().orElseThrow();
                     case WAL_MISSING -> "unusable: WAL is missing";
                     case OTHER_TIMELINE -> "on an abandoned timeline";
-                })).toList();
+                } + (damaged().containsKey(entry.backup().label()) ? ", damaged pages" : ""))).toList();
         return new TextTable("", List.of(TextTable.Column.left("Backup"), TextTable.Column.left("Type"), TextTable.Column.left("Finished"), TextTable.Column.right("TL"),
                 TextTable.Column.right("Size"), TextTable.Column.right("Stored"), TextTable.Column.left("Status")), rows).render();
     }
@@ -88,7 +96,7 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
         BackupState state = cluster.state();
         return object("repository", cluster.settings().location(), "stale", stale, "system_identifier", state.catalog().map(BackupCatalog::systemIdentifier),
                 "same_cluster", state.catalog().map(cluster::owns), "timeline", timeline().map(Timeline::value),
-                "backups", entries().stream().map(BackupListing::document).toList(),
+                "encrypted", inventory().map(BackupInventory::encrypted), "backups", entries().stream().map(this::describe).toList(),
                 "restorable", window().map(window -> object("from", earliest(window), "to", latest(window), "end_lsn", window.end(), "gap", window.gap())),
                 "gaps", gaps().stream().map(Lsn::toString).toList(), "last_backup", state.lastBackup().map(BackupListing::document),
                 "last_test", state.lastTest().map(BackupListing::document), "last_passed_test", state.proof().map(BackupListing::document),
@@ -97,11 +105,24 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
                         .map(problem -> object("member", entry.getKey(), "fault", problem.fault(), "detail", problem.detail())).stream()).toList());
     }
 
-    private static Map<String, Object> document(Entry entry) {
+    private Map<String, Object> describe(Entry entry) {
         Backup backup = entry.backup();
         return object("label", backup.label(), "type", type(backup), "started", backup.started(), "finished", backup.finished(), "timeline", backup.timeline().value(),
                 "start_lsn", backup.startLsn(), "stop_lsn", backup.stopLsn(), "bytes", backup.bytes(), "stored_bytes", backup.storedBytes(), "status", entry.status(),
-                "gap_lsn", entry.gap());
+                "gap_lsn", entry.gap(), "damaged", inventory().map(known -> known.damaged().containsKey(backup.label())),
+                "inherited", inventory().map(known -> inherited().stream().anyMatch(set -> set.labels().contains(backup.label()))));
+    }
+
+    private Optional<BackupInventory> inventory() {
+        return cluster.state().catalog().flatMap(BackupCatalog::inventory);
+    }
+
+    private Map<String, List<String>> damaged() {
+        return inventory().map(BackupInventory::damaged).orElse(Map.of());
+    }
+
+    private List<BackupSet> inherited() {
+        return cluster.state().catalog().flatMap(catalog -> Retention.of(cluster.view(), cluster.settings(), catalog)).map(Retention::inherited).orElse(List.of());
     }
 
     private static Map<String, Object> document(Outcome outcome) {

@@ -12,6 +12,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -41,6 +42,10 @@ final class BackupText {
             case CHECKING -> "checking the copy";
         };
         return (activity.test() ? "restore test, " : "") + phase + activity.percent().map(percent -> ", " + percent + "%").orElse("");
+    }
+
+    static String damage(String label, List<String> files) {
+        return "backup " + label + " has pages with a wrong checksum, at least in " + String.join(", ", files) + ". See: matriarch doctor";
     }
 
     static String problem(Problem problem) {

@@ -1,5 +1,6 @@
 package io.matriarch.tools;
 
+import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.config.DynamicCheck;
 import io.matriarch.dcs.WriteResult;
@@ -69,7 +70,7 @@ final class EditConfigCommand implements Callable<Integer> {
                     return BackupExpiry.remarked(ConfigPlan.of(ground, after, REFUSAL), ground.view(), after, ground.now());
                 }, p -> PlanOption.FORCE);
             }
-            edit(session, present(session, session.store().read().config()));
+            edit(session, session.store().read());
             return 0;
         }
     }
@@ -81,7 +82,8 @@ final class EditConfigCommand implements Callable<Integer> {
         return config;
     }
 
-    private void edit(CtlSession session, DynamicConfig config) {
+    private void edit(CtlSession session, ClusterView view) {
+        DynamicConfig config = present(session, view.config());
         Terminal terminal = session.terminal();
         Map<String, Object> changed = changed(terminal, config.document());
         String before = YamlText.block(config.document());
@@ -99,6 +101,7 @@ final class EditConfigCommand implements Callable<Integer> {
         if (!broken.isEmpty()) {
             throw new CtlError(REFUSAL + String.join("; ", broken));
         }
+        BackupExpiry.ofChange(view, changed, root.context().clock().instant()).ifPresent(terminal::warning);
         boolean inputUsed = apply.or(() -> replace).filter(STANDARD_INPUT::equals).isPresent()
                 || replace.filter(STANDARD_INPUT::equals).isPresent();
         if (inputUsed && !force) {

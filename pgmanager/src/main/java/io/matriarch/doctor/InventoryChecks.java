@@ -1,0 +1,81 @@
+package io.matriarch.doctor;
+
+import io.matriarch.backup.Retention;
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupCatalog.Backup;
+import io.matriarch.cluster.BackupInventory;
+import io.matriarch.cluster.BackupInventory.BackupSet;
+import io.matriarch.cluster.BackupState;
+import io.matriarch.config.BackupSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** What the backup repository stores: damaged pages, inherited backups, and data that is not encrypted. */
+final class InventoryChecks {
+
+    private static final String LIST = "matriarch backup list";
+
+    private InventoryChecks() {
+    }
+
+    static void look(ClusterFacts cluster, BackupSettings settings, BackupStatus status, Findings found) {
+        Optional<BackupCatalog> catalog = cluster.view().backup().value().flatMap(BackupState::catalog);
+        Optional<BackupInventory> listed = catalog.flatMap(BackupCatalog::inventory);
+        if (listed.isEmpty() || !Retention.hasStanza(cluster.view(), settings)) {
+            return;
+        }
+        BackupInventory inventory = listed.get();
+        damage(status.backups().stream().map(Backup::label).toList(), catalog.get(), found);
+        inherited(cluster, Retention.of(cluster.view(), settings, catalog.get()).orElseThrow(), inventory, found);
+        if (!inventory.encrypted()) {
+            found.add(Check.BACKUP_ENCRYPTION, Severity.HINT,
+                    "The backup repository is not encrypted, so whoever can read it can read all data.",
+                    Remedy.of("That cannot be changed for this repository. To encrypt later backups, set"
+                            + " backup.passphrase on every node, and set backup.repository to an empty location"));
+        }
+        if (!inventory.ignoredOptions().isEmpty()) {
+            found.add(Check.BACKUP_CONFIG, Severity.WARNING, "The primary's pgBackRest ignores these backup.options: "
+                    + String.join(", ", inventory.ignoredOptions()) + ".",
+                    Remedy.run("Upgrade pgBackRest, or correct the names in the members' files or with",
+                            "matriarch edit-config"));
+        }
+    }
+
+    private static void damage(List<String> labels, BackupCatalog catalog, Findings found) {
+        if (labels.stream().noneMatch(catalog::isDamaged)) {
+            return;
+        }
+        String newest = labels.get(labels.size() - 1);
+        if (!catalog.isDamaged(newest)) {
+            found.add(Check.BACKUP_DAMAGED, Severity.HINT,
+                    "Older backups have pages with a wrong checksum; the newest backup has none.",
+                    Remedy.run("This finding clears when those backups expire. To list them", LIST));
+            return;
+        }
+        boolean hasSound = !labels.stream().allMatch(catalog::isDamaged);
+        found.add(Check.BACKUP_DAMAGED, Severity.CRITICAL, "Backup " + newest + " has found pages with a wrong checksum"
+                + " on the member that took it. " + (hasSound ? "The last full backup without damage does not expire."
+                        : "There is no backup without damage."),
+                Remedy.run("Check that member's storage. Switch over to a member that can read the tables, reinitialize"
+                        + " the damaged one, and take a full backup. To see the files", LIST));
+    }
+
+    private static void inherited(ClusterFacts cluster, Retention retention, BackupInventory inventory,
+                                  Findings found) {
+        List<BackupSet> sets = retention.inherited();
+        if (sets.isEmpty()) {
+            return;
+        }
+        int count = sets.stream().mapToInt(set -> set.labels().size()).sum();
+        long stored = sets.stream().mapToLong(BackupSet::storedBytes).sum();
+        long wal = inventory.walBytes().values().stream().mapToLong(Long::longValue).sum();
+        long daysForAll = Math.max(14, Duration.between(sets.get(0).finished(), cluster.now()).toDays() + 1);
+        found.add(Check.BACKUP_INHERITED, retention.exceedsPeriod(cluster.now()) ? Severity.WARNING : Severity.HINT,
+                (count == 1 ? "One inherited backup occupies " : count + " inherited backups occupy ")
+                        + Words.bytes(stored) + ", and the WAL at least " + Words.bytes(wal) + ". Until backup.keep is"
+                        + " set, no inherited backup and no WAL expires, so the repository keeps growing.",
+                Remedy.run("Choose the period that restores must cover, and see what that would remove",
+                        "matriarch edit-config -s backup.keep=" + daysForAll + "d --plan"));
+    }
+}

@@ -193,16 +193,23 @@ class RestoreCommandTest {
     @Test
     void aTimeAfterTheArchiveNeedsThePrimaryToArchive() {
         backups.errors.put(Kind.ARCHIVE, "the archive is behind");
-        fails("--to latest", "--to", "06:01Z");
+        assertTrue(warnsOfTheEnd());
         backups.errors.clear();
         world.leader = Optional.empty();
-        fails("--to latest", "--to", "06:01Z");
+        assertTrue(warnsOfTheEnd());
         world.leader = Optional.of("a");
         BackupCatalog own = backups.cluster().state().catalog().orElseThrow();
         backups.state(state -> state.catalog = Optional.of(new BackupCatalog("7", own.segmentBytes(), own.backups(), own.branches(), own.wal())));
-        fails("--to latest", "--to", "06:01Z");
+        assertTrue(warnsOfTheEnd());
         backups.state(state -> state.catalog = Optional.of(own));
+        assertFalse(warnsOfTheEnd());
+    }
+
+    private boolean warnsOfTheEnd() {
+        int before = world.out().length();
         leaveReady("06:01Z");
+        succeeds("", "abort");
+        return world.out().substring(before).replaceAll("\\s+", " ").contains("after the end of the archive");
     }
 
     @Test

@@ -30,7 +30,7 @@ class RestorePlaceTest {
 
     private String place(boolean beside, String named, Backup backup, Backup... later) {
         try {
-            RestorePlace place = RestorePlace.of(backups.cluster(), new RestoreSource(new Target(TargetKind.LATEST, ""), new Timeline(1), backup, 0, List.of(later)),
+            RestorePlace place = RestorePlace.of(backups.cluster(), new RestoreSource(new Target(TargetKind.LATEST, ""), new Timeline(1), backup, 0, List.of(later), List.of()),
                     beside, Optional.ofNullable(named));
             return "on " + place.member() + (place.overOwnData() ? " over its data" : " next to its data");
         } catch (CtlError e) {

@@ -41,7 +41,7 @@ class RestoreSourceTest {
         try {
             RestoreSource source = RestoreSource.of(catalog, RestoreTargets.parse(typed, FakeWorld.NOW), catalog.newestTimeline(),
                     Optional.ofNullable(timeline).map(Timeline::new), archive);
-            return "uses " + source.backup().label() + " on " + source.timeline();
+            return "uses " + source.backup().label() + " on " + source.timeline() + " " + source.remarks();
         } catch (CtlError e) {
             return e.getMessage();
         }
@@ -109,7 +109,21 @@ class RestoreSourceTest {
                 Optional.empty(), RestoreSource.Archive.COMPLETE);
 
         assertEquals(new Timeline(5), source.timeline());
-        assertTrue(DeadEnds.in(catalog, new Timeline(1)).contains(new Timeline(2)), "while the first timeline lasts");
+    }
+
+    @Test
+    void fileTimesOnlyWarn() {
+        String result = resolve(BRANCHED, "06:01Z", null, RestoreSource.Archive.LOST);
+        assertTrue(result.startsWith("uses I3 on 4 [Warning: if the file times"), result);
+    }
+
+    @Test
+    void theTimelineOfALostClusterIsNotGuessed() {
+        BackupCatalog catalog = BackupWorld.catalog(List.of(backup("F1", "02:00", 1, 2)), List.of(branch(2, "03:00", false, 4)),
+                wal(1, 1, 9, "06:00"), wal(2, 4, 5, "03:01"));
+        String result = resolve(catalog, "latest", null, RestoreSource.Archive.LOST);
+        assertTrue(result.contains("timeline 2 leaves timeline 1 at 0/4000010 and has WAL up to 0/5000000. Choose one with --timeline"), result);
+        assertEquals("uses F1 on 1 []", resolve(catalog, "latest", 1, RestoreSource.Archive.LOST));
     }
 
     @Test

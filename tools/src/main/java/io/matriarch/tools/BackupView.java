@@ -1,5 +1,6 @@
 package io.matriarch.tools;
 
+import io.matriarch.backup.OwnTimelines;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.BackupState;
@@ -68,12 +69,12 @@ record BackupView(ClusterView view) {
         return view.initialize().equals(Optional.of(catalog.systemIdentifier()));
     }
 
-    /** Returns the cluster's timeline, or the catalog's newest if the catalog is another cluster's or has not got that timeline yet. */
+    /** Returns the cluster's timeline, or the last one that the catalog shows if it is another cluster's or has not got that timeline yet. */
     Timeline timeline(BackupCatalog catalog) {
         Timeline told = view.history().current(); // too low after a skipped number
         Timeline stored = TimelineGrants.in(view).map(TimelineGrants::current).filter(granted -> granted.compareTo(told) > 0).orElse(told);
         Timeline own = primary().flatMap(member -> member.record().timeline()).orElse(stored);
-        return owns(catalog) && own.isKnown() && own.compareTo(catalog.newestTimeline()) <= 0 ? own : catalog.newestTimeline();
+        return owns(catalog) && own.isKnown() && own.compareTo(catalog.newestTimeline()) <= 0 ? own : new OwnTimelines(catalog).last();
     }
 
     boolean isStrict() {

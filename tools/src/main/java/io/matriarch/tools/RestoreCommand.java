@@ -140,10 +140,11 @@ final class RestoreCommand implements Callable<Integer> {
         BackupCatalog catalog = cluster.state().catalog().orElseThrow(() -> new CtlError("no backup has been listed in " + cluster.settings().location()
                 + cluster.problems().stream().map(problem -> "; " + problem).collect(Collectors.joining()) + ". See: matriarch backup list"));
         RestoreSource source = RestoreSource.of(catalog, target, cluster.timeline(catalog), timeline.map(Timeline::new),
-                cluster.owns(catalog) ? archive : RestoreSource.Archive.AS_LISTED);
+                cluster.owns(catalog) ? archive : RestoreSource.Archive.LOST);
         RestorePlace place = RestorePlace.of(cluster, source, beside, member);
+        Plan planned = RestorePlan.of(cluster, source, place, beside);
         return new Resolved(new Order(target, source.timeline(), source.backup().label(), place.member(), beside, place.overOwnData(), force && !beside),
-                RestorePlan.of(cluster, source, place, beside));
+                beside || cluster.owns(catalog) ? planned : BackupExpiry.ofRebuild(planned, cluster, root.context().clock().instant()));
     }
 
     private static void mayBegin(CtlSession session, BackupView cluster, boolean undo) {

@@ -39,6 +39,7 @@ final class RestorePlan {
         List<String> remarks = new ArrayList<>(List.of("Expected time until the copy is ready: " + duration(cluster.state(), source.backup()) + "."));
         cluster.restore().filter(RestoreOperation::isUnderWay).ifPresent(open -> remarks.add("This replaces the unconfirmed restore to "
                 + RestoreTargets.describe(open.order().target()) + "."));
+        remarks.addAll(source.remarks());
         if (beside) {
             return new Plan(Optional.empty(), "a read-only copy at " + target + " on " + member,
                     new Plan.Outcome(cluster.primary().map(Member::name), Optional.of(Duration.ZERO), OptionalLong.of(0)), steps, remarks);

@@ -1,5 +1,6 @@
 package io.matriarch.tools;
 
+import io.matriarch.backup.OwnTimelines;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupCatalog.Backup;
 import io.matriarch.cluster.BackupCatalog.Branch;
@@ -9,10 +10,9 @@ import io.matriarch.cluster.RestoreOperation.Target;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.Timeline;
 import java.time.Instant;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,8 +21,9 @@ import java.util.stream.Stream;
  *
  * @param walBytes the most WAL that is replayed
  * @param later    the backups on the timeline that are known to have ended after the target
+ * @param remarks  sentences for the plan
  */
-record RestoreSource(Target target, Timeline timeline, Backup backup, long walBytes, List<Backup> later) {
+record RestoreSource(Target target, Timeline timeline, Backup backup, long walBytes, List<Backup> later, List<String> remarks) {
 
     /** How much of the primary's WAL the catalog has. */
     enum Archive {
@@ -31,7 +32,9 @@ record RestoreSource(Target target, Timeline timeline, Backup backup, long walBy
         /** It will do so before the restore begins. */
         EXPECTED,
         /** The catalog is all there is. */
-        AS_LISTED
+        AS_LISTED,
+        /** Likewise, and it is that of a lost cluster, whose timeline no store knows. */
+        LOST
     }
 
     /**
@@ -48,48 +51,65 @@ record RestoreSource(Target target, Timeline timeline, Backup backup, long walBy
         if (chosen.filter(named -> timelines(catalog).noneMatch(named::equals)).isPresent()) {
             throw new CtlError("the repository has no timeline " + chosen.get() + ". It has: " + timelines(catalog).map(Timeline::toString).collect(Collectors.joining(", ")));
         }
-        Timeline timeline = chosen.orElseGet(() -> target.kind() == TargetKind.TIME ? timelineAt(catalog, current, Instant.parse(target.value())) : current);
+        List<String> remarks = new ArrayList<>();
+        if (chosen.isEmpty() && archive == Archive.LOST) {
+            refuseRivals(catalog, current);
+            passedOver(catalog, current).ifPresent(remarks::add);
+        }
+        Timeline timeline = chosen.orElseGet(() -> target.kind() == TargetKind.TIME ? new OwnTimelines(catalog).at(Instant.parse(target.value()), current) : current);
         List<Backup> usable = catalog.backupsOn(timeline).stream().filter(backup -> catalog.reach(backup, timeline).isPresent()).toList();
         if (usable.isEmpty()) {
             throw new CtlError("timeline " + timeline + " has no backup whose WAL is in the archive. See: matriarch backup list");
         }
-        Backup backup = usable.stream().filter(found -> endedBefore(found, target)).reduce((older, newer) -> newer).orElseThrow(() -> new CtlError(
+        Backup newest = usable.stream().filter(found -> endedBefore(found, target)).reduce((older, newer) -> newer).orElseThrow(() -> new CtlError(
                 RestoreTargets.describe(target) + " is before the end of the oldest usable backup on timeline " + timeline + ". The earliest target is "
                         + (target.kind() == TargetKind.LSN ? usable.get(0).stopLsn() : BackupText.time(consistent(usable.get(0))))));
+        Backup backup = catalog.soundest(newest, timeline);
+        damage(catalog, newest, backup).ifPresent(remarks::add);
         WalRun reach = catalog.reach(backup, timeline).orElseThrow();
         if (isBeyond(target, backup, reach)) {
-            refuseGap(catalog, target, timeline, reach, usable);
-            refuseAfterEnd(target, timeline, reach, timeline.equals(current) ? archive : Archive.AS_LISTED);
+            Optional<String> obstacle = gap(catalog, timeline, reach, usable)
+                    .or(() -> afterEnd(target, timeline, reach, timeline.equals(current) ? archive : Archive.AS_LISTED));
+            if (obstacle.isPresent() && target.kind() != TargetKind.TIME) {
+                throw new CtlError(RestoreTargets.describe(target) + obstacle.get());
+            }
+            // only recovery knows the times in a segment
+            obstacle.ifPresent(why -> remarks.add("Warning: if the file times in the repository are right, the restore will fail, because the target" + why + "."));
         }
         List<Backup> later = catalog.backupsOn(timeline).stream().filter(found -> endedAfter(found, target)).toList();
         Lsn end = target.kind() == TargetKind.LSN ? Lsn.parse(target.value()) : later.stream().map(Backup::stopLsn).findFirst().orElse(reach.to());
-        return new RestoreSource(target, timeline, backup, Math.max(0, end.value() - backup.startLsn().value()), later);
+        return new RestoreSource(target, timeline, backup, Math.max(0, end.value() - backup.startLsn().value()), later, remarks);
     }
 
-    /** Returns the timeline that led at the time, followed through later failovers, which may hold its last segment. */
-    private static Timeline timelineAt(BackupCatalog catalog, Timeline current, Instant time) {
-        Set<Timeline> deadEnds = DeadEnds.in(catalog, current);
-        Timeline timeline = timelines(catalog).filter(found -> !deadEnds.contains(found))
-                .filter(found -> starts(catalog, found).anyMatch(start -> !start.isAfter(time)))
-                .max(Comparator.naturalOrder()).orElseGet(() -> catalog.backups().get(0).timeline());
-        for (Branch branch : catalog.branches()) {
-            if (branch.timeline().compareTo(timeline) > 0 && !deadEnds.contains(branch.timeline())) {
-                if (branch.restored() || !branch.forks().get(branch.forks().size() - 1).timeline().equals(timeline)) {
-                    break;
-                }
-                timeline = branch.timeline();
-            }
+    private static void refuseRivals(BackupCatalog catalog, Timeline last) {
+        List<Timeline> rivals = new OwnTimelines(catalog).rivals();
+        if (!rivals.isEmpty()) {
+            throw new CtlError("it is unknown on which timeline the lost cluster ran last, because several were written side by side, as by a trial restore: "
+                    + describe(catalog, Stream.concat(Stream.of(last), rivals.stream()).sorted()) + ". Choose one with --timeline, and inspect the copy");
         }
-        return timeline;
+    }
+
+    private static String describe(BackupCatalog catalog, Stream<Timeline> timelines) {
+        return timelines.map(timeline -> "timeline " + timeline + catalog.forks(timeline).stream().reduce((earlier, later) -> later)
+                .map(fork -> " leaves timeline " + fork.timeline() + " at " + fork.position() + " and").orElse("")
+                + " has WAL up to " + catalog.archivedEnd(timeline)).collect(Collectors.joining("; "));
+    }
+
+    private static Optional<String> passedOver(BackupCatalog catalog, Timeline current) {
+        String later = describe(catalog, timelines(catalog).filter(other -> other.compareTo(current) > 0 && !catalog.forks(other).isEmpty()));
+        return later.isEmpty() ? Optional.empty() : Optional.of("Not followed, because nothing shows that the cluster ran on it: " + later + ".");
+    }
+
+    private static Optional<String> damage(BackupCatalog catalog, Backup newest, Backup used) {
+        if (!catalog.isDamaged(newest.label())) {
+            return Optional.empty();
+        }
+        return Optional.of("Warning: backup " + newest.label() + " has damaged pages, " + (used.equals(newest)
+                ? "and no earlier backup can replace it. The copy may have them too." : "so the earlier backup " + used.label() + " is used."));
     }
 
     private static Stream<Timeline> timelines(BackupCatalog catalog) {
         return Stream.concat(catalog.branches().stream().map(Branch::timeline), catalog.backups().stream().map(Backup::timeline)).distinct().sorted();
-    }
-
-    private static Stream<Instant> starts(BackupCatalog catalog, Timeline timeline) {
-        return Stream.concat(catalog.branches().stream().filter(branch -> branch.timeline().equals(timeline)).map(Branch::began),
-                catalog.backups().stream().filter(backup -> backup.timeline().equals(timeline)).map(Backup::started));
     }
 
     /** The end of a backup is known in whole seconds. */
@@ -118,19 +138,19 @@ record RestoreSource(Target target, Timeline timeline, Backup backup, long walBy
         };
     }
 
-    private static void refuseGap(BackupCatalog catalog, Target target, Timeline timeline, WalRun reach, List<Backup> usable) {
-        if (reach.to().compareTo(catalog.archivedEnd(timeline)) < 0) {
-            String next = usable.stream().filter(backup -> backup.stopLsn().compareTo(reach.to()) > 0).findFirst()
-                    .map(backup -> ", or a time from " + BackupText.time(consistent(backup)) + " on").orElse("");
-            throw new CtlError(RestoreTargets.describe(target) + " is behind a gap: the archive of timeline " + timeline + " breaks off at " + reach.to()
-                    + ", archived at " + BackupText.second(reach.archived()) + ". Choose a time or an LSN before that" + next);
+    private static Optional<String> gap(BackupCatalog catalog, Timeline timeline, WalRun reach, List<Backup> usable) {
+        if (reach.to().compareTo(catalog.archivedEnd(timeline)) >= 0) {
+            return Optional.empty();
         }
+        String next = usable.stream().filter(backup -> backup.stopLsn().compareTo(reach.to()) > 0).findFirst()
+                .map(backup -> ", or a time from " + BackupText.time(consistent(backup)) + " on").orElse("");
+        return Optional.of(" is behind a gap: the archive of timeline " + timeline + " breaks off at " + reach.to()
+                + ", archived at " + BackupText.second(reach.archived()) + ". Choose a time or an LSN before that" + next);
     }
 
-    private static void refuseAfterEnd(Target target, Timeline timeline, WalRun reach, Archive archive) {
-        if (target.kind() == TargetKind.TIME ? archive == Archive.AS_LISTED : target.kind() == TargetKind.LSN && archive != Archive.EXPECTED) {
-            throw new CtlError(RestoreTargets.describe(target) + " is after the end of the archive of timeline " + timeline + " (" + reach.to() + ", archived at "
-                    + BackupText.second(reach.archived()) + "). To restore all that is archived, use --to latest --timeline " + timeline);
-        }
+    private static Optional<String> afterEnd(Target target, Timeline timeline, WalRun reach, Archive archive) {
+        boolean reachable = archive == Archive.EXPECTED || target.kind() == TargetKind.LATEST || (target.kind() == TargetKind.TIME && archive == Archive.COMPLETE);
+        return reachable ? Optional.empty() : Optional.of(" is after the end of the archive of timeline " + timeline + " (" + reach.to() + ", archived at "
+                + BackupText.second(reach.archived()) + "). To restore all that is archived, use --to latest --timeline " + timeline);
     }
 }

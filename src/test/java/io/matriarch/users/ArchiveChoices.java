@@ -39,6 +39,10 @@ final class ArchiveChoices {
     }
 
     private static void archive(ClusterPlan plan, Chance chance) {
+        if (plan.repository.isPresent()) {
+            plan.drawn.remove("archive");
+            return;
+        }
         Path archive = plan.dir.resolve("archive");
         plan.preparations.add(() -> {
             try {

@@ -12,6 +12,7 @@ final class Choices {
     static List<Choice> all(Reference reference) {
         List<Choice> all = new ArrayList<>(NameChoices.all());
         all.addAll(PlaceChoices.all());
+        all.addAll(List.of(BackupChoices.DRAW, BackupChoices.CONTAINERS));
         all.addAll(ReplicationChoices.all());
         all.addAll(SlotChoices.all());
         all.addAll(ArchiveChoices.all());

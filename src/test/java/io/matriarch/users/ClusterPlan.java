@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** A cluster as its user plans it, and what he then expects to see. */
@@ -23,6 +24,8 @@ public final class ClusterPlan {
     public Path restAuthority;
     /** What stands before a command that is to run as the members' user. */
     public final List<String> prefix = new ArrayList<>();
+    /** The directory of the managed backups. */
+    Optional<Path> repository = Optional.empty();
     boolean synchronous;
     /** Where commits wait as long as no synchronous standby is there. */
     boolean strict;

@@ -38,7 +38,7 @@ final class PlaceChoices {
     }
 
     /** All of them have the same paths, and one table of processes. */
-    private static void containers(ClusterPlan plan, Chance chance) {
+    static void containers(ClusterPlan plan, Chance chance) {
         if (System.getProperty("user.name").equals("root")) {
             plan.members.forEach(member -> {
                 member.seenDir = plan.dir.resolve("srv");

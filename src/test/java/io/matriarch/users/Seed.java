@@ -111,6 +111,7 @@ final class Seed {
         choices.stream().filter(choice -> !choice.early()).forEach(choice -> draw(plan, choice));
         plan.prefix.addAll(ground.account().prefix());
         plan.checks.addAll(Checks.ofEverybody(ground.reference()));
+        plan.repository.ifPresent(repository -> BackupChoices.complete(plan, repository));
         return plan;
     }
 

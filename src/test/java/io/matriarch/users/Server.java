@@ -42,7 +42,7 @@ public final class Server implements AutoCloseable {
         properties.setProperty("socketTimeout", Integer.toString(seconds));
         properties.setProperty("ApplicationName", "users");
         properties.setProperty("assumeMinServerVersion", "13");
-        properties.setProperty("options", "-c default_transaction_read_only=off");
+        properties.setProperty("options", "-c default_transaction_read_only=off -c statement_timeout=0 -c idle_session_timeout=0");
         return properties;
     }
 

@@ -69,7 +69,7 @@ final class WorkloadChoices {
         return !Boolean.FALSE.equals(plan.members.get(0).get("bootstrap", "dcs", "postgresql", "use_slots"));
     }
 
-    private static void execute(PlayedMember member, String... statements) {
+    static void execute(PlayedMember member, String... statements) {
         member.sql().execute(statements).ifPresent(error -> {
             throw new Complaint("workload", member.name() + " rejects " + List.of(statements) + ": " + error);
         });

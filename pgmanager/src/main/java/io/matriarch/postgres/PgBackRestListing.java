@@ -55,16 +55,20 @@ final class PgBackRestListing {
 
     BackupCatalog catalog() throws Failure {
         List<Backup> backups = new ArrayList<>();
-        long segmentBytes = USUAL_SEGMENT;
+        long segmentBytes = 0;
         for (JsonNode backup : info.path("backup")) {
             if (backup.path("database").path("id").equals(database.path("id")) && backup.path("lsn").path("start").isTextual()) {
                 backups.add(backup(backup));
-                segmentBytes = segmentBytes(backup, segmentBytes);
+                segmentBytes = Math.max(segmentBytes, segmentBytes(backup));
             }
         }
         List<Branch> branches = new ArrayList<>();
         List<WalRun> wal = new ArrayList<>();
-        for (Map.Entry<String, JsonNode> entry : sorted(tool.list(archiveId(info))).entrySet()) {
+        SortedMap<String, JsonNode> archive = sorted(tool.list(archiveId(info)));
+        if (segmentBytes == 0) {
+            segmentBytes = backups.isEmpty() ? USUAL_SEGMENT : segmentBytes(archive);
+        }
+        for (Map.Entry<String, JsonNode> entry : archive.entrySet()) {
             if (entry.getKey().matches("[0-9A-F]{8}\\.history")) {
                 branches.add(branch(entry.getKey(), time(entry.getValue().path("time"))));
             } else if (entry.getKey().matches("[0-9A-F]{16}") && !backups.isEmpty()) {
@@ -108,11 +112,25 @@ final class PgBackRestListing {
                 backup.path("info").path("size").asLong(), storedBytes(backup), tablespaces);
     }
 
-    /** Derives the size of a segment from the position and the segment at which a backup begins. */
-    private static long segmentBytes(JsonNode backup, long otherwise) {
+    /** Derives the size of a segment from the position and the segment at which a backup begins; zero for the first one of a directory. */
+    private static long segmentBytes(JsonNode backup) {
         long number = Long.parseLong(backup.path("archive").path("start").asText().substring(16), 16);
         long offset = Lsn.parse(backup.path("lsn").path("start").asText()).value() % DIRECTORY_BYTES;
-        return number == 0 ? otherwise : Long.highestOneBit(offset / number);
+        return number == 0 ? 0 : Long.highestOneBit(offset / number);
+    }
+
+    /** Derives it from the last segment of a complete directory. Without one, the usual size keeps the segments in their order. */
+    private long segmentBytes(SortedMap<String, JsonNode> archive) throws Failure {
+        for (String name : archive.keySet()) {
+            if (name.matches("[0-9A-F]{16}") && archive.containsKey(String.format("%016X", Long.parseLong(name, 16) + 1))) {
+                long last = sorted(tool.list(archiveId(info) + "/" + name)).keySet().stream().filter(SEGMENT.asMatchPredicate())
+                        .mapToLong(file -> Long.parseLong(file.substring(16, 24), 16)).max().orElse(0);
+                if (last > 1) {
+                    return Long.highestOneBit(DIRECTORY_BYTES / (last + 1));
+                }
+            }
+        }
+        return USUAL_SEGMENT;
     }
 
     private Branch branch(String file, Instant archived) throws Failure {

@@ -58,11 +58,16 @@ final class BackedUpCluster implements AutoCloseable {
      * @param local  further lines of the section in each node's file
      */
     static BackedUpCluster start(Path directory, int size, String backup, String local) throws IOException {
-        return start(directory, size, backup, local, List.of(), List.of());
+        return start(directory, size, backup, local, List.of(), agent -> { });
     }
 
-    /** Starts a cluster whose agents have these further variables, and on which these commands of pgBackRest are {@linkplain #block blocked}. */
-    static BackedUpCluster start(Path directory, int size, String backup, String local, List<String> variables, List<String> blocked) throws IOException {
+    /** Changes a node before its first start. */
+    interface Preparation {
+        void apply(LocalAgent agent) throws IOException;
+    }
+
+    /** Starts a cluster whose agents have these further variables. */
+    static BackedUpCluster start(Path directory, int size, String backup, String local, List<String> variables, Preparation preparation) throws IOException {
         LocalCluster.Plan usual = LocalCluster.Plan.usual(size, directory);
         AgentLaunch launch = new AgentLaunch(Stream.of(List.of("env"), variables, AgentLaunch.find(usual.account(), directory, text -> { }).command())
                 .flatMap(List::stream).toList());
@@ -70,9 +75,7 @@ final class BackedUpCluster implements AutoCloseable {
                 launch, LocalNetwork.loopback(), Replication.QUORUM, "")));
         try {
             for (LocalAgent agent : started.cluster.agents()) {
-                for (String command : blocked) {
-                    Files.createFile(block(agent, command));
-                }
+                preparation.apply(agent);
                 Path program = Files.writeString(agent.site().dir().resolve("pgbackrest"), "#!/bin/sh\nfor word; do test ! -e '"
                         + block(agent, "") + "'\"$word\" || exit 1; done\nexec " + Program.PGBACKREST.command() + " \"$@\"\n");
                 Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));

@@ -59,7 +59,11 @@ class BackupRepositoryIT {
 
     private void start(String name, List<String> variables, String... blocked) throws IOException {
         cluster = BackedUpCluster.start(BackedUpCluster.directory(temp, name), 1,
-                "{repository: {path: " + repository + "}, test: 'off'}", "", variables, List.of(blocked));
+                "{repository: {path: " + repository + "}, test: 'off'}", "", variables, agent -> {
+                    for (String command : blocked) {
+                        Files.createFile(BackedUpCluster.block(agent, command));
+                    }
+                });
     }
 
     private LocalAgent node() {

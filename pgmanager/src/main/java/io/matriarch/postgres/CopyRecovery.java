@@ -27,7 +27,12 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Recovers a restored copy up to a target, where it stays paused, and checks its databases. An interrupt cancels it. */
+/**
+ * Recovers a restored copy up to a target, where it stays paused, and checks its databases. An interrupt cancels it.
+ *
+ * <p>Hot standby needs as many background workers as the primary had, and a promotion starts them. So a copy whose libraries may run jobs
+ * ends its recovery only <em>sealed</em>: without hot standby, and without any worker. Unless it is to lead, it is sealed from the start.
+ */
 final class CopyRecovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(CopyRecovery.class);
@@ -46,7 +51,7 @@ final class CopyRecovery {
 
     /** What a copy is for. PostgreSQL pauses at the target only if hot standby is open, and otherwise promotes itself. */
     enum Purpose {
-        /** It is never promoted. If it cannot open, it is shut down at the target. */
+        /** It is not promoted unless it is sealed. If it cannot open, it is shut down at the target. */
         TEST,
         /** It is read, and archives nothing. */
         READ,
@@ -59,13 +64,11 @@ final class CopyRecovery {
      *
      * @param from  where it begins
      * @param end   where the last archived segment begins; zero for an undo
-     * @param limit the position after which the target cannot lie, if one is known
      */
-    record Route(Target target, Timeline timeline, String restoreCommand, Lsn from, Lsn end, Optional<Lsn> limit) {
+    record Route(Target target, Timeline timeline, String restoreCommand, Lsn from, Lsn end) {
 
-        static Route of(Target target, Timeline timeline, String restoreCommand, BackupCatalog catalog, BackupCatalog.Backup backup, Optional<Lsn> limit) {
-            return new Route(target, timeline, restoreCommand, backup.startLsn(), new Lsn(Math.max(0, catalog.archivedEnd(timeline).value() - catalog.segmentBytes())),
-                    limit);
+        static Route of(Target target, Timeline timeline, String restoreCommand, BackupCatalog catalog, BackupCatalog.Backup backup) {
+            return new Route(target, timeline, restoreCommand, backup.startLsn(), new Lsn(Math.max(0, catalog.archivedEnd(timeline).value() - catalog.segmentBytes())));
         }
 
         /** Without a target the server would promote itself at the end of the WAL, unless it is a standby. */
@@ -83,6 +86,9 @@ final class CopyRecovery {
     private final Path data;
     private final Purpose purpose;
     private final BiConsumer<Phase, Optional<Integer>> progress;
+    private final List<String> missingLibraries = new ArrayList<>();
+    private Route taken;
+    private boolean sealed;
 
     CopyRecovery(PrivateServer server, Path data, Purpose purpose, BiConsumer<Phase, Optional<Integer>> progress) {
         this.server = server;
@@ -94,7 +100,29 @@ final class CopyRecovery {
     /** Returns true with the server at the target, or false if the WAL does not have the target. */
     boolean run(Route route) throws OperationFailedException, IOException {
         progress.accept(Phase.RECOVERING, Optional.empty());
-        if (route.isOpenEnded()) {
+        taken = route;
+        sealed = server.mayRunJobs() && purpose != Purpose.LEAD;
+        return recover(route);
+    }
+
+    /** Returns the libraries that are not installed, and without which a copy that is only read has run. */
+    List<String> missingLibraries() {
+        return List.copyOf(missingLibraries);
+    }
+
+    /** Restarts the server at the target to end its recovery, if it would otherwise run jobs. It has all the WAL, and leaves the repository alone. */
+    void seal() throws OperationFailedException, IOException {
+        if (server.mayRunJobs() && !sealed) {
+            server.stop();
+            sealed = true;
+            if (!recover(new Route(taken.target(), taken.timeline(), "exit 1", taken.from(), taken.end()))) {
+                throw new OperationFailedException("the copy did not reach its target again: " + server.errors());
+            }
+        }
+    }
+
+    private boolean recover(Route route) throws OperationFailedException, IOException {
+        if (route.isOpenEnded() && !sealed) {
             new DataDirectory(data).markStandby();
         } else {
             new DataDirectory(data).markRecovery();
@@ -109,12 +137,20 @@ final class CopyRecovery {
         }
     }
 
+    /** Checks whether the server must not end its recovery by itself. */
+    private boolean isFenced() {
+        return !sealed && (purpose == Purpose.TEST || server.mayRunJobs()) && !taken.restoreCommand().isEmpty();
+    }
+
     private Map<String, String> options(Route route) {
         // an exit code above 125 is fatal, so the server ends before it has a new timeline
-        String command = (purpose == Purpose.TEST ? "test %f != " + route.nextHistory() + " || exit 126; " : "") + route.restoreCommand();
+        String command = (isFenced() ? "test %f != " + route.nextHistory() + " || exit 126; " : "") + route.restoreCommand();
         Map<String, String> options = new LinkedHashMap<>(Map.of("archive_mode", purpose == Purpose.LEAD ? "on" : "off", "restore_command", command,
                 "recovery_target_timeline", route.timeline().isKnown() ? route.timeline().toString() : "current", "recovery_target_action", "pause",
                 "primary_conninfo", "", "recovery_min_apply_delay", "0", "archive_cleanup_command", "", "recovery_end_command", ""));
+        if (sealed) {
+            options.putAll(Map.of("hot_standby", "off", "max_worker_processes", "0", "recovery_target_action", "promote"));
+        }
         String value = route.target().value();
         options.putAll(switch (route.target().kind()) {
             case TIME -> Map.of("recovery_target_time", TIME.format(Instant.parse(value)));
@@ -130,12 +166,12 @@ final class CopyRecovery {
         long busy = began;
         boolean asked = false;
         while (server.isAlive()) {
-            if (route.target().kind() != TargetKind.KEPT || !server.isIdleStandby()) {
+            if (sealed || route.target().kind() != TargetKind.KEPT || !server.isIdleStandby()) {
                 busy = System.nanoTime();
             } else if (System.nanoTime() - busy > IDLE.toNanos()) {
                 return true; // a promotion now would take a timeline that the cluster has used, and could not be aborted
             }
-            if (!asked && route.target().kind() == TargetKind.LATEST && System.nanoTime() - began > TO_OPEN.toNanos()) {
+            if (!sealed && !asked && route.target().kind() == TargetKind.LATEST && System.nanoTime() - began > TO_OPEN.toNanos()) {
                 asked = server.promoteAtEndOfWal();
             }
             try (Connection connection = server.connect().orElse(null)) {
@@ -155,8 +191,15 @@ final class CopyRecovery {
         if (server.isOutgrown() || NOT_REACHED.stream().anyMatch(errors::contains)) {
             return false;
         }
-        if (purpose == Purpose.TEST && errors.contains(route.nextHistory())) {
-            return shutDownAtTarget(route);
+        if (isFenced() && errors.contains(route.nextHistory())) {
+            sealed = purpose != Purpose.TEST;
+            return sealed ? recover(route) : shutDownAtTarget(route);
+        }
+        Optional<String> missing = purpose == Purpose.LEAD ? Optional.empty() : server.dropMissingLibrary();
+        if (missing.isPresent()) {
+            LOG.warn("the copy runs without the library {}, which cannot be loaded", missing.get());
+            missingLibraries.add(missing.get());
+            return recover(route);
         }
         throw new OperationFailedException("recovery failed: " + errors);
     }
@@ -189,7 +232,7 @@ final class CopyRecovery {
                     LocalSql.ask(connection, "SELECT pg_wal_replay_pause()");
                     return true;
                 }
-                if (route.limit().filter(limit -> replayed.compareTo(limit) > 0).isPresent() || (lacksWal && System.nanoTime() - moved > FOR_NEXT_SEGMENT.toNanos())) {
+                if (lacksWal && System.nanoTime() - moved > FOR_NEXT_SEGMENT.toNanos()) {
                     return false;
                 }
                 long total = route.end().value() - route.from().value();

@@ -34,8 +34,6 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
     private static final String KEPT = "kept-";
     private static final String OWN = "own";
     private static final String NEXT_TO = "next-to";
-    private static final String ALL_SETTINGS = ".*\\.conf|patroni\\.dynamic\\.json";
-    private static final String ACCESS_RULES = "pg_(hba|ident)\\.conf";
 
     /** The file {@code marker}: the id, and the place of the copy, which is {@code own}, {@code next-to} or the name of kept data. */
     private record Marker(String id, String place) {
@@ -71,7 +69,8 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
                 start(Optional.empty(), this::scan);
             }
         }
-        if (files.copy().filter(found -> found.state() == State.READY).isPresent() && copy.filter(made -> !made.server().isAlive()).isPresent()) {
+        if (files.copy().filter(found -> found.state() == State.READY).isPresent()
+                && copy.filter(made -> !made.server().isAlive() || made.isOutdated(settings.get())).isPresent()) {
             show(Copy.of(files.copy().get().id(), files.copy().get().overOwnData(), State.IDLE));
         }
         return files;
@@ -288,7 +287,7 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
     private String giveUp(String id) throws IOException {
         remove();
         mark(new Marker(id, OWN));
-        saveSettings();
+        new CopyConfiguration(directory(), directory().data(), programs).save();
         live.unmarkRewind();
         return "the replica's data is now in " + move(live.realPath(), directory().data());
     }
@@ -303,30 +302,13 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
 
     private String install(String id) throws IOException {
         Path data = data(marker().orElseThrow(() -> new IOException(directory().home() + " has no marker")));
-        saveSettings();
-        Path saved = directory().home().resolve("settings");
-        boolean same = control(data).map(ControlData::systemIdentifier).equals(Optional.ofNullable(DurableFiles.read(saved.resolve("identifier"))));
-        for (Path file : CopyDirectory.entries(saved, same ? ALL_SETTINGS : ACCESS_RULES)) {
-            DurableFiles.write(data.resolve(file.getFileName()), DurableFiles.read(file), new DataDirectory(data).groupMayRead());
-        }
+        new CopyConfiguration(directory(), data, programs).install();
         if (!OuterDirectories.isVacant(live.realPath())) {
             move(live.realPath(), live.sibling(KEPT + id));
         }
         live.unmarkRewind();
         copy = Optional.empty();
         return "moved the restored data to " + move(data, live.realPath());
-    }
-
-    /** The configuration files are not in the WAL, so the member's present ones replace those of the backup. */
-    private void saveSettings() throws IOException {
-        Path saved = Files.createDirectories(directory().home().resolve("settings"));
-        for (Path file : CopyDirectory.entries(live.path(), ALL_SETTINGS)) {
-            Files.copy(file, saved.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
-        }
-        Optional<String> identifier = control(live.path()).map(ControlData::systemIdentifier);
-        if (identifier.isPresent()) {
-            DurableFiles.write(saved.resolve("identifier"), identifier.get(), false);
-        }
     }
 
     private static Path move(Path from, Path to) throws IOException {

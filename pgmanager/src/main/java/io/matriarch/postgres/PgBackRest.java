@@ -89,6 +89,11 @@ final class PgBackRest implements Repository {
         return file(PgBackRestListing.archiveId(info) + "/" + WalSegments.historyName(timeline.value()));
     }
 
+    @Override
+    public void fetch(String segment, Path data, Path file) throws Failure {
+        call(List.of("--pg1-path=" + data, "--no-archive-async", "archive-get", segment, file.toString()), Map.of(), Programs.UNLIMITED);
+    }
+
     /** {@code info} exits with 0 whatever it finds. */
     Optional<JsonNode> info(String... options) throws Failure {
         List<String> arguments = new ArrayList<>(List.of(options));

@@ -12,17 +12,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A server on a copy of the data. It listens only on a socket that the owner of the data can reach, and neither archives nor replicates.
- * Its settings are on the command line, so nothing that was restored can override them. One thread at a time.
+ * The settings for that are on the command line, so nothing that was restored can override them. One thread at a time.
  */
 final class PrivateServer {
 
     private static final int LONGEST_SOCKET_DIRECTORY = 90;
     private static final int HAS_ARCHIVE_LIBRARY = 15;
+    private static final Pattern PROBLEM = Pattern.compile("\\b(?:ERROR|FATAL|PANIC|LOG(?=: +(?:invalid value for|unrecognized configuration)))"
+            + ": +(.*)((?:\\R.*\\b(?:DETAIL|HINT): .*)*)");
     private static final Duration TO_KILL = Duration.ofSeconds(10);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(60);
 
@@ -32,7 +37,9 @@ final class PrivateServer {
     private final ServerSettings settings;
     private Path sockets;
     private Process postmaster;
-    private Map<String, Integer> limits = Map.of();
+    private final Map<String, Integer> limits = new TreeMap<>();
+    private Map<String, String> configuration = Map.of();
+    private boolean hotStandby = true;
 
     /** @param home a private directory for the socket, the configuration and the log */
     PrivateServer(Path home, Path data, Programs programs, ServerSettings settings) {
@@ -56,20 +63,50 @@ final class PrivateServer {
         return new ControlFile(data, programs).read();
     }
 
+    /** Sets the configuration file of later starts. */
+    void configure(Map<String, String> values) {
+        configuration = new TreeMap<>(values);
+    }
+
+    /** Checks whether a library may start jobs once recovery has ended, as pg_cron does, possibly on the live server. */
+    boolean mayRunJobs() {
+        return CopySettings.hasActiveLibraries(configuration);
+    }
+
+    /** If the start has failed because a library cannot be loaded, leaves it out of later starts, and returns its name. */
+    Optional<String> dropMissingLibrary() throws IOException {
+        String errors = errors();
+        List<String> libraries = new ArrayList<>(CopySettings.libraries(configuration));
+        Optional<String> missing = libraries.stream().filter(name -> Pattern.compile("could not (access file|load library) \"([^\"]*/)?"
+                + Pattern.quote(name.replace("$libdir/", "")) + "(\\.so)?\"").matcher(errors).find()).findFirst();
+        if (missing.isPresent()) {
+            libraries.remove(missing.get());
+            configuration.put(CopySettings.LIBRARIES, String.join(",", libraries));
+        }
+        return missing;
+    }
+
     /** Starts the server, and returns before it accepts connections. */
     void start(Map<String, String> recovery) throws OperationFailedException, IOException {
         kill();
         if (home.toString().getBytes(StandardCharsets.UTF_8).length > LONGEST_SOCKET_DIRECTORY) {
             sockets = Files.createTempDirectory("matriarch-restore");
         }
-        limits = control().orElseThrow(() -> new OperationFailedException("the control file of " + data + " cannot be read")).limits();
-        Path config = Files.writeString(home.resolve("postgresql.conf"), "");
+        ControlFile.Contents control = control().orElseThrow(() -> new OperationFailedException("the control file of " + data + " cannot be read"));
+        control.limits().forEach((name, value) -> limits.merge(name, value, Math::max));
+        StringBuilder text = new StringBuilder();
+        configuration.forEach((name, value) -> SettingsFile.append(text, name, value));
+        Path config = home.resolve("postgresql.conf");
+        DurableFiles.write(config, text.toString(), false); // an extension's setting may be a secret
         Path hba = Files.writeString(home.resolve("pg_hba.conf"), "local all all trust\n");
+        Path ident = Files.writeString(home.resolve("pg_ident.conf"), "");
         Map<String, String> options = new LinkedHashMap<>(settings.parameters().controlledFor(limits));
-        options.put("shared_preload_libraries", ""); // a scheduler such as pg_cron would run its jobs, possibly on the live server
+        Stream.of("max_replication_slots", "track_commit_timestamp").filter(configuration::containsKey).forEach(name -> options.put(name, configuration.get(name)));
+        options.putAll(CopySettings.walSizes(control.walSegmentBytes()));
+        options.putAll(Map.of("log_min_messages", "warning", "log_error_verbosity", "default"));
         options.put("default_transaction_read_only", "on");
-        options.putAll(Map.of("config_file", config.toString(), "hba_file", hba.toString(), "ident_file", config.toString(), "listen_addresses", "",
-                "unix_socket_directories", "\"" + sockets.toString().replace("\"", "\"\"") + "\"", "ssl", "off", "external_pid_file", home.resolve("pid").toString(),
+        options.putAll(Map.of("config_file", config.toString(), "hba_file", hba.toString(), "ident_file", ident.toString(), "listen_addresses", "",
+                "unix_socket_directories", "\"" + sockets.toString().replace("\"", "\"\"") + "\"", "data_directory", data.toString(), "external_pid_file", home.resolve("pid").toString(),
                 "logging_collector", "off", "log_destination", "stderr", "lc_messages", "C"));
         options.putAll(Map.of("archive_command", "", "synchronous_standby_names", "", "max_logical_replication_workers", "0", "autovacuum", "off",
                 "shared_buffers", "128MB", "huge_pages", "off", "wal_retrieve_retry_interval", "1s", "cluster_name", "restore", "wal_keep_size", "128MB"));
@@ -77,6 +114,7 @@ final class PrivateServer {
             options.put("archive_library", "");
         }
         options.putAll(recovery);
+        hotStandby = options.get("hot_standby").equals("on");
         List<String> arguments = new ArrayList<>(List.of("-D", data.toString()));
         options.forEach((name, value) -> arguments.add("--" + name + "=" + value));
         postmaster = programs.builder(programs.command("postgres", arguments)).directory(data.toFile()).redirectErrorStream(true)
@@ -89,7 +127,9 @@ final class PrivateServer {
 
     /** Checks whether recovery has met a higher {@code max_connections} or the like than the server was started with. It then pauses or exits. */
     boolean isOutgrown() {
-        return !settings.parameters().controlledFor(control().map(ControlFile.Contents::limits).orElse(limits)).equals(settings.parameters().controlledFor(limits));
+        Map<String, Integer> needed = new TreeMap<>(limits);
+        control().ifPresent(now -> now.limits().forEach((name, value) -> needed.merge(name, value, Math::max)));
+        return !settings.parameters().controlledFor(needed).equals(settings.parameters().controlledFor(limits));
     }
 
     /** Returns empty while the server accepts no connections. */
@@ -106,7 +146,7 @@ final class PrivateServer {
 
     /** Checks whether the server accepts connections. */
     boolean isOpen() {
-        return new DataDirectory(data).pidFileLine(8).filter(List.of("ready", "standby")::contains).isPresent();
+        return new DataDirectory(data).pidFileLine(8).filter(status -> status.equals("ready") || (hotStandby && status.equals("standby"))).isPresent();
     }
 
     Connection connect(String database) throws SQLException {
@@ -115,8 +155,9 @@ final class PrivateServer {
 
     /** Returns the errors in the server's log, including those of {@code restore_command}. */
     String errors() throws IOException {
-        List<String> errors = Optional.ofNullable(DurableFiles.read(log())).orElse("").lines().filter(line -> line.matches(".*\\b(ERROR|FATAL|PANIC): .*"))
-                .filter(line -> !line.contains("the database system is")).map(line -> line.replaceFirst(".*?\\b(ERROR|FATAL|PANIC): +", "")).distinct().toList();
+        List<String> errors = PROBLEM.matcher(Optional.ofNullable(DurableFiles.read(log())).orElse("")).results()
+                .map(found -> found.group(1) + found.group(2).replaceAll("\\R.*?\\b(DETAIL|HINT): +", "; $1: "))
+                .filter(error -> !error.contains("the database system is")).distinct().toList();
         return errors.isEmpty() ? "see " + log() : String.join("; ", errors.subList(Math.max(0, errors.size() - 2), errors.size()));
     }
 

@@ -39,6 +39,9 @@ interface Repository {
     /** Returns the content of an archived timeline history file. */
     String history(Timeline timeline) throws Failure;
 
+    /** Copies an archived segment of the cluster in this data directory to a file. */
+    void fetch(String segment, Path data, Path file) throws Failure;
+
     /** Creates the stanza of the running primary. May be repeated. */
     void create(Connections.Target primary) throws OperationFailedException;
 

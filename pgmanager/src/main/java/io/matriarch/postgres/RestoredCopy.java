@@ -4,8 +4,10 @@ import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupCatalog.Backup;
 import io.matriarch.cluster.BackupReport.Phase;
 import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.RestoreOperation.Order;
 import io.matriarch.cluster.RestoreOperation.Recovered;
+import io.matriarch.cluster.RestoreOperation.Target;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
@@ -18,9 +20,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
@@ -35,6 +39,9 @@ final class RestoredCopy {
     private final Programs programs;
     private final ServerSettings settings;
     private final PrivateServer server;
+    private final List<String> remarks = new ArrayList<>();
+    private CopyRecovery recovery;
+    private volatile boolean leads;
 
     /** @param data the data directory of the copy; for an undo it is the kept one */
     RestoredCopy(CopyDirectory directory, Path data, Programs programs, ServerSettings settings) {
@@ -49,9 +56,21 @@ final class RestoredCopy {
         return server;
     }
 
+    /** Checks whether the copy is to lead, and has been proven under other parameters than these. Does not block. */
+    boolean isOutdated(ServerSettings now) {
+        return leads && !proven(now).equals(proven(settings));
+    }
+
+    private static Map<String, String> proven(ServerSettings under) {
+        Map<String, String> parameters = new TreeMap<>(under.parameters(PostgresRole.PRIMARY).file());
+        parameters.remove(Parameters.STANDBY_NAMES);
+        return parameters;
+    }
+
     /** Returns with the server paused at the target. An earlier attempt is restored over, which copies only the files that differ. */
     Recovered make(Order order, BiConsumer<Phase, Optional<Integer>> progress) throws OperationFailedException {
-        CopyRecovery recovery = new CopyRecovery(server, data, order.beside() ? Purpose.READ : Purpose.LEAD, progress);
+        leads = !order.beside();
+        recovery = new CopyRecovery(server, data, leads ? Purpose.LEAD : Purpose.READ, progress);
         try {
             server.kill();
             Optional<String> obstacle = order.beside() ? Optional.empty() : directory.live().stagingObstacle();
@@ -59,20 +78,20 @@ final class RestoredCopy {
                 throw new OperationFailedException("the data directory cannot be replaced: " + obstacle.get());
             }
             if (order.target().kind() == TargetKind.KEPT) {
-                recovery.run(new CopyRecovery.Route(order.target(), Timeline.UNKNOWN, "", Lsn.ZERO, Lsn.ZERO, Optional.empty()));
-                return server.isOpen() ? recovery.inspect("") : recovery.inspectClosed();
+                recover(new CopyRecovery.Route(order.target(), Timeline.UNKNOWN, "", Lsn.ZERO, Lsn.ZERO));
+                return (server.isOpen() ? recovery.inspect("") : recovery.inspectClosed()).remarking(remarks);
             }
             Repository repository = PgBackRest.of(settings, programs)
                     .orElseThrow(() -> new OperationFailedException("the dynamic configuration has no valid section backup"));
             BackupCatalog catalog = catalog(repository);
-            Recovered recovered = recovery.inspect(restore(order, repository, catalog, recovery, progress));
+            Recovered recovered = recovery.inspect(restore(order, repository, catalog, progress));
             if (!order.beside()) {
                 prepareForPromotion(order, repository, catalog);
             }
             if (!order.force()) {
                 releaseLocks();
             }
-            return recovered;
+            return recovered.remarking(remarks);
         } catch (IOException | SQLException e) {
             throw new OperationFailedException("cannot make the copy in " + data + ": " + e, e);
         } catch (Backups.Failure e) {
@@ -83,8 +102,8 @@ final class RestoredCopy {
     /** Recovers the copy to the target, queries its databases if it opens, and shuts it down. */
     void test(Order order, Repository repository, BiConsumer<Phase, Optional<Integer>> progress)
             throws OperationFailedException, IOException, SQLException, Backups.Failure {
-        CopyRecovery recovery = new CopyRecovery(server, data, Purpose.TEST, progress);
-        String label = restore(order, repository, catalog(repository), recovery, progress);
+        recovery = new CopyRecovery(server, data, Purpose.TEST, progress);
+        String label = restore(order, repository, catalog(repository), progress);
         if (server.isAlive()) {
             List<String> unusable = recovery.inspect(label).unusable();
             if (!unusable.isEmpty()) {
@@ -98,36 +117,91 @@ final class RestoredCopy {
 
     private static BackupCatalog catalog(Repository repository) throws OperationFailedException, Backups.Failure {
         return repository.catalog(Optional.empty())
-                .orElseThrow(() -> new OperationFailedException("this member finds no backups in the repository; check that it is mounted"));
+                .orElseThrow(() -> new OperationFailedException("this member finds no backups in the repository; see 'matriarch backup list'"));
     }
 
-    /** The position of a restore point is unknown, so older backups are tried, each up to the end of the next one. Returns the label. */
-    private String restore(Order order, Repository repository, BackupCatalog catalog, CopyRecovery recovery, BiConsumer<Phase, Optional<Integer>> progress)
+    /** Returns the label of the backup, which for a restore point may be older than that of the order. */
+    private String restore(Order order, Repository repository, BackupCatalog catalog, BiConsumer<Phase, Optional<Integer>> progress)
             throws OperationFailedException, IOException {
         List<Backup> backups = catalog.backupsOn(order.timeline());
         int newest = backups.stream().map(Backup::label).toList().indexOf(order.backup());
         if (newest < 0) {
             throw new OperationFailedException("this member does not find backup " + order.backup() + " for timeline " + order.timeline() + " in the repository");
         }
-        boolean searches = order.target().kind() == TargetKind.NAME && !order.target().value().startsWith(LocalBackups.TEST_POINT);
-        for (int i = newest; i >= (searches ? 0 : newest); i--) {
-            Backup backup = backups.get(i);
-            if (!order.overOwnData()) {
-                refuseLiveTablespaces(order, catalog, backup);
+        Backup backup = backups.get(newest);
+        Target target = order.target();
+        restoreFiles(order, repository, catalog, backup, progress);
+        if (target.kind() == TargetKind.NAME && !target.value().startsWith(LocalBackups.TEST_POINT)) {
+            progress.accept(Phase.RECOVERING, Optional.empty());
+            Optional<RestorePoints.Found> found = new RestorePoints(repository, catalog, order.timeline(), directory, target.value())
+                    .after(backups.subList(0, newest + 1));
+            if (found.isPresent()) {
+                found.get().advice().ifPresent(remarks::add);
+                target = new Target(TargetKind.LSN, found.get().last().toString());
+                backup = catalog.soundest(found.get().backup(), order.timeline());
+            } else {
+                remarks.add("This is the first restore point of that name after the backup. The WAL could not be searched, so it is unknown whether there are others.");
             }
-            server.kill();
-            progress.accept(Phase.RESTORING, Optional.empty());
-            repository.restore(backup.label(), directory.place(backup.tablespaces(), order.overOwnData()),
-                    percent -> progress.accept(Phase.RESTORING, Optional.of(percent)));
-            Optional<Lsn> limit = i == newest ? Optional.empty() : Optional.of(backups.get(i + 1).stopLsn());
-            if (recovery.run(CopyRecovery.Route.of(order.target(), order.timeline(), repository.restoreCommand(data), catalog, backup, limit))) {
-                return backup.label();
+            if (!backup.equals(backups.get(newest))) {
+                restoreFiles(order, repository, catalog, backup, progress);
             }
         }
-        Optional<Lsn> gap = Optional.of(catalog.reach(backups.get(newest), order.timeline()).map(BackupCatalog.WalRun::to).orElse(backups.get(newest).startLsn()))
+        if (recover(CopyRecovery.Route.of(target, order.timeline(), repository.restoreCommand(data), catalog, backup))) {
+            return backup.label();
+        }
+        Optional<Lsn> gap = Optional.of(catalog.reach(backup, order.timeline()).map(BackupCatalog.WalRun::to).orElse(backup.startLsn()))
                 .filter(end -> end.compareTo(catalog.archivedEnd(order.timeline())) < 0);
-        throw new OperationFailedException("recovery from backup " + order.backup() + " on timeline " + order.timeline() + " did not reach the target: "
-                + gap.map(end -> "the archive lacks the WAL segment at " + end).orElse(searches ? "the archive has no such restore point" : server.errors()));
+        throw new OperationFailedException("recovery from backup " + backup.label() + " on timeline " + order.timeline() + " did not reach the target: "
+                + gap.map(end -> "the archive lacks the WAL segment at " + end).orElse(server.errors() + (target.kind() != TargetKind.TIME ? ""
+                        : ". If the archive has no commit after that time, use --to latest --timeline " + order.timeline())));
+    }
+
+    private void restoreFiles(Order order, Repository repository, BackupCatalog catalog, Backup backup, BiConsumer<Phase, Optional<Integer>> progress)
+            throws OperationFailedException, IOException {
+        if (!order.overOwnData()) {
+            refuseLiveTablespaces(order, catalog, backup);
+        }
+        server.kill();
+        progress.accept(Phase.RESTORING, Optional.empty());
+        repository.restore(backup.label(), directory.place(backup.tablespaces(), order.overOwnData()),
+                percent -> progress.accept(Phase.RESTORING, Optional.of(percent)));
+    }
+
+    /** Returns false if the WAL does not have the target. */
+    private boolean recover(CopyRecovery.Route route) throws OperationFailedException, IOException {
+        CopySettings both = configure();
+        try {
+            boolean reached = recovery.run(route);
+            noteSettings(both);
+            return reached;
+        } catch (OperationFailedException e) {
+            noteSettings(both);
+            throw new OperationFailedException(e.getMessage() + remarks.stream().map(remark -> "\n" + remark).collect(Collectors.joining()), e);
+        }
+    }
+
+    private CopySettings configure() throws OperationFailedException, IOException {
+        CopyConfiguration files = new CopyConfiguration(directory, data, programs);
+        Map<String, String> ofBackup = files.ofBackup(settings);
+        files.install();
+        CopySettings both = new CopySettings(ofBackup, files.ofCluster(settings));
+        if (leads) {
+            Optional<String> refusal = server.control().flatMap(control -> both.refusal(control.walSegmentBytes(), control.limits()));
+            if (refusal.isPresent()) {
+                throw new OperationFailedException(refusal.get());
+            }
+        } else {
+            DurableFiles.delete(data.resolve(CopyConfiguration.AUTO)); // it would overrule the copy's file
+        }
+        server.configure(leads ? both.forLeading() : both.forReading());
+        return both;
+    }
+
+    private void noteSettings(CopySettings both) {
+        server.control().filter(control -> leads).flatMap(control -> both.advice(control.limits())).ifPresent(remarks::add);
+        if (!recovery.missingLibraries().isEmpty()) {
+            remarks.add("The copy runs without these libraries, which cannot be loaded on this member: " + String.join(", ", recovery.missingLibraries()));
+        }
     }
 
     /** Replay creates a tablespace at its real location, whatever was mapped, and would overwrite the live tables there. */
@@ -161,11 +235,23 @@ final class RestoredCopy {
      * Recovery stops just before a commit, typically that of the {@code DROP TABLE} itself, whose lock then keeps everybody from reading
      * the table. Only the end of recovery releases it. The copy still archives nothing, and its sessions are read-only by default.
      */
-    private void releaseLocks() throws SQLException, OperationFailedException {
+    private void releaseLocks() throws SQLException, OperationFailedException, IOException {
+        boolean locked;
         try (Connection connection = server.connect(server.target().database())) {
-            if (LocalSql.ask(connection, "SELECT 1 FROM pg_locks WHERE locktype = 'relation' AND mode = 'AccessExclusiveLock'").isPresent()) {
-                endRecovery(connection);
-            }
+            locked = LocalSql.ask(connection, "SELECT 1 FROM pg_locks WHERE locktype = 'relation' AND mode = 'AccessExclusiveLock'").isPresent();
+        }
+        if (locked) {
+            endRecovery();
+        }
+    }
+
+    private void endRecovery() throws SQLException, OperationFailedException, IOException {
+        recovery.seal();
+        if (!server.isOpen()) {
+            promoteClosed();
+        }
+        try (Connection connection = server.connect(server.target().database())) {
+            endRecovery(connection);
         }
     }
 
@@ -202,11 +288,8 @@ final class RestoredCopy {
                         .orElse("# This number is reserved for a timeline that a restore gave up.\n"), false);
             }
         }
-        if (!server.isOpen()) {
-            promoteClosed();
-        }
-        try (Connection connection = server.connect(server.target().database())) {
-            endRecovery(connection);
+        try {
+            endRecovery();
         } catch (SQLException e) {
             throw new OperationFailedException("the copy was not promoted: " + e.getMessage() + "; " + server.errors(), e);
         }

@@ -47,9 +47,15 @@ final class SettingsFile {
         Map<String, String> values = new LinkedHashMap<>();
         Matcher m = SETTING.matcher(text);
         while (m.find()) {
-            values.put(m.group(1), ESCAPE.matcher(m.group(2)).replaceAll(escape -> Matcher.quoteReplacement(meant(escape.group(1), escape.group(2)))));
+            values.put(m.group(1), unquoted("'" + m.group(2) + "'"));
         }
         return values;
+    }
+
+    /** Returns the text of a value, which need not be quoted. */
+    static String unquoted(String value) {
+        return !value.startsWith("'") ? value
+                : ESCAPE.matcher(value.substring(1, value.length() - 1)).replaceAll(escape -> Matcher.quoteReplacement(meant(escape.group(1), escape.group(2))));
     }
 
     private static String meant(String octal, String character) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -33,11 +34,17 @@ final class WalScan implements AutoCloseable {
     private static final int RECORD_MANAGER = 17;
     private static final int RECORD_CHECKSUM = 20;
     private static final int SWITCH = 0x40;
+    private static final int RESTORE_POINT = 0x70;
+    /** A restore point has the header of its data, a time, and then its name. */
+    private static final int POINT_NAME = 10;
+    private static final int POINT_NAME_BYTES = 64;
 
     private final WalSegments segments;
     private final Timeline timeline;
     private final ByteBuffer page = ByteBuffer.allocate(PAGE).order(ByteOrder.nativeOrder());
     private final ByteBuffer header = ByteBuffer.allocate(RECORD_HEADER).order(ByteOrder.nativeOrder());
+    private final ByteBuffer point = ByteBuffer.allocate(POINT_NAME + POINT_NAME_BYTES);
+    private final Listener listener;
     private final CRC32C checksum = new CRC32C();
     private Optional<FileChannel> file = Optional.empty();
     /** The position of the next byte to read. */
@@ -45,7 +52,21 @@ final class WalScan implements AutoCloseable {
     /** The timeline in the header of the last page. It never decreases. */
     private int pageTimeline;
 
+    /** Follows a scan. */
+    interface Listener {
+        /** May put the segment in place. */
+        default void beforeSegment(Lsn start) throws IOException {
+        }
+
+        void restorePoint(Lsn position, String name);
+    }
+
     WalScan(WalSegments segments, Timeline timeline) {
+        this(segments, timeline, (position, name) -> { });
+    }
+
+    WalScan(WalSegments segments, Timeline timeline, Listener listener) {
+        this.listener = listener;
         this.segments = segments;
         this.timeline = timeline;
     }
@@ -70,8 +91,10 @@ final class WalScan implements AutoCloseable {
             long start = at;
             result = record(previous);
             if (result == Result.VALID) {
-                boolean switches = header.get(RECORD_MANAGER) == 0 && (header.get(RECORD_INFO) & 0xF0) == SWITCH;
-                at = roundUp(at, switches ? segments.bytes() : Long.BYTES);
+                if (isOfKind(RESTORE_POINT)) {
+                    listener.restorePoint(new Lsn(start), new String(point.array(), POINT_NAME, POINT_NAME_BYTES, StandardCharsets.UTF_8).split("\0", 2)[0]);
+                }
+                at = roundUp(at, isOfKind(SWITCH) ? segments.bytes() : Long.BYTES);
                 previous = start;
                 end = at;
             }
@@ -100,6 +123,7 @@ final class WalScan implements AutoCloseable {
             return Result.INVALID;
         }
         header.clear();
+        point.clear();
         checksum.reset();
         for (long left = length; left > 0;) {
             if (at % PAGE == 0) {
@@ -115,6 +139,9 @@ final class WalScan implements AutoCloseable {
             int ofHeader = Math.min(count, header.remaining());
             header.put(page.array(), offset, ofHeader);
             checksum.update(page.array(), offset + ofHeader, count - ofHeader);
+            if (isOfKind(RESTORE_POINT)) {
+                point.put(page.array(), offset + ofHeader, Math.min(count - ofHeader, point.remaining()));
+            }
             at += count;
             left -= count;
         }
@@ -128,6 +155,7 @@ final class WalScan implements AutoCloseable {
         long offset = at % segments.bytes();
         if (offset == 0) {
             close();
+            listener.beforeSegment(new Lsn(at));
             try {
                 file = Optional.of(FileChannel.open(segments.wal().resolve(segments.nameAt(timeline, new Lsn(at)))));
             } catch (NoSuchFileException e) {
@@ -149,6 +177,10 @@ final class WalScan implements AutoCloseable {
         pageTimeline = page.getInt(PAGE_TIMELINE);
         at += offset == 0 ? LONG_HEADER : SHORT_HEADER;
         return true;
+    }
+
+    private boolean isOfKind(int info) {
+        return header.get(RECORD_MANAGER) == 0 && (header.get(RECORD_INFO) & 0xF0) == info;
     }
 
     private boolean hasFlag(int flag) {

@@ -85,9 +85,20 @@ public record RestoreOperation(String kind, String id, String by, Instant begun,
      * @param socketDirectory with {@code port} and {@code user}, how to connect on the member's machine as the owner of the data directory
      * @param unusable        the databases that do not answer, as when the target lies inside a {@code DROP DATABASE}
      * @param subscriptions   the enabled subscriptions, which resume after the commit
+     * @param remarks         what else the operator should know, one remark on each line
      */
     public record Recovered(String backup, Lsn position, Optional<Instant> lastCommit, String socketDirectory, int port, String user,
-                            List<String> unusable, List<String> subscriptions) {
+                            List<String> unusable, List<String> subscriptions, Optional<String> remarks) {
+
+        public Recovered(String backup, Lsn position, Optional<Instant> lastCommit, String socketDirectory, int port, String user, List<String> unusable,
+                         List<String> subscriptions) {
+            this(backup, position, lastCommit, socketDirectory, port, user, unusable, subscriptions, Optional.empty());
+        }
+
+        public Recovered remarking(List<String> lines) {
+            return new Recovered(backup, position, lastCommit, socketDirectory, port, user, unusable, subscriptions,
+                    lines.isEmpty() ? Optional.empty() : Optional.of(String.join("\n", lines)));
+        }
     }
 
     /** The last primary before the commit; {@code stopped} once it can no longer write. */

@@ -5,17 +5,12 @@ import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.OpenTransaction;
-import io.matriarch.doctor.FactsDocument;
-import io.matriarch.doctor.MemberFacts;
 import io.matriarch.doctor.ServerFacts;
 import io.matriarch.explain.SwitchoverDrain;
-import io.matriarch.rest.JsonText;
 import io.matriarch.rest.Plan;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Names the transactions that the stop of the primary would abort, or has aborted. */
@@ -38,7 +33,7 @@ final class CutSessions {
             return plan;
         }
         MemberName primary = view.leader().get().holder();
-        Optional<List<OpenTransaction>> open = ask(primary, "doctor", DoctorCommand.FACTS).flatMap(CutSessions::transactions);
+        Optional<List<OpenTransaction>> open = ask(primary, "doctor", DoctorCommand.FACTS).flatMap(ServerAnswer::read).flatMap(ServerFacts::transactions);
         List<String> remarks = new ArrayList<>(plan.remarks());
         if (open.isEmpty()) {
             remarks.add("The open transactions of " + primary + " are unknown: its agent does not report them.");
@@ -47,15 +42,6 @@ final class CutSessions {
                     + OpenTransaction.describe(open.get()) + ". Wait for them, or give them more time with --drain.");
         }
         return new Plan(plan.refusal(), plan.summary(), plan.outcome(), plan.steps(), remarks);
-    }
-
-    private static Optional<List<OpenTransaction>> transactions(String answer) {
-        try {
-            return JsonText.read(answer) instanceof Map<?, ?> document && document.get("facts") instanceof Map<?, ?> facts
-                    ? FactsDocument.read(MemberFacts.class, facts).server().flatMap(ServerFacts::transactions) : Optional.empty();
-        } catch (IOException notJson) {
-            return Optional.empty();
-        }
     }
 
     /** Warns if the drain of the switchover that has just finished left transactions open. */

@@ -33,7 +33,7 @@ final class RestorePlan {
         List<String> steps = new ArrayList<>(List.of(
                 member + " restores backup " + source.backup().label() + " (" + HumanUnits.size(source.backup().bytes()) + ") "
                         + (!place.overOwnData() ? "next to its data" : place.hasData() ? "over its own data" : "into its empty data directory")
-                        + (source.target().kind() == TargetKind.NAME ? ", or an older backup if the restore point precedes it" : ""),
+                        + (source.target().kind() == TargetKind.NAME ? ", or an older backup if the last restore point of that name precedes it" : ""),
                 member + " replays " + (source.target().kind() == TargetKind.NAME ? "the WAL" : "up to " + HumanUnits.size(source.walBytes()) + " of WAL")
                         + " along timeline " + source.timeline() + ", and opens the copy read-only on a private socket"));
         List<String> remarks = new ArrayList<>(List.of("Expected time until the copy is ready: " + duration(cluster.state(), source.backup()) + "."));

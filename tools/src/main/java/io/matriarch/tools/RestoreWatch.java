@@ -5,7 +5,9 @@ import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Step;
+import io.matriarch.doctor.ServerFacts;
 import io.matriarch.tools.setup.ShellWord;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ final class RestoreWatch {
     /** What to do with a copy that awaits confirmation. */
     enum AtReady { ASK, CONFIRM, REPORT }
 
+    private static final int POLLS_PER_QUESTION = 20;
     private static final String CHOICES = "Continue with 'matriarch restore confirm', discard the copy with 'matriarch restore abort', or restore to another target.";
 
     private final CtlSession session;
@@ -26,6 +29,8 @@ final class RestoreWatch {
     private final String id;
     private boolean copyShown;
     private boolean takeoverShown;
+    private int pollsSinceCommit;
+    private Optional<String> startFailure = Optional.empty();
 
     RestoreWatch(CtlSession session, String id) {
         this.session = session;
@@ -43,12 +48,14 @@ final class RestoreWatch {
         }
         if (restore.step() == Step.PREPARING) {
             throw new CtlError(restore.order().member() + " cannot make the copy: " + restore.error().orElseThrow()
-                    + "\nRestore to another target, or clean up with 'matriarch restore abort'.");
+                    + "\nRemove the cause and repeat the command, restore to another target, or clean up with 'matriarch restore abort'.");
         }
         if (restore.step() == Step.READY) {
             return ready(restore, atReady);
         }
-        Member primary = cluster.restoredPrimary().orElseThrow();
+        Member primary = cluster.restoredPrimary().orElseThrow(() -> new CtlError("the restore is committed, but PostgreSQL does not start on "
+                + restore.order().member() + ": " + startFailure.orElseThrow() + "\nRemove the cause, for a parameter with 'matriarch edit-config'. The agent keeps"
+                + " trying; see 'matriarch restore show --watch'." + restore.kept().map(kept -> " To give up the restore, run 'matriarch restore undo'.").orElse("")));
         terminal.line("Success: the cluster is restored to " + RestoreTargets.describe(restore.order().target()) + ". " + primary.name() + " is the primary"
                 + primary.record().timeline().map(timeline -> " on timeline " + timeline).orElse("") + ".");
         next(restore).forEach(terminal::line);
@@ -117,7 +124,11 @@ final class RestoreWatch {
         MemberName member = restore.order().member();
         report(restore);
         if (!restore.isUnderWay()) {
-            return cluster.restoredPrimary().isPresent() ? Optional.empty() : Waiting.pending("committed; waiting for " + member + " to run as primary");
+            if (++pollsSinceCommit % POLLS_PER_QUESTION == 0) {
+                startFailure = startFailure(cluster, member);
+            }
+            return cluster.restoredPrimary().isPresent() || startFailure.isPresent() ? Optional.empty()
+                    : Waiting.pending("committed; waiting for " + member + " to run as primary");
         }
         boolean accepted = !restore.order().beside() && (restore.confirmed() || (restore.order().force() && isSound(restore)));
         if (restore.step() == Step.PREPARING ? restore.error().isPresent() : restore.step() == Step.READY && !accepted) {
@@ -130,6 +141,11 @@ final class RestoreWatch {
                 .map(BackupText::activity).orElse("preparing")
                 : cluster.view().leader().map(lock -> "waiting for " + lock.holder() + " to stop").orElse("waiting for " + member + " to promote the copy");
         return Optional.of(new Waiting.Pending(text, true));
+    }
+
+    private Optional<String> startFailure(BackupView cluster, MemberName member) {
+        return Optional.ofNullable(new MemberAnswers(cluster.view(), session.api(), "doctor").within(Duration.ofSeconds(3)).get(member))
+                .flatMap(ServerAnswer::read).filter(server -> !server.running()).map(ServerFacts::silence).filter(why -> !why.isEmpty());
     }
 
     private void report(RestoreOperation restore) {
@@ -156,8 +172,9 @@ final class RestoreWatch {
             lines.add("  Last commit: " + copy.lastCommit().map(BackupText::time).orElse("unknown (none was replayed)"));
             if (restore.step() == Step.READY) {
                 lines.add("  Connect on the machine of " + restore.order().member() + ": sudo -u postgres psql -h " + ShellWord.of(copy.socketDirectory())
-                        + " -p " + copy.port() + " -U " + ShellWord.of(copy.user()));
+                        + " -p " + copy.port() + " -U " + ShellWord.of(copy.user()) + (copy.user().equals("postgres") ? "" : " -d postgres"));
             }
+            copy.remarks().ifPresent(remarks -> remarks.lines().forEach(remark -> lines.add("  " + remark)));
             if (!copy.unusable().isEmpty()) {
                 lines.add("  Unusable databases: " + String.join(", ", copy.unusable()) + ". If the target lies inside a DROP DATABASE, choose an earlier time or LSN.");
             }

@@ -1,0 +1,87 @@
+package io.matriarch.postgres;
+
+import io.matriarch.cluster.PostgresRole;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The configuration files of a copy. They are not in the WAL, so the member's present ones replace those of the backup.
+ * The data of another cluster keeps its own, except for the access rules.
+ */
+record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) {
+
+    static final String AUTO = "postgresql.auto.conf";
+    private static final String ALL_SETTINGS = ".*\\.conf|patroni\\.dynamic\\.json";
+    private static final String ACCESS_RULES = "pg_(hba|ident)\\.conf";
+
+    private Path saved() {
+        return directory.home().resolve("settings");
+    }
+
+    /** Sets the member's files aside, if it still has its data. */
+    void save() throws IOException {
+        Files.createDirectories(saved());
+        for (Path file : CopyDirectory.entries(directory.live().path(), ALL_SETTINGS)) {
+            Files.copy(file, saved().resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+        }
+        Optional<String> identifier = identifier(directory.live().path());
+        if (identifier.isPresent()) {
+            DurableFiles.write(saved().resolve("identifier"), identifier.get(), false);
+        }
+    }
+
+    /** Puts the member's files into the copy. */
+    void install() throws IOException {
+        save();
+        for (Path file : CopyDirectory.entries(saved(), isSameCluster() ? ALL_SETTINGS : ACCESS_RULES)) {
+            DurableFiles.write(data.resolve(file.getFileName()), DurableFiles.read(file),
+                    new DataDirectory(data).groupMayRead());
+        }
+    }
+
+    private boolean isSameCluster() throws IOException {
+        return identifier(data).equals(Optional.ofNullable(DurableFiles.read(saved().resolve("identifier"))));
+    }
+
+    private Optional<String> identifier(Path dataDirectory) {
+        return new ControlFile(dataDirectory, programs).read().map(control -> control.data().systemIdentifier());
+    }
+
+    /** Reads the settings of the restored backup. Files outside the data directory have copies in it. */
+    Map<String, String> ofBackup(ServerSettings settings) throws IOException {
+        String name = settings.configBaseName();
+        Map<String, String> values = SettingsTree.read(data.resolve(name + ".base.conf.backup"));
+        values.putAll(SettingsTree.read(data.resolve(name + ".conf.backup")));
+        boolean inUse = values.isEmpty() || Files.exists(data.resolve(name + ".base.conf"));
+        if (inUse) {
+            values.putAll(SettingsTree.read(data.resolve(name + ".conf")));
+        }
+        values.putAll(SettingsTree.read(data.resolve(AUTO)));
+        return values;
+    }
+
+    /** Reads the settings under which this member would start the copy as primary, after {@link #install}. */
+    Map<String, String> ofCluster(ServerSettings settings) throws IOException {
+        Path users = settings.local().configDir().toAbsolutePath().normalize()
+                .resolve(settings.customConf().orElse(settings.configBaseName() + ".base.conf"));
+        Path live = directory.live().path();
+        Path installed = users.startsWith(live) ? data.resolve(live.relativize(users)) : users;
+        Map<String, String> values = SettingsTree.read(Files.exists(installed) ? installed : firstBase());
+        Parameters parameters = settings.parameters(PostgresRole.PRIMARY);
+        values.putAll(new KnownParameters(programs, data).accepted(parameters.file()));
+        values.putAll(SettingsTree.read(data.resolve(AUTO)));
+        values.putAll(parameters.controlled());
+        return values;
+    }
+
+    /** Returns what becomes the base file at the first start, for a backup that was taken without an agent. */
+    private Path firstBase() throws IOException {
+        Path main = data.resolve("postgresql.conf");
+        boolean generated = Files.exists(main) && DurableFiles.read(main).startsWith(ConfigurationFiles.GENERATED);
+        return generated ? data.resolve("postgresql.base.conf") : main;
+    }
+}

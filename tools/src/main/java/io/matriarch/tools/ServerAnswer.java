@@ -1,0 +1,28 @@
+package io.matriarch.tools;
+
+import io.matriarch.doctor.FactsDocument;
+import io.matriarch.doctor.MemberFacts;
+import io.matriarch.doctor.ServerFacts;
+import io.matriarch.rest.JsonText;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads what a member's route {@code /doctor} says of its PostgreSQL. Pure. */
+final class ServerAnswer {
+
+    private ServerAnswer() {
+    }
+
+    /** Returns empty if the answer does not have it. */
+    static Optional<ServerFacts> read(String answer) {
+        try {
+            if (JsonText.read(answer) instanceof Map<?, ?> all && all.get("facts") instanceof Map<?, ?> facts) {
+                return FactsDocument.read(MemberFacts.class, facts).server();
+            }
+            return Optional.empty();
+        } catch (IOException notJson) {
+            return Optional.empty();
+        }
+    }
+}

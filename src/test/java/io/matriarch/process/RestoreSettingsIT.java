@@ -118,6 +118,7 @@ class RestoreSettingsIT {
                 List.of(), agent -> Files.writeString(agent.site().configFile(), Files.readString(
                         agent.site().configFile()).replaceFirst("( +- )data-checksums", "$0\n$1wal-segsize: 64")))) {
             assertEquals("64MB", lost.sql("SHOW wal_segment_size"));
+            lost.succeed("backup", "now"); // so that a clone meets the higher limit before the new passwords
             restartWith(lost, Map.of("max_prepared_transactions", "20"));
             lost.sql(TABLE, "BEGIN", INSERT, "PREPARE TRANSACTION 'open'");
             lost.succeed("backup", "test");

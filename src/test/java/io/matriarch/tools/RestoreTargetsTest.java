@@ -23,6 +23,14 @@ class RestoreTargetsTest {
             25/12/2026 10:00 UTC            | TIME   | 2026-12-25T10:00:00Z
             02/02/2026 10:00 UTC            | TIME   | 2026-02-02T10:00:00Z
             00:15+01                        | TIME   | 2026-12-26T23:15:00Z
+            2026-12-26 10:26:30.123 CET     | TIME   | 2026-12-26T09:26:30.123Z
+            2026-12-26 10:26:30.123 -03     | TIME   | 2026-12-26T13:26:30.123Z
+            2026-12-26 10:26:30 +0000 UTC   | TIME   | 2026-12-26T10:26:30Z
+            2026-10-25 02:30 CEST           | TIME   | 2026-10-25T00:30:00Z
+            2026-07-01 10:26 Europe/Berlin  | TIME   | 2026-07-01T08:26:00Z
+            Sat Dec 26 10:26:32 EST 2026    | TIME   | 2026-12-26T15:26:32Z
+            08:00 asia/tokyo                | TIME   | 2026-12-26T23:00:00Z
+            west                            | NAME   | west
             15 minutes ago                  | TIME   | 2026-12-26T23:15:00Z
             1h30m ago                       | TIME   | 2026-12-26T22:00:00Z
             2 days 3 hours ago              | TIME   | 2026-12-24T20:30:00Z
@@ -51,7 +59,19 @@ class RestoreTargetsTest {
             12/26                     | a date or an LSN
             2026-12-26 23:31Z         | in the future
             2026-13-26 10:26Z         | looks like a time
-            2026-12-26 10:26 CET      | looks like a time
+            2026-12-26 10:26 XYZ      | looks like a time
+            2026-12-25 10-15          | would be read as Friday, 2026-12-25 10:00 at offset -15:00
+            2026-12-25T10-05          | is ambiguous
+            2026-12-25 10-05 UTC      | is ambiguous
+            2026-12-25 10:05-17       | is ambiguous
+            2026-12-25 130 UTC        | is ambiguous
+            2026-12-25 10:00+01 UTC   | is ambiguous
+            2026-12-25 10:00+02 CET   | is ambiguous
+            Thu Dec 25 10:00 UTC 2026 | would be read as Friday
+            2026-12-26 10:26 IST      | Asia/Kolkata or Asia/Jerusalem
+            2026-07-01 10:26 CET      | was not in effect
+            2026-10-25 02:30 Europe/Berlin | +02:00 or +01:00
+            2026-03-29 02:30 Europe/Berlin | did not occur
             26.12.2026 10:26+01       | looks like a time
             15 minutes                | looks like a time
             1 month ago               | looks like a time

@@ -6,16 +6,21 @@ import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.TypedTime;
 import io.matriarch.tools.setup.ShellWord;
 import java.nio.charset.StandardCharsets;
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.format.TextStyle;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads the value of {@code restore --to}, and describes a target. Pure. */
 final class RestoreTargets {
@@ -26,6 +31,8 @@ final class RestoreTargets {
     private static final Pattern LSN = Pattern.compile("\\p{XDigit}{1,8}/\\p{XDigit}{1,8}");
     private static final Pattern DAY_AND_MONTH = Pattern.compile("(0?[1-9]|[1-3]\\d)/\\d{1,2}");
     private static final Pattern YEAR_LAST = Pattern.compile("(?<![\\d/])(\\d{1,2})/(\\d{1,2})/\\d{4}");
+    /** An hour alone before a minus, an odd number of digits, or an offset that is followed by UTC. */
+    private static final Pattern DOUBTFUL = Pattern.compile("(?i)(\\dT| )(\\d{1,2} ?-\\d\\d|\\d{3}(\\d\\d)?(?!\\d))|:\\d\\d[\\d.,]* ?[-+](?=[\\d:]*[1-9])[\\d:]+ ?(z|utc|gmt)");
     private static final String SPAN = "(\\d{1,5} ?|an? )(s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w|weeks?) ?";
     private static final Pattern AGO = Pattern.compile("(?:" + SPAN + "){1,5}ago");
     private static final Map<Character, Duration> UNITS = Map.of('s', Duration.ofSeconds(1), 'm', Duration.ofMinutes(1), 'h', Duration.ofHours(1),
@@ -59,7 +66,7 @@ final class RestoreTargets {
         }
         Optional<Instant> time = AGO.matcher(text).matches() ? Optional.of(now.minus(span(text))) : absolute(typed, now);
         if (time.isEmpty() && LIKE_A_TIME.matcher(text).find()) {
-            throw new CtlError("'" + typed + "' looks like a time, but cannot be read as one. " + FORMS + "; a zone is UTC or an offset. For the end of"
+            throw new CtlError("'" + typed + "' looks like a time, but cannot be read as one. " + FORMS + "; a zone is an offset, or a name such as UTC, CET or Europe/Berlin. For the end of"
                     + " the archive use --to latest, and for a restore point with this name --to " + ShellWord.of(NAME_PREFIX + typed));
         }
         if (time.filter(now::isBefore).isPresent()) {
@@ -85,7 +92,9 @@ final class RestoreTargets {
     }
 
     private static Optional<Instant> absolute(String typed, Instant now) {
-        Optional<TypedTime> time = TypedTime.parse(typed, LocalDate.ofInstant(now, ZoneOffset.UTC));
+        Optional<NamedZone> named = Stream.of(typed.split("\\s+", -1)).flatMap(word -> NamedZone.of(word).stream()).findFirst();
+        String text = named.map(zone -> typed.replace(zone.word(), "")).orElse(typed);
+        Optional<TypedTime> time = TypedTime.parse(text, LocalDate.ofInstant(now, ZoneOffset.UTC));
         if (time.isEmpty()) {
             return Optional.empty();
         }
@@ -97,9 +106,18 @@ final class RestoreTargets {
                 throw new CtlError("the date " + date.group() + " is ambiguous: either number may be the month. " + FORMS);
             }
         }
-        ZoneOffset zone = time.get().offset().orElseThrow(() -> new CtlError("'" + typed + "' has no time zone, and this machine and PostgreSQL may"
-                + " assume different ones. " + FORMS));
-        return TypedTime.parse(typed, LocalDate.ofInstant(now, zone)).map(inZone -> inZone.local().toInstant(zone));
+        Optional<ZoneOffset> offset = time.get().offset();
+        ZoneId zone = named.map(found -> found.regions().get(0)).or(() -> offset).orElseThrow(() -> new CtlError("'" + typed + "' has no time zone, and this"
+                + " machine and PostgreSQL may assume different ones. " + FORMS));
+        LocalDateTime local = TypedTime.parse(text, LocalDate.ofInstant(now, zone)).orElse(time.get()).local();
+        ZoneOffset meant = named.map(found -> found.at(local)).orElseGet(offset::orElseThrow);
+        boolean unusedOffset = meant.getTotalSeconds() < -12 * 3600 || meant.getTotalSeconds() > 14 * 3600;
+        boolean otherWeekday = Stream.of(DayOfWeek.values()).anyMatch(day -> day != local.getDayOfWeek() && text.strip().regionMatches(true, 0, day.name(), 0, 3));
+        if (DOUBTFUL.matcher(text).find() || unusedOffset || otherWeekday || !offset.orElse(meant).equals(meant)) {
+            throw new CtlError("'" + typed + "' is ambiguous: it would be read as " + local.getDayOfWeek().getDisplayName(TextStyle.FULL, Locale.ENGLISH) + ", "
+                    + local.toLocalDate() + " " + local.toLocalTime() + " at offset " + meant + ". " + FORMS);
+        }
+        return Optional.of(local.toInstant(meant));
     }
 
     private static Target name(String name) {

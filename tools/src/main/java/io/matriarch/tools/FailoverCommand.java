@@ -9,7 +9,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code failover}: promotes a replica, also without a primary. */
-@Command(name = "failover", description = "Promote a replica, even without a healthy primary.", sortOptions = false,
+@Command(name = "failover", description = {"Promote a replica, even without a healthy primary.",
+    "Commits that the candidate has not received are given up, even acknowledged ones; --plan shows how much. While the primary is healthy, use switchover."}, sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} --candidate node2")
 final class FailoverCommand implements Callable<Integer> {
 

@@ -35,6 +35,8 @@ import picocli.CommandLine.Parameters;
     "",
     "One member recovers a copy while the cluster keeps serving. The data is replaced",
     "only after you confirm the copy, and the previous data is kept until 'finish'.",
+    "All commits after the target are given up, also those made while the copy is",
+    "prepared. With --beside, none is.",
     "Ctrl-C stops only the watching; repeat the command to attach again."},
         footer = "%nExample: ${COMMAND-FULL-NAME} --to '15 minutes ago' --plan")
 final class RestoreCommand implements Callable<Integer> {
@@ -48,7 +50,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> clusterName = Optional.empty();
 
-    @Option(names = "--to", paramLabel = "TARGET", description = "A time with a zone ('2026-12-26 10:26+01'), a relative time ('15 minutes ago'), an LSN,"
+    @Option(names = "--to", paramLabel = "TARGET", description = "A time with a zone ('2026-12-26 10:26+01', '10:26 Europe/Berlin'), a relative time ('15 minutes ago'), an LSN,"
             + " the name of a restore point (name:NAME if it looks like a time), or latest.")
     private Optional<String> to = Optional.empty();
 
@@ -219,7 +221,8 @@ final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    @Command(name = "confirm", description = "Replace the cluster's data with the recovered copy.", sortOptions = false, footer = EXAMPLE)
+    @Command(name = "confirm", description = {"Replace the cluster's data with the recovered copy.", "All commits after the copy's target are given up,"
+            + " also those made since the copy was begun. Until 'finish', 'undo' brings them back."}, sortOptions = false, footer = EXAMPLE)
     int confirm(@Mixin ClusterArgument cluster) {
         try (CtlSession session = open(cluster)) {
             RestoreOperation restore = new BackupStore(session).read().restore().filter(found -> found.step() != Step.FINISHED)
@@ -236,7 +239,8 @@ final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    @Command(name = "undo", description = "Return to the data from before the last restore.", sortOptions = false, footer = EXAMPLE + " --plan")
+    @Command(name = "undo", description = {"Return to the data from before the last restore.",
+        "All commits made since that restore was confirmed are given up."}, sortOptions = false, footer = EXAMPLE + " --plan")
     int undo(@Mixin UndoOptions options, @Mixin ClusterArgument cluster) {
         try (CtlSession session = open(cluster)) {
             if (options.plan != null) {

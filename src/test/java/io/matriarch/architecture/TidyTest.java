@@ -40,7 +40,7 @@ class TidyTest {
             Map.entry("rest.console", Set.of("rest", "explain", "doctor", "loop", "ha", "dcs", "cluster", "config")),
             Map.entry("router", Set.of("loop", "ha", "dcs", "cluster", "config")),
             Map.entry("etcdapi", Set.of("tls", "dcs", "store", "cluster", "config")),
-            Map.entry("tools", Set.of("backup", "tls", "tools.drill", "tools.bench", "tools.migrate", "tools.roll", "tools.setup", "explain", "doctor",
+            Map.entry("tools", Set.of("backup", "tls", "tools.drill", "tools.bench", "tools.migrate", "tools.roll", "tools.setup", "explain", "doctor", "postgres",
                     "rest.console", "rest", "raft", "etcd", "dcs",
                     "store", "cluster", "config")),
             Map.entry("tools.bench", Set.of("tools.drill", "config")),

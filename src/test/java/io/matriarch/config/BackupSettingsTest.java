@@ -40,7 +40,7 @@ class BackupSettingsTest {
 
     @Test
     void onlyTheRepositoryIsRequired() {
-        assertEquals(new BackupSettings("/mnt/b", Optional.empty(), schedule("sun 02:00"), Optional.of(schedule("daily 02:00")), 14, false,
+        assertEquals(new BackupSettings(new BackupStorage("", "/mnt/b", Map.of()), schedule("sun 02:00"), Optional.of(schedule("daily 02:00")), 14, false,
                 Optional.of(Duration.ofDays(7)), Map.of()), settings("repository: {path: /mnt//b/}"));
         assertEquals(Optional.empty(), BackupSettings.of(Map.of("ttl", 30)));
     }
@@ -68,7 +68,8 @@ class BackupSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {PATH + ", passphrase: hush", PATH + ", s3: {key: hush, secret: hush}", "repository: {s3: {" + BUCKET + ", key: hush}}",
+    @ValueSource(strings = {PATH + ", azure: {key: hush}", "repository: {azure: {account: a, container: c, sas: hush}}", PATH + ", sftp: {key_passphrase: hush}",
+        PATH + ", passphrase: hush", PATH + ", s3: {key: hush, secret: hush}", "repository: {s3: {" + BUCKET + ", key: hush}}",
         "repository: {s3: {" + BUCKET + ", secret: hush}}", "repository: {path: /b, passphrase: hush}", "repository: {s3: {" + BUCKET + ", secret_key: hush}}",
         PATH + ", options: {repo1-cipher-pass: hush}", PATH + ", options: {repo1-s3-key-secret: hush}", PATH + ", options: {repo1-s3-sse-customer-key: hush}",
         PATH + ", options: 'repo1-cipher-pass=hush'", PATH + ", options: ['repo1-cipher-pass=hush']"})
@@ -79,13 +80,41 @@ class BackupSettingsTest {
         assertFalse(atStart.toString().contains("hush"), atStart::toString);
     }
 
+    @ParameterizedTest
+    @CsvSource({"30 days, 30", "1 day, 1", "4w, 28", "2 Weeks, 14", "030d, 30", "0120h, 5"})
+    void aPeriodAsPeopleWriteIt(String keep, long days) {
+        assertEquals(days, settings(PATH + ", keep: " + keep).keepDays());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"sun, wed | sun,wed", "mon-fri | mon,tue,wed,thu,fri", "Sat - Mon, wed | sat,sun,mon,wed"})
+    void daysAsPeopleWriteThem(String written, String meant) {
+        assertEquals(schedule(meant + " 02:00"), schedule(written + " 02:00"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"compress-type: zstd | lz4, zst", "proces-max: 4 | did you mean process-max?", "process-max: 0 | from 1 to 999",
+        "compress-type: gz, compress-level: 19 | to 9", "repo1-bundle-size: 20 MB | a size", "start-fast: maybe | one of y, n", "from-the-future: 1 | each node"})
+    void aWrongOptionIsRefusedWhenItIsSetButStopsNoAgent(String options, String advice) throws Exception {
+        Map<String, Object> wrong = dynamic(PATH + ", options: {" + options + "}");
+        String problems = DynamicCheck.broken(Map.of(), wrong).toString();
+        assertTrue(problems.contains("backup.options.") && problems.contains(advice), problems);
+        assertTrue(BackupSettings.of(wrong).isPresent());
+        assertTrue(Configs.load(directory, Configs.SMALLEST + "backup: {options: {" + options + "}}\n", Map.of()).warnings().toString().contains(advice));
+    }
+
+    @Test
+    void anEmptyPassphraseIsNotSilentlyNone() throws Exception {
+        assertTrue(Configs.load(directory, Configs.SMALLEST + "backup:\n  passphrase:\n", Map.of()).warnings().toString().contains("backup.passphrase is empty"));
+    }
+
     @Test
     void theNodesFileHasTheSecretsAndNeverShowsThem() throws Exception {
         LoadedConfig loaded = Configs.load(directory, Configs.SMALLEST + "backup: {passphrase: hush1, s3: {key: hush2}, options: {repo1-s3-token: hush4}}\n",
                 Map.of("MATRIARCH_BACKUP_S3_SECRET", "hush3"));
         BackupAccess access = loaded.config().postgresql().backup();
-        assertEquals(List.of("hush1", "hush2", "hush3", "hush4"), List.of(access.passphrase().orElseThrow().reveal(), access.s3Key().orElseThrow().reveal(),
-                access.s3Secret().orElseThrow().reveal(), access.options().get("repo1-s3-token")));
+        assertEquals(List.of("hush1", "hush2", "hush3", "hush4"), List.of(access.passphrase().orElseThrow().reveal(), access.credentials().get("repo1-s3-key").reveal(),
+                access.credentials().get("repo1-s3-key-secret").reveal(), access.options().get("repo1-s3-token")));
         String shown = ConfigReport.render(loaded) + loaded.warnings() + loaded.config();
         assertFalse(shown.contains("hush"), shown);
     }

@@ -12,6 +12,8 @@ public final class Part {
     public static final String SIMULATION = "simulation";
     /** Starts whole agents with the {@link LongLease}. Two such tests run in parallel. */
     public static final String CLUSTERS = "clusters";
+    /** Needs PostgreSQL 18 and the newest pgBackRest. This part also repeats the other tests of backups and restores with them. */
+    public static final String NEWEST = "newest";
     /** Compares a cluster that has production deadlines with the recorded behavior of Patroni. No other test runs meanwhile. */
     public static final String PATRONI = "patroni";
     /** Uses production deadlines or measures time. These tests run last, one at a time. */

@@ -17,6 +17,8 @@ public enum Program {
 
     /** Found as the product finds it: on the PATH, or in the directories of the distributions. */
     POSTGRES("postgres", "postgresql"),
+    /** From npm; version 3.34 or later, which can run without telemetry. */
+    AZURITE("azurite-blob", "npm, and then: npm install --global azurite@3.35.0"),
     CC("cc", "gcc libc6-dev"),
     CHROMIUM("chromium", "chromium"),
     CURL("curl", "curl"),
@@ -37,6 +39,7 @@ public enum Program {
     PROMTOOL("promtool", "prometheus"),
     /** Version 1.65 or later, which serves S3. */
     RCLONE("rclone", "rclone"),
+    SSH_KEYGEN("ssh-keygen", "openssh-client"),
     SYSTEMD_ANALYZE("systemd-analyze", "systemd"),
     XZ("xz", "xz-utils");
 

@@ -58,6 +58,21 @@ class SetupBackupIT {
     }
 
     @Test
+    void theFormOfTheAwsToolsHasItsOwnOption() throws Exception {
+        String url = "s3://acme-backups/postgres/main";
+        world.environment.putAll(Map.of("AWS_REGION", "eu-west-1", "AWS_ACCESS_KEY_ID", "0123", "AWS_SECRET_ACCESS_KEY", "a/b+c"));
+        assertEquals(0, setup("", "--backup", url), world::err);
+        assertTrue(world.err().contains("If 'acme-backups' is the bucket, use --backup-aws"), world::err);
+        assertEquals(url, BackupSettings.of(load(file("n1")).bootstrap().dcs()).orElseThrow().location());
+
+        assertEquals(0, setup("", "--force", "--backup-aws", url, "--backup-credentials", "role"), world::err);
+        assertEquals(0, setup("", "--force"), world::err);
+        assertEquals(Map.of("repository", Map.of("s3", Map.of("endpoint", "s3.eu-west-1.amazonaws.com", "bucket", "acme-backups", "path", "/postgres/main",
+                "region", "eu-west-1", "credentials", "role"))), load(file("n1")).bootstrap().dcs().get("backup"));
+        assertEquals(Map.of(), load(file("n1")).postgresql().backup().credentials());
+    }
+
+    @Test
     void keysComeFromTheEnvironmentAndStayOutOfTheStore() throws Exception {
         String url = "s3://127.0.0.1:9000/bucket/main";
         assertEquals(2, setup("", "--backup", "s3://key:hunter2@127.0.0.1/bucket"));
@@ -70,7 +85,8 @@ class SetupBackupIT {
         assertEquals(0, setup("", "--force"), world::err);
         AgentConfig config = load(file("n2"));
         BackupAccess access = config.postgresql().backup();
-        assertEquals(List.of("it's: #old $1", "0123", "a/b+c"), Stream.of(access.passphrase(), access.s3Key(), access.s3Secret()).map(secret -> secret.orElseThrow().reveal()).toList());
+        assertEquals(List.of("it's: #old $1", "0123", "a/b+c"), Stream.of(access.passphrase().orElseThrow(), access.credentials().get("repo1-s3-key"),
+                access.credentials().get("repo1-s3-key-secret")).map(secret -> secret.reveal()).toList());
         assertEquals(Map.of("repository", Map.of("s3", Map.of("endpoint", "127.0.0.1:9000", "bucket", "bucket", "path", "/main", "region", "us-east-1"))),
                 config.bootstrap().dcs().get("backup"));
     }

@@ -1,30 +1,53 @@
 package io.matriarch.config;
 
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The section {@code backup} of a node's own file: the secrets, which never reach the store.
  *
  * @param passphrase encrypts the repository; without one it is not encrypted
+ * @param emptyPassphrase whether the key is there without a value, as when a template's variable was not set
+ * @param credentials for all kinds of storage, by the names of pgBackRest's options
  * @param program    pgBackRest, if it is not in the search path
  * @param options    further options of pgBackRest, which take precedence over those of the dynamic configuration
  */
 @Internal
-public record BackupAccess(Optional<Secret> passphrase, Optional<Secret> s3Key, Optional<Secret> s3Secret, Optional<Path> program,
+public record BackupAccess(Optional<Secret> passphrase, boolean emptyPassphrase, Map<String, Secret> credentials, Optional<Path> program,
                            Map<String, String> options) {
 
-    public static final BackupAccess NONE = new BackupAccess(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Map.of());
+    public static final BackupAccess NONE = new BackupAccess(Optional.empty(), false, Map.of(), Optional.empty(), Map.of());
+    public static final String EMPTY_PASSPHRASE = "backup.passphrase is empty, so no repository is created. Set it, or remove the key for backups without encryption";
+    /** For each kind of storage, its keys and the ends of the names of their options. */
+    private static final Map<String, Map<String, String>> CREDENTIALS = Map.of("s3", Map.of("key", "key", "secret", "key-secret"),
+            "azure", Map.of("key", "key"), "gcs", Map.of("key_file", "key"), "sftp", Map.of("key_file", "private-key-file",
+                    "key_passphrase", "private-key-passphrase", "public_key_file", "public-key-file", "known_hosts", "known-host"));
 
     static BackupAccess read(Section top) {
         Section backup = top.child(BackupSettings.KEY, "BACKUP_");
-        if (backup.find("s3").filter(setting -> !(setting instanceof Setting.Block)).isPresent()) {
-            backup.findings().bad(backup.origin("s3"), backup.full("s3"), Redaction.MASK, "a mapping with key and secret");
-            return NONE;
+        Map<String, Secret> credentials = new TreeMap<>();
+        for (String kind : BackupStorage.KINDS) {
+            Map<String, String> keys = new TreeMap<>(CREDENTIALS.get(kind));
+            if (backup.find(kind).filter(setting -> !(setting instanceof Setting.Block)).isPresent()) {
+                backup.findings().bad(backup.origin(kind), backup.full(kind), Redaction.MASK, "a mapping with " + String.join(", ", keys.keySet()));
+                return NONE;
+            }
+            Section section = backup.child(kind, "BACKUP_" + kind.toUpperCase(Locale.ROOT) + "_");
+            keys.forEach((key, option) -> line(section, key).ifPresent(value -> credentials.put("repo1-" + kind + "-" + option, value)));
         }
-        Section s3 = backup.child("s3", "BACKUP_S3_");
-        return new BackupAccess(line(backup, "passphrase"), line(s3, "key"), line(s3, "secret"), backup.file("program"), BackupSettings.options(backup, true));
+        boolean empty = !backup.has("passphrase") && backup.block().filter(block -> block.entries().containsKey("passphrase")).isPresent();
+        if (empty) {
+            backup.findings().warn(backup.origin("passphrase"), EMPTY_PASSPHRASE);
+        }
+        Map<String, String> options = BackupSettings.options(backup, true);
+        backup.findings().warningsOf(() -> { // an agent that does not start would be worse than a failing backup
+            BackupOptions.check(backup, options);
+            return options;
+        });
+        return new BackupAccess(line(backup, "passphrase"), empty, credentials, backup.file("program"), options);
     }
 
     /** pgBackRest reads one line, and removes the spaces around it. */

@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 @Internal
 public record BackupSchedule(Set<DayOfWeek> days, List<LocalTime> times, ZoneId zone) {
 
-    static final String FORMS = "a schedule such as 'daily 02:00', 'sun 02:00', 'sun,wed 02:00 Europe/Berlin' or 'hourly'";
+    static final String FORMS = "a schedule such as 'daily 02:00', 'mon-fri 02:00', 'sun,wed 02:00 Europe/Berlin' or 'hourly'";
 
     /** Returns empty if the text is not a schedule. The zone is UTC unless one is named. */
     static Optional<BackupSchedule> parse(String text) {
-        String[] words = text.strip().split("\\s+", -1);
+        String[] words = text.strip().replaceAll("(?<=\\p{Alpha})\\s*([,-])\\s*(?=\\p{Alpha})", "$1").split("\\s+", -1);
         if (words.length == 1 && words[0].equalsIgnoreCase("hourly")) {
             return Optional.of(new BackupSchedule(EnumSet.allOf(DayOfWeek.class), IntStream.range(0, 24).mapToObj(hour -> LocalTime.of(hour, 0)).toList(),
                     ZoneOffset.UTC));
@@ -43,8 +43,18 @@ public record BackupSchedule(Set<DayOfWeek> days, List<LocalTime> times, ZoneId 
         if (word.equalsIgnoreCase("daily")) {
             return EnumSet.allOf(DayOfWeek.class);
         }
-        return Set.copyOf(Stream.of(word.toUpperCase(Locale.ROOT).split(",", -1)).map(name -> Stream.of(DayOfWeek.values())
-                .filter(day -> name.length() >= 3 && day.name().startsWith(name)).findFirst().orElseThrow(() -> new DateTimeException(name))).toList());
+        Set<DayOfWeek> days = EnumSet.noneOf(DayOfWeek.class);
+        for (String range : word.toUpperCase(Locale.ROOT).split(",", -1)) {
+            String[] ends = range.split("-", 2);
+            DayOfWeek last = day(ends[ends.length - 1]);
+            Stream.iterate(day(ends[0]), day -> day != last, day -> day.plus(1)).forEach(days::add);
+            days.add(last);
+        }
+        return days;
+    }
+
+    private static DayOfWeek day(String name) {
+        return Stream.of(DayOfWeek.values()).filter(day -> name.length() >= 3 && day.name().startsWith(name)).findFirst().orElseThrow(() -> new DateTimeException(name));
     }
 
     /** Returns the last due time up to {@code now}. */

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * The section {@code backup} of the dynamic configuration.
  *
- * @param path        the directory, or the prefix in the bucket
  * @param incremental empty if it is {@code off}
  * @param keepDays    how far back a restore can go
  * @param keepIsSet   false if {@code keepDays} is the default
@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * @param options     further options of pgBackRest
  */
 @Internal
-public record BackupSettings(String path, Optional<S3> s3, BackupSchedule full, Optional<BackupSchedule> incremental, long keepDays,
+public record BackupSettings(BackupStorage storage, BackupSchedule full, Optional<BackupSchedule> incremental, long keepDays,
                              boolean keepIsSet, Optional<Duration> test, Map<String, String> options) {
 
     public static final String KEY = "backup";
@@ -31,18 +31,19 @@ public record BackupSettings(String path, Optional<S3> s3, BackupSchedule full, 
     private static final Pattern RESERVED = Pattern.compile("pg\\d*-.*|repo([2-9]|\\d\\d+)-.*|repo1?-(path|host.*|retention-.*)|stanza|config.*|(lock|spool)-path"
             + "|log-level-(console|stderr)|archive-(push-)?queue-max|archive-check|backup-standby|recovery-option|(tablespace|link)-.*|db-(in|ex)clude");
 
-    /** A bucket. The endpoint is a host name with an optional port. */
-    public record S3(String endpoint, String bucket, String region) {
-    }
-
     /** Returns the settings; empty if the section is absent or has a fault, which {@link DynamicCheck} reports. */
     public static Optional<BackupSettings> of(Map<String, Object> dynamic) {
         return dynamic.get(KEY) == null ? Optional.empty() : read(DynamicCheck.section(Map.of(KEY, dynamic.get(KEY))));
     }
 
-    /** Returns the repository as a path or an {@code s3://} URL. */
+    /** Returns the repository as a path or a URL. */
     public String location() {
-        return s3.map(bucket -> "s3://" + bucket.endpoint + "/" + bucket.bucket).orElse("") + path;
+        return storage.server() + storage.path();
+    }
+
+    /** Checks whether the repository is in the file system. */
+    public boolean isDirectory() {
+        return storage.server().isEmpty() && !BackupStorage.KINDS.contains(options.getOrDefault("repo1-type", ""));
     }
 
     static Optional<BackupSettings> read(Section dynamic) {
@@ -51,28 +52,19 @@ public record BackupSettings(String path, Optional<S3> s3, BackupSchedule full, 
         if (!backup.isPresent()) {
             return Optional.empty();
         }
-        Section repository = backup.child("repository");
-        Section bucket = repository.child("s3");
-        Optional<S3> s3 = !bucket.isPresent() ? Optional.empty() : Optional.of(new S3(
-                line(bucket, "endpoint", "[\\w.-]+(:\\d{1,5})?", "a host name with an optional port, without https://"),
-                line(bucket, "bucket", "[\\w.-]+", "the name of a bucket"), line(bucket, "region", "[\\w.-]+", "a region, such as us-east-1")));
-        if (s3.isPresent()) {
-            repository.bad("path", "absent if s3 is set; the prefix in the bucket is s3.path");
-        }
-        String path = s3.isEmpty() ? line(repository, "path", "/\\P{Cntrl}*", "an absolute path that all nodes share, or s3 instead")
-                : bucket.has("path") ? line(bucket, "path", "\\P{Cntrl}+", "a prefix in the bucket") : "/";
+        BackupStorage storage = BackupStorage.read(backup.child("repository"));
         Optional<BackupSchedule> full = schedule(backup, "full", "sun 02:00");
         Optional<BackupSchedule> incremental = backup.text("incremental").filter(List.of("off", "false")::contains).isPresent() ? Optional.empty()
                 : schedule(backup, "incremental", "daily 02:00");
-        OptionalLong keep = UnitText.parse(backup.text("keep", "14d"), "s");
+        OptionalLong keep = period(backup.text("keep", "14d"));
         if (keep.isEmpty() || keep.getAsLong() < DAY || keep.getAsLong() % DAY != 0 || keep.getAsLong() > 36_500 * DAY) {
-            backup.bad("keep", "a whole number of days, such as 14d");
+            backup.bad("keep", "a whole number of days or weeks, such as 14d or 4w");
         }
         Optional<Duration> test = backup.choice("test", TESTS, "weekly");
         Map<String, String> options = options(backup, false);
         backup.block().ifPresent(block -> refuseSecrets(block, dynamic.full(KEY), dynamic.findings()));
         return dynamic.findings().problems().size() > faults ? Optional.empty() : Optional.of(new BackupSettings(
-                ("/" + path).replaceAll("/+", "/").replaceFirst("(?<=.)/$", ""), s3, full.orElseThrow(), incremental, keep.getAsLong() / DAY,
+                storage, full.orElseThrow(), incremental, keep.getAsLong() / DAY,
                 backup.text("keep").isPresent(), test, options));
     }
 
@@ -89,7 +81,7 @@ public record BackupSettings(String path, Optional<S3> s3, BackupSchedule full, 
         }
         block.entries().forEach((name, value) -> {
             boolean secret = path.endsWith(".options") ? SECRET.matcher(name).matches()
-                    : Redaction.isSecretKey(name) || name.equals("key") || (name.equals("s3") && !path.endsWith(".repository"));
+                    : Redaction.isSecretKey(name) || name.matches("(.*_)?key|sas") || (BackupStorage.KINDS.contains(name) && !path.endsWith(".repository"));
             if (secret) {
                 findings.bad(value.origin(), path + "." + name, Redaction.MASK, "absent here: secrets belong in the section backup of each node's own file");
             } else if (name.equals("options") && !isOptions(value)) {
@@ -128,12 +120,11 @@ public record BackupSettings(String path, Optional<S3> s3, BackupSchedule full, 
         return options;
     }
 
-    private static String line(Section section, String key, String form, String meaning) {
-        String text = section.requiredText(key, meaning);
-        if (!text.isBlank() && !text.matches(form)) {
-            section.bad(key, meaning);
-        }
-        return text;
+    /** Returns the seconds. A leading zero does not make the number octal, as it would for PostgreSQL. */
+    private static OptionalLong period(String text) {
+        Matcher words = Pattern.compile("(?i)(\\d{1,6}) *(?:d|days?|(w|weeks?))").matcher(text.strip());
+        return words.matches() ? OptionalLong.of(Long.parseLong(words.group(1)) * (words.group(2) == null ? 1 : 7) * DAY)
+                : UnitText.parse(text.strip().replaceFirst("^\\+?0+(?=\\d)", ""), "s");
     }
 
     private static Optional<BackupSchedule> schedule(Section backup, String key, String otherwise) {

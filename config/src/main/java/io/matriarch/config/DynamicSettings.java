@@ -56,7 +56,8 @@ final class DynamicSettings {
         slots.ignored();
         slots.standbyCluster();
         postgresql(section.child("postgresql"));
-        BackupSettings.read(section);
+        // not part of the reading: a wrong option that is already stored must not turn the archiving off
+        BackupSettings.read(section).ifPresent(backup -> BackupOptions.check(section.child(BackupSettings.KEY), backup.options()));
         return Duration.ofSeconds(ttl);
     }
 

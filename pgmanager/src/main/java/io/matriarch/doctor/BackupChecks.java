@@ -57,10 +57,10 @@ final class BackupChecks {
         };
         Remedy remedy = switch (fault) {
             case NOT_INSTALLED -> Remedy.of("Install pgBackRest, or set backup.program in the member's configuration file").on(name);
-            case UNREACHABLE -> Remedy.run("Check " + (settings.s3().isEmpty() ? "the mount, its free space" : "the address, the credentials, the clock")
+            case UNREACHABLE -> Remedy.run("Check " + (settings.isDirectory() ? "the mount, its free space" : "the address, the credentials, the clock")
                     + " and backup.options. To see the error", LIST);
             case UNREADABLE -> Remedy.run("Check backup.passphrase in the member's configuration file. To see the error", LIST);
-            case OTHER_REPOSITORY -> Remedy.run((settings.s3().isEmpty() ? "Mount the same repository on every node" : "Check that every node reaches the same storage")
+            case OTHER_REPOSITORY -> Remedy.run((settings.isDirectory() ? "Mount the same repository on every node" : "Check that every node reaches the same storage")
                     + ". Only if the repository is lost, create a new one",
                     BACK_UP + " --create-stanza");
             case OTHER_CLUSTER -> Remedy.run("Set backup.repository to an empty location. To bring back that other cluster instead, start with",

@@ -81,7 +81,7 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
         boolean same = labels.filter(seen -> newest.isEmpty() || seen.contains(newest.get())).isPresent();
         return !Retention.hasStanza(view, settings) || same ? Optional.empty() : Optional.of(new Problem(Fault.OTHER_REPOSITORY, settings.location()
                 + (labels.isEmpty() ? " is empty on this node" : " lacks backup " + newest.orElseThrow() + " on this node")
-                + (settings.s3().isEmpty() ? ": mount the same repository on every node" : ": check that every node reaches the same storage") + ". If it is lost, run 'matriarch backup now --create-stanza'"));
+                + (settings.isDirectory() ? ": mount the same repository on every node" : ": check that every node reaches the same storage") + ". If it is lost, run 'matriarch backup now --create-stanza'"));
     }
 
     /** Returns why the primary takes no backups. */

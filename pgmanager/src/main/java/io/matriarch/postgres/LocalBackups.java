@@ -8,6 +8,7 @@ import io.matriarch.cluster.BackupReport.Phase;
 import io.matriarch.cluster.BackupReport.Problem;
 import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.RestoreOperation;
+import io.matriarch.config.BackupAccess;
 import io.matriarch.config.HumanUnits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -132,6 +133,9 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
 
     @Override
     public void create() throws Failure {
+        if (settings.local().backup().emptyPassphrase() && labels().isEmpty()) {
+            throw new Failure(Fault.UNREADABLE, BackupAccess.EMPTY_PASSPHRASE);
+        }
         attempt(() -> {
             repository.create(accepted());
             return null;

@@ -101,7 +101,14 @@ record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSetting
         Map<String, String> global = new TreeMap<>(Map.of("repo1-retention-full", "9999999", "repo1-bundle", "y", "compress-type", "zst", "start-fast", "y",
                 "log-level-file", "off", "log-path", directory().toString(), "lock-path", directory().resolve("lock").toString(),
                 "spool-path", directory().resolve("spool").toString()));
-        global.putAll(PgBackRestStorage.options(settings, access));
+        global.put("repo1-path", settings.storage().path());
+        global.putAll(settings.storage().options());
+        String ofStorage = "repo1-" + global.getOrDefault("repo1-type", "posix") + "-";
+        access.credentials().forEach((name, value) -> {
+            if (name.startsWith(ofStorage)) {
+                global.put(name, value.reveal());
+            }
+        });
         access.passphrase().ifPresent(secret -> global.putAll(Map.of("repo1-cipher-type", "aes-256-cbc", "repo1-cipher-pass", secret.reveal())));
         global.putAll(settings.options());
         global.putAll(access.options());

@@ -67,6 +67,12 @@ final class PgBackRestOutput {
             }
         });
         CAUSE.matcher(text).results().forEach(found -> parts.add(found.group(1)));
+        if (text.contains("is not allowed for 'repo1-")) {
+            parts.add("a later version of pgBackRest may allow it");
+        }
+        if (text.contains("requires option: repo1-")) {
+            parts.add("set the credentials in the section backup of this node's file");
+        }
         return String.join("; ", parts.stream().limit(MOST_PARTS).map(PgBackRestOutput::printable).toList());
     }
 

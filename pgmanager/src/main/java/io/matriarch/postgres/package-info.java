@@ -41,7 +41,7 @@
  * {@link ServerSettings}, {@link ValueText}, {@link ConfigCache}
  * <li>Files: {@link DataDirectory}, {@link DurableFiles}
  * <li>Managed backups and restore: {@link Backups}, {@link LocalBackups}, {@link Repository}, {@link PgBackRest}, {@link PgBackRestConfig},
- * {@link PgBackRestStorage}, {@link PgBackRestOutput}, {@link RestoreMark}, {@link RestorePoints},
+ * {@link RepositoryProbe}, {@link PgBackRestOutput}, {@link RestoreMark}, {@link RestorePoints},
  * {@link CopyConfiguration}, {@link CopySettings}, {@link SettingsTree},
  * {@link PgBackRestListing}, {@link RepositoryClone}, {@link RestoreSite}, {@link LocalRestoreSite}, {@link RestoredCopy}, {@link CopyDirectory},
  * {@link CopyRecovery}, {@link PrivateServer}

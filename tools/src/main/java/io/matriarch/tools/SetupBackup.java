@@ -22,6 +22,12 @@ final class SetupBackup {
         "S3 needs $AWS_ACCESS_KEY_ID, $AWS_SECRET_ACCESS_KEY and $AWS_REGION."})
     private Optional<String> location = Optional.empty();
 
+    @Option(names = "--backup-aws", paramLabel = "s3://BUCKET/PATH", description = "Like --backup, in the form of the AWS tools. The endpoint is that of $AWS_REGION, or $AWS_ENDPOINT_URL.")
+    private Optional<String> awsLocation = Optional.empty();
+
+    @Option(names = "--backup-credentials", paramLabel = "KIND", description = "For S3: key (the default), role for the instance's role, or web-identity.")
+    private Optional<String> credentials = Optional.empty();
+
     @Option(names = "--backup-passphrase-file", paramLabel = "FILE",
             description = "Read the passphrase of an existing repository from this file, - for standard input, to rebuild a lost cluster.")
     private Optional<String> passphraseFile = Optional.empty();
@@ -69,22 +75,23 @@ final class SetupBackup {
     }
 
     boolean isGiven() {
-        return location.isPresent() || passphraseFile.isPresent();
+        return Stream.of(location, awsLocation, credentials, passphraseFile).anyMatch(Optional::isPresent);
     }
 
     /** Returns the sections. Values in the files of an earlier run are kept, because a lost passphrase makes the backups unreadable. */
     Sections sections(Path directory, Map<String, String> environment, Terminal terminal) {
-        if (location.isEmpty() && passphraseFile.isPresent()) {
+        Optional<String> place = place(environment, terminal);
+        if (place.isEmpty() && passphraseFile.isPresent()) {
             throw new UsageError("--backup-passphrase-file needs --backup.");
         }
         YamlEdit earlier = earlier(directory);
         Map<String, Object> secrets = values(earlier, "backup", "passphrase");
         Map<String, Object> keys = values(earlier, "backup.s3", "key", "secret");
-        Map<String, Object> bucket = values(earlier, REPOSITORY + ".s3", "endpoint", "bucket", "region", "path");
+        Map<String, Object> bucket = values(earlier, REPOSITORY + ".s3", "endpoint", "bucket", "region", "path", "credentials");
         Map<String, Object> repository = bucket.isEmpty() ? values(earlier, REPOSITORY, "path") : Map.of("s3", bucket);
-        if (location.isPresent()) {
-            repository = location.get().matches("/\\P{Cntrl}*") ? Map.of("path", location.get()) : Map.of("s3", bucket(location.get(), environment));
-            keys = repository.containsKey("s3") ? keys(environment) : Map.of();
+        if (place.isPresent()) {
+            repository = place.get().matches("/\\P{Cntrl}*") ? Map.of("path", place.get()) : Map.of("s3", bucket(place.get(), environment));
+            keys = repository.containsKey("s3") && credentials.orElse("key").equals("key") ? keys(environment) : Map.of();
             Optional<String> given = passphraseFile.map(file -> passphrase(terminal, file));
             if (given.isPresent() && !secrets.getOrDefault("passphrase", given.get()).equals(given.get())) {
                 throw new CtlError(directory + " contains another backup passphrase, so nothing was written. Name a new directory with --dir");
@@ -97,6 +104,35 @@ final class SetupBackup {
         return new Sections(repository, secrets);
     }
 
+    /** Returns the repository in the form of {@code --backup}. */
+    private Optional<String> place(Map<String, String> environment, Terminal terminal) {
+        boolean inS3 = awsLocation.or(() -> location).filter(url -> url.startsWith("s3://")).isPresent();
+        if (credentials.isPresent() && !(inS3 && credentials.get().matches("key|role|web-identity"))) {
+            throw new UsageError("--backup-credentials must be key, role or web-identity, and needs a repository in S3.");
+        }
+        if (awsLocation.isEmpty()) {
+            location.map(S3::matcher).filter(parts -> parts.matches() && parts.group(1).matches("[^.:]+")).ifPresent(parts -> terminal.warning("Warning: --backup takes '"
+                    + parts.group(1) + "' for the server and '" + parts.group(2) + "' for the bucket. If '" + parts.group(1) + "' is the bucket, use --backup-aws instead."));
+            return location;
+        }
+        if (location.isPresent() || !awsLocation.get().matches("s3://[\\w.-]+(/\\P{Cntrl}*)?")) {
+            throw new UsageError("--backup-aws needs s3://BUCKET/PATH without credentials, and cannot be combined with --backup.");
+        }
+        return Optional.of("s3://" + awsEndpoint(environment) + "/" + awsLocation.get().substring("s3://".length()));
+    }
+
+    private static String awsEndpoint(Map<String, String> environment) {
+        String url = environment.getOrDefault("AWS_ENDPOINT_URL_S3", environment.getOrDefault("AWS_ENDPOINT_URL", ""));
+        if (url.isBlank()) {
+            String region = variable(environment, "AWS_REGION", "AWS_DEFAULT_REGION");
+            return "s3." + region + ".amazonaws.com" + (region.startsWith("cn-") ? ".cn" : "");
+        }
+        if (!url.matches("https://[\\w.-]+(:\\d{1,5})?/?")) {
+            throw new CtlError("AWS_ENDPOINT_URL or AWS_ENDPOINT_URL_S3 is not of the form https://HOST[:PORT]. Correct or unset it");
+        }
+        return url.replaceAll("^https://|/$", "");
+    }
+
     private static String passphrase(Terminal terminal, String file) {
         String text = terminal.content(file).strip();
         if (!text.matches("\\P{Cntrl}+")) {
@@ -105,25 +141,29 @@ final class SetupBackup {
         return text;
     }
 
-    private static Map<String, Object> bucket(String url, Map<String, String> environment) {
+    private Map<String, Object> bucket(String url, Map<String, String> environment) {
         Matcher parts = S3.matcher(url);
         if (!parts.matches()) { // the value is not quoted, since it may contain keys
-            throw new UsageError("Invalid value for option '--backup': it is neither an absolute path nor s3://ENDPOINT/BUCKET/PATH without credentials.");
+            throw new UsageError("Invalid value for option '--backup': it is neither an absolute path nor s3://ENDPOINT/BUCKET/PATH without credentials."
+                    + " For s3://BUCKET/PATH, use --backup-aws.");
         }
-        return Map.of("endpoint", parts.group(1), "bucket", parts.group(2), "path", Optional.ofNullable(parts.group(3)).orElse("/"),
-                "region", variable(environment, "AWS_REGION", "AWS_DEFAULT_REGION"));
+        Map<String, Object> bucket = new TreeMap<>(Map.of("endpoint", parts.group(1), "bucket", parts.group(2), "path", Optional.ofNullable(parts.group(3)).orElse("/"),
+                "region", variable(environment, "AWS_REGION", "AWS_DEFAULT_REGION")));
+        credentials.ifPresent(kind -> bucket.put("credentials", kind));
+        return bucket;
     }
 
     private static Map<String, Object> keys(Map<String, String> environment) {
         if (!environment.getOrDefault("AWS_SESSION_TOKEN", "").isEmpty()) {
-            throw new CtlError("AWS_SESSION_TOKEN is set, so the keys are temporary and backups would stop when they expire. Export permanent keys");
+            throw new CtlError("AWS_SESSION_TOKEN is set, so the keys are temporary and backups would stop when they expire. Export permanent keys,"
+                    + " or use --backup-credentials role");
         }
         return Map.of("key", variable(environment, "AWS_ACCESS_KEY_ID"), "secret", variable(environment, "AWS_SECRET_ACCESS_KEY"));
     }
 
     private static String variable(Map<String, String> environment, String... names) {
         return Stream.of(names).map(name -> environment.getOrDefault(name, "")).filter(value -> !value.isBlank()).findFirst()
-                .orElseThrow(() -> new CtlError("--backup with s3:// needs the environment variable " + names[0] + ". Export it; with sudo, add --preserve-env"));
+                .orElseThrow(() -> new CtlError("a repository in S3 needs the environment variable " + names[0] + ". Export it; with sudo, add --preserve-env"));
     }
 
     private static Map<String, Object> values(YamlEdit file, String section, String... keys) {

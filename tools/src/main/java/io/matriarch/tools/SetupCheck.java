@@ -1,13 +1,20 @@
 package io.matriarch.tools;
 
+import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.config.AgentConfig;
+import io.matriarch.config.BackupAccess;
+import io.matriarch.config.BackupSettings;
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.CtlConfig;
+import io.matriarch.config.LoadedConfig;
 import io.matriarch.config.WitnessConfig;
+import io.matriarch.postgres.RepositoryProbe;
+import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.setup.NodeCheck;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,12 +24,14 @@ final class SetupCheck {
 
     private static final Path OF_WITNESS = Path.of("/etc/matriarch/witness.yml");
 
+    private final MatriarchCommand root;
     private final Terminal terminal;
     private final Map<String, String> environment;
 
-    SetupCheck(CtlContext context) {
-        this.terminal = context.terminal();
-        this.environment = context.environment();
+    SetupCheck(MatriarchCommand root) {
+        this.root = root;
+        this.terminal = root.context().terminal();
+        this.environment = root.context().environment();
     }
 
     /** The exit code: 0 when nothing was found. */
@@ -52,7 +61,28 @@ final class SetupCheck {
     }
 
     private List<String> agent(Path file) throws ConfigException {
-        AgentConfig config = ConfigLoader.load(Optional.of(file), environment).config();
-        return new NodeCheck(new LocalMachine(config.ctl(), config.restapi().tls().isPresent())).agent(config, file);
+        LoadedConfig loaded = ConfigLoader.load(Optional.of(file), environment);
+        loaded.warnings().forEach(terminal::warning);
+        AgentConfig config = loaded.config();
+        NodeCheck check = new NodeCheck(new LocalMachine(config.ctl(), config.restapi().tls().isPresent()));
+        List<String> findings = new ArrayList<>(check.agent(config, file));
+        if (config.bootstrap().dcs().get(BackupSettings.KEY) != null || !config.postgresql().backup().equals(BackupAccess.NONE)) {
+            BackupSettings.of(dynamic(config)).ifPresent(settings -> {
+                ServerAccount account = ServerAccount.choose();
+                new RepositoryProbe(account.dropTo(), account.prefix()).problem(config, settings)
+                        .ifPresent(problem -> findings.add("backup.repository: " + settings.location() + " cannot be used: " + problem));
+            });
+        }
+        return findings;
+    }
+
+    /** Once the cluster runs, the repository in the node's file may be out of date. */
+    private Map<String, Object> dynamic(AgentConfig config) {
+        try (CtlSession session = CtlSession.open(root, Optional.empty())) {
+            DynamicConfig stored = session.store().read().config();
+            return stored.isPresent() ? stored.document() : config.bootstrap().dcs();
+        } catch (CtlError notRunning) {
+            return config.bootstrap().dcs();
+        }
     }
 }

@@ -104,7 +104,7 @@ final class SetupCommand implements Callable<Integer> {
             throw new UsageError("--backup cannot be combined with --adopt. Adopt the server first, then set backup.repository with matriarch edit-config.");
         }
         if (check) {
-            return new SetupCheck(root.context()).run(root.file());
+            return new SetupCheck(root).run(root.file());
         }
         if (nodes.isEmpty()) {
             ask(root.context().terminal());

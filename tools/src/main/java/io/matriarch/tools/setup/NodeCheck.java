@@ -189,6 +189,9 @@ public final class NodeCheck {
 
     private void pgBackRest(AgentConfig config) {
         BackupAccess access = config.postgresql().backup();
+        if (access.emptyPassphrase()) {
+            findings.add(BackupAccess.EMPTY_PASSPHRASE);
+        }
         boolean needed = config.bootstrap().dcs().get(BackupSettings.KEY) != null || !access.equals(BackupAccess.NONE);
         if (needed && machine.lacksProgram(access.program().orElse(Path.of("pgbackrest")))) {
             findings.add("backup: pgBackRest is not installed " + access.program().map(file -> "as " + file + " (backup.program)").orElse("on this machine")

@@ -16,6 +16,7 @@
     <skip.default>${skipTests}</skip.default>
     <skip.components>${skipTests}</skip.components>
     <skip.clusters>${skipTests}</skip.clusters>
+    <skip.newest>${skipTests}</skip.newest>
     <skip.patroni>${skipTests}</skip.patroni>
     <skip.timing>${skipTests}</skip.timing>
     <skipTests>false</skipTests>
@@ -129,11 +130,21 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution><id>components</id><goals><goal>integration-test</goal></goals>
-                <configuration><skipTests>${skip.components}</skipTests><excludedGroups>default,clusters,patroni,timing</excludedGroups>
+                <configuration><skipTests>${skip.components}</skipTests><excludedGroups>default,clusters,newest,patroni,timing</excludedGroups>
                   <forkCount>3</forkCount></configuration>
               </execution>
               <execution><id>clusters</id><goals><goal>integration-test</goal></goals>
                 <configuration><skipTests>${skip.clusters}</skipTests><groups>clusters</groups><forkCount>2</forkCount></configuration>
+              </execution>
+              <execution><id>newest</id><goals><goal>integration-test</goal></goals>
+                <configuration><skipTests>${skip.newest}</skipTests><groups>any() | none()</groups><forkCount>2</forkCount>
+                  <includes><include>**/process/Backup*IT</include><include>**/process/Restore*IT</include><include>**/SlowArchiveIT</include>
+                    <include>**/ClosedKeptDataIT</include></includes>
+                  <reportNameSuffix>newest</reportNameSuffix>
+                  <!-- .ci/run puts the programs there -->
+                  <environmentVariables>
+                    <PATH>${project.build.directory}/postgresql-18/bin:${project.build.directory}/pgbackrest/usr/bin:${env.PATH}</PATH>
+                  </environmentVariables></configuration>
               </execution>
               <execution><id>patroni</id><goals><goal>integration-test</goal></goals>
                 <configuration><skipTests>${skip.patroni}</skipTests><groups>patroni</groups></configuration>

@@ -39,6 +39,7 @@ public enum Program {
     PROMTOOL("promtool", "prometheus"),
     /** Version 1.65 or later, which serves S3. */
     RCLONE("rclone", "rclone"),
+    SSHD("sshd", "openssh-server"),
     SSH_KEYGEN("ssh-keygen", "openssh-client"),
     SYSTEMD_ANALYZE("systemd-analyze", "systemd"),
     XZ("xz", "xz-utils");

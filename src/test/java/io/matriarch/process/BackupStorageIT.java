@@ -49,11 +49,23 @@ class BackupStorageIT {
         run(Program.SSH_KEYGEN.command(), "-q", "-t", "ed25519", "-N", "", "-f", files + "/host");
         ServerAccount.choose().give(key);
         Path knownHosts = Files.writeString(files.resolve("known_hosts"), "");
-        Process server = serve(new ProcessBuilder(Program.RCLONE.command(), "--config", "", "serve", "sftp", "--addr",
-                "127.0.0.1:" + port, "--key", files + "/host", "--authorized-keys", key + ".pub",
-                Files.createDirectory(files.resolve("root")).toString()));
+        ServerAccount.choose().give(files.resolve("host"));
+        Path config = Files.writeString(files.resolve("sshd_config"), """
+                ListenAddress 127.0.0.1:%d
+                HostKey %s/host
+                AuthorizedKeysFile %s.pub
+                AuthenticationMethods publickey
+                StrictModes no
+                PidFile none
+                Subsystem sftp internal-sftp
+                ForceCommand internal-sftp
+                """.formatted(port, files, key));
+        List<String> sshd = new ArrayList<>(ServerAccount.choose().prefix());
+        sshd.addAll(List.of(Program.SSHD.command(), "-D", "-e", "-f", config.toString()));
+        Process server = serve(new ProcessBuilder(sshd));
 
-        try (BackedUpCluster cluster = start(3, "{sftp: {host: '127.0.0.1:" + port + "', user: backup, path: /main}}",
+        try (BackedUpCluster cluster = start(3, "{sftp: {host: '127.0.0.1:" + port + "', user: "
+                + Files.getOwner(files).getName() + ", path: " + files + "/main}}",
                 "  sftp: {key_file: " + key + ", key_passphrase: key passphrase, known_hosts: " + knownHosts + "}\n")) {
             assertTrue(Integer.parseInt(cluster.sql("SHOW server_version_num")) >= 180_000, "this part needs 18");
             cluster.fail("known hosts", "backup", "now");

@@ -114,11 +114,6 @@ final class PgBackRest implements Repository {
         return json(query(List.of("--output=json", "repo-ls", "archive/" + config.stanza() + "/" + directory)));
     }
 
-    /** Fails if the bucket does not exist, which {@code info} takes for a missing stanza. */
-    void reach() throws Failure {
-        query(List.of("repo-ls"));
-    }
-
     /** Reads a file of the stanza's archive. */
     String file(String name) throws Failure {
         return query(List.of("repo-get", "archive/" + config.stanza() + "/" + name));

@@ -74,10 +74,7 @@ public record RepositoryProbe(Optional<String> user, List<String> prefix) {
                     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
                 }
             }
-            PgBackRest tool = new PgBackRest(config, programs);
-            if (tool.labels().isEmpty()) {
-                tool.reach();
-            }
+            new PgBackRest(config, programs).labels();
         } finally {
             DataDirectory.removeTree(home);
         }

@@ -69,7 +69,8 @@ class PgBackRestOutputTest {
     void theMarkOfARestoreCountsOnlyForItsOwnTimeline() throws IOException {
         String history = Files.readString(Path.of("src/test/resources/golden/restored-history-v1.txt"));
         Instant at = Instant.parse("2026-12-29T11:36:45.250Z");
-        assertEquals(history, RestoreMark.line(new Timeline(2), at) + "1\t0/3000000\tno recovery target specified\n");
+        assertEquals(history, RestoreMark.line(new Timeline(2), at) + RestoreMark.ofRebuild(new Timeline(2))
+                + "1\t0/3000000\tno recovery target specified\n");
         assertEquals(Optional.of(at), RestoreMark.in(history, new Timeline(2)));
         assertEquals(Optional.empty(), RestoreMark.in(history, new Timeline(3)));
         assertEquals(1, DataDirectory.parseHistory(history).entries().size());

@@ -38,10 +38,6 @@ final class Following {
         if (!f.postgres().alive()) {
             return start(f, wanted(f, leader));
         }
-        if (f.postgres().refusesAgent() && f.postgres().outgrown() && !f.paused()) { // its replay cannot be resumed, and has yet to reach the password
-            return f.decide(Rule.STARTING_REPLICA, "restarting the standby with the primary's higher limits", Facts.SOON,
-                    new Effect.Begin(new Operation.Stop(Operation.StopMode.FAST, false, f.settings().pgCtlTimeout())));
-        }
         if (!f.postgres().canFollow()) {
             return f.decide(Rule.STARTING_REPLICA, "Still starting up as a standby.", Facts.CALM);
         }

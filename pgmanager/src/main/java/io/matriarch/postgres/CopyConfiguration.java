@@ -43,7 +43,7 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
         }
     }
 
-    private boolean isSameCluster() throws IOException {
+    boolean isSameCluster() throws IOException {
         return identifier(data).equals(Optional.ofNullable(DurableFiles.read(saved().resolve("identifier"))));
     }
 

@@ -75,7 +75,7 @@ record HistoryFiles(DataDirectory dataDirectory) {
     }
 
     /** Returns the history file of an ancestor, or a placeholder for any other timeline. */
-    private static String prefix(String history, int ancestor) {
+    static String prefix(String history, int ancestor) {
         int end = 0;
         int position = 0;
         for (String line : history.split("(?<=\n)", -1)) {

@@ -186,7 +186,6 @@ final class Monitor {
             facts.mayWrite = !surelyReplica;
             facts.alive = true;
             facts.refusesAgent = answer.refused();
-            facts.outgrown = surelyReplica && answer.refused() && PausedReplay.isForSettings(control, dataDirectory);
             if (known == null) {
                 facts.systemIdentifier = control.read().map(c -> c.data().systemIdentifier());
             } else {

@@ -1,11 +1,8 @@
 package io.matriarch.postgres;
 
-import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,19 +14,6 @@ final class PausedReplay {
     private static final Duration QUESTION = Duration.ofSeconds(1);
 
     private PausedReplay() {
-    }
-
-    /** Compares the limits on the command line with the primary's, for a server that rejects the agent, as a clone of an old backup may. */
-    static boolean isForSettings(ControlFile control, DataDirectory data) {
-        try {
-            String started = Optional.ofNullable(DurableFiles.read(data.path().resolve("postmaster.opts"))).orElse("");
-            Map<String, Integer> primarys = control.read().map(ControlFile.Contents::limits).orElse(Map.of());
-            return Pattern.compile("\"--(\\w+)=(\\d{1,10})\"").matcher(started).results()
-                    .anyMatch(option -> Long.parseLong(option.group(2)) < primarys.getOrDefault(option.group(1), 0));
-        } catch (IOException e) {
-            LOG.info("cannot determine whether the replay is paused: {}", e.toString());
-            return false;
-        }
     }
 
     /** Whether a setting is lower than that of the primary, which the control file has from the log. */

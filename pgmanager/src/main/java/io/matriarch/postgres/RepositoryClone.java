@@ -1,10 +1,12 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.TaskProgress;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +26,9 @@ record RepositoryClone(DataDirectory dataDirectory, Programs programs) {
             UpstreamServer.Identity identity = source.identify();
             Optional<BackupCatalog.Backup> backup = repository.get().catalog(Optional.empty()).flatMap(catalog -> choose(catalog, identity))
                     .filter(found -> found.tablespaces().isEmpty() && source.tablespaces().isEmpty());
+            if (backup.isPresent() && precedesRebuild(repository.get(), backup.get(), identity.timeline())) {
+                return false;
+            }
             if (backup.isPresent()) {
                 restore(work, repository.get(), backup.get(), settings);
             }
@@ -33,6 +38,12 @@ record RepositoryClone(DataDirectory dataDirectory, Programs programs) {
             LOG.warn("cannot clone from the backup repository; taking a base backup instead: {}", e.getMessage());
             return false;
         }
+    }
+
+    /** Such a clone rejects the agent until it has replayed the new passwords, and may pause before that for the lost cluster's limits. */
+    private static boolean precedesRebuild(Repository repository, BackupCatalog.Backup backup, Timeline current) throws Backups.Failure {
+        String history = backup.timeline().equals(current) ? "" : repository.history(current);
+        return IntStream.rangeClosed(backup.timeline().value() + 1, current.value()).mapToObj(Timeline::new).map(RestoreMark::ofRebuild).anyMatch(history::contains);
     }
 
     /** The archive has to lead to the source's timeline without a gap, and up to WAL that the source still has. */

@@ -24,6 +24,11 @@ final class RestoreMark {
         return mark.find() ? Optional.of(Instant.ofEpochMilli(Long.parseLong(mark.group(1)))) : Optional.empty();
     }
 
+    /** Returns a further comment for data that comes from another cluster, with other passwords and settings. */
+    static String ofRebuild(Timeline timeline) {
+        return "# matriarch-rebuild timeline=" + timeline.value() + "\n";
+    }
+
     private static String key(Timeline timeline) {
         return "# matriarch-restore timeline=" + timeline.value() + " epoch_ms=";
     }

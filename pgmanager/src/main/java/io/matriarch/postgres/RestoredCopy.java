@@ -306,19 +306,22 @@ final class RestoredCopy {
             throw new OperationFailedException("the copy has taken timeline " + taken + ", which the cluster may have used since; repeat the restore with --force");
         }
         Path history = historyFile(data, taken.value());
-        DurableFiles.write(history, RestoreMark.line(taken, Instant.now()) + withoutUnreached(Files.readString(history)), false);
+        boolean rebuilt = !new CopyConfiguration(directory, data, programs).isSameCluster();
+        String marks = RestoreMark.line(taken, Instant.now()) + (rebuilt ? RestoreMark.ofRebuild(taken) : "");
+        DurableFiles.write(history, withoutUnreached(Files.readString(history), marks), false);
     }
 
     /**
      * PostgreSQL continues the history of the target timeline, even if recovery stopped on one of its ancestors. Positions in the file would
-     * then go backwards, and {@code pg_rewind} and later restores would choose the wrong timeline.
+     * then go backwards, and {@code pg_rewind} and later restores would choose the wrong timeline. The marks precede the last entry, so that the
+     * file of each timeline remains a prefix of those of its descendants.
      */
-    static String withoutUnreached(String history) {
+    static String withoutUnreached(String history, String marks) {
         List<TimelineHistory.Entry> entries = DataDirectory.parseHistory(history).entries();
         TimelineHistory.Entry last = entries.get(entries.size() - 1);
         List<TimelineHistory.Entry> passed = entries.stream().takeWhile(entry -> entry.switchpoint().compareTo(last.switchpoint()) < 0).toList();
-        return passed.stream().map(entry -> entry.timeline() + "\t" + entry.switchpoint() + "\t" + entry.reason() + "\n\n").collect(Collectors.joining())
-                + entries.get(passed.size()).timeline() + "\t" + last.switchpoint() + "\t" + last.reason() + "\n";
+        int parent = entries.get(passed.size()).timeline();
+        return (passed.isEmpty() ? "" : HistoryFiles.prefix(history, parent) + "\n") + marks + parent + "\t" + last.switchpoint() + "\t" + last.reason() + "\n";
     }
 
     private static Path historyFile(Path dataDirectory, int timeline) {

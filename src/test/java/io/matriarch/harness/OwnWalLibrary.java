@@ -20,8 +20,11 @@ public record OwnWalLibrary(Path directory) {
         Path pgConfig = Program.POSTGRES.path().resolveSibling("pg_config");
         Path headers = Path.of(run(pgConfig.toString(), "--includedir-server").strip());
         Program.require(Files.exists(headers.resolve("postgres.h")), "postgres.h", "postgresql-server-dev-all");
+        // a server that was built against an old glibc includes this header, which no longer exists
+        Files.writeString(directory.resolve("xlocale.h"), "#include <locale.h>\n");
         run(Program.CC.command(), "-shared", "-fPIC", "-D_GNU_SOURCE", "-I" + headers, "-I" + headers.getParent(),
-                "-o", directory.resolve("own_wal.so").toString(), "src/test/resources/extension/own_wal.c");
+                "-I" + directory, "-o", directory.resolve("own_wal.so").toString(),
+                "src/test/resources/extension/own_wal.c");
         return new OwnWalLibrary(directory);
     }
 

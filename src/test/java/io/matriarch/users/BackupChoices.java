@@ -41,7 +41,9 @@ final class BackupChoices {
         plan.setShared(repository.toString(), "backup", "repository", "path");
         List<String> zones = chance.some(3, List.of("Asia/Tokyo", "America/Los_Angeles", "Europe/Berlin", "UTC"));
         plan.members.forEach(member -> member.environment.put("TZ", zones.get(member.index)));
-        segments(plan, chance.pick(1, 16, 64));
+        int megabytes = chance.pick(1, 16, 64);
+        boolean hasSmallVolumes = plan.drawn.contains(HangingDisks.CHOICE.name());
+        segments(plan, hasSmallVolumes ? 1 : megabytes);
         if (chance.percent(50)) {
             library(plan);
         }

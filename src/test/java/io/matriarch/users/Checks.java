@@ -107,7 +107,7 @@ final class Checks {
             String state = member.rest().get("/patroni").text();
             List<String> lines = member.read(member.plan().log()).lines().toList();
             List<String> last = lines.subList(Math.max(0, lines.size() - 4), lines.size()).stream()
-                    .filter(line -> line.contains(" ERROR: ") || line.startsWith("\tat ")).toList();
+                    .filter(line -> line.matches("\\S+ \\S+ ERROR: .*") || line.startsWith("\tat ")).toList();
             if (!last.isEmpty()) {
                 return Optional.of(member.name() + " is well, " + state + ", and says " + last.get(0));
             }

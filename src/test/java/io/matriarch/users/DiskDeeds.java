@@ -45,6 +45,7 @@ final class DiskDeeds {
         try {
             shell("cp -a \"$1\" \"$2\" && rm \"$2/agent.log\"", dir, snapshot);
         } finally {
+            cluster.expectLoss(); // large segments take longer to copy than the lease lasts
             primary.thaw();
         }
         cluster.awaitRows(ROWS, "after a snapshot");

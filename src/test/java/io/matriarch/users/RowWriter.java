@@ -85,7 +85,8 @@ final class RowWriter implements AutoCloseable {
         while (!stopping) {
             Connection connection = null;
             try {
-                connection = servers.get(next).connect(10);
+                connection = servers.get(next).connect(2); // a frozen machine accepts the connection, and must not hold the application up
+                connection.setNetworkTimeout(Runnable::run, 10_000);
                 session(connection);
             } catch (SQLException e) {
                 next = (next + 1) % servers.size(); // down, a replica, or gone: try the next one

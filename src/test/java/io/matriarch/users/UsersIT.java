@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 class UsersIT {
 
     /** Different ones in a short time. */
-    private static final String OF_THE_BUILD = "5,2";
+    private static final String OF_THE_BUILD = "5,2,4";
     private static final Path KEEP = Path.of("target", "users");
 
     @Test

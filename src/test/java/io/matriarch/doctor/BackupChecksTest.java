@@ -6,10 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupCatalog.Backup;
-import io.matriarch.cluster.BackupInventory;
-import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.BackupSamples;
 import io.matriarch.cluster.BackupState;
@@ -141,11 +138,7 @@ class BackupChecksTest {
 
     @Test
     void whatTheRepositoryStoresIsReported() {
-        Backup newest = backup(1, 2, hoursAgo(3));
-        List<BackupSet> sets = List.of(new BackupSet(List.of("older"), hoursAgo(2000), 1L << 30, Optional.empty()),
-                new BackupSet(List.of("old"), hoursAgo(1000), 1L << 30, Optional.empty()));
-        change(state -> state.catalog = Optional.of(new BackupCatalog("42", BackupSamples.SEGMENT, List.of(newest), List.of(), List.of(wal(1, 1, 9, hoursAgo(1))),
-                Optional.of(new BackupInventory(false, sets, Map.of(newest.label(), List.of(BackupSamples.QUOTED)), Map.of(), List.of("bogus"))))));
+        patient.withNeglectedRepository();
         assertEquals(List.of("critical backup-damaged", "warning backup-config", "warning backup-inherited", "hint backup-encryption"), found());
         assertEquals(Optional.of("matriarch edit-config -s backup.keep=84d --plan"), patient.examine().get(2).fix().command());
     }

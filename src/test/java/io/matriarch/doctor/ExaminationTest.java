@@ -82,6 +82,9 @@ class ExaminationTest {
         all.put(Check.BACKUP_GAP, new Fault(CRITICAL, "lacks the WAL segment at 0/4000000, so no restore can go past 2026-11-20T06:00:00Z",
                 p -> p.withBackups().backup = Optional.of(BackupSamples.state("42", List.of(BackupSamples.backup(1, 2, Patient.NOW)),
                         BackupSamples.wal(1, 1, 4, Patient.NOW), BackupSamples.wal(1, 5, 9, Patient.NOW)))));
+        all.put(Check.BACKUP_DAMAGED, new Fault(CRITICAL, "There is no backup without damage", Patient::withNeglectedRepository));
+        all.put(Check.BACKUP_INHERITED, new Fault(WARNING, "2 inherited backups occupy 2.0 GB", Patient::withNeglectedRepository));
+        all.put(Check.BACKUP_ENCRYPTION, new Fault(Severity.HINT, "is not encrypted", Patient::withNeglectedRepository));
         all.put(Check.RESTORE_TEST, new Fault(WARNING, "The restore test failed on b", p -> p.backup = p.withBackups().backup
                 .map(known -> known.with(state -> state.lastTest = BackupSamples.failed("b", Patient.NOW)))));
         all.put(Check.RESTORE_OPEN, new Fault(WARNING, "is ready on b, and waits for a confirmation",

@@ -1,5 +1,8 @@
 package io.matriarch.doctor;
 
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupInventory;
+import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupSamples;
 import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.ClusterStatus;
@@ -116,6 +119,16 @@ final class Patient {
         config.put("backup", BackupSamples.SECTION);
         backup = Optional.of(BackupSamples.state("42", List.of(BackupSamples.backup(1, 2, NOW.minusSeconds(3 * 3600))), BackupSamples.wal(1, 1, 9, NOW)));
         return this;
+    }
+
+    /** The repository is not encrypted, has two old inherited backups and a damaged new one, and an option is ignored. */
+    void withNeglectedRepository() {
+        BackupCatalog plain = withBackups().backup.orElseThrow().catalog().orElseThrow();
+        List<BackupSet> sets = List.of(new BackupSet(List.of("older"), NOW.minusSeconds(2000 * 3600), 1L << 30, Optional.empty()),
+                new BackupSet(List.of("old"), NOW.minusSeconds(1000 * 3600), 1L << 30, Optional.empty()));
+        BackupInventory inventory = new BackupInventory(false, sets, Map.of(plain.backups().get(0).label(), List.of(BackupSamples.QUOTED)), Map.of(), List.of("bogus"));
+        backup = backup.map(known -> known.with(state -> state.catalog = Optional.of(
+                new BackupCatalog("42", plain.segmentBytes(), plain.backups(), plain.branches(), plain.wal(), Optional.of(inventory)))));
     }
 
     /** Stops the PostgreSQL of a replica, whose agent keeps running. */

@@ -137,6 +137,24 @@ class RestoreSettingsIT {
     }
 
     @Test
+    void aTransactionThatWasPreparedInTheSegmentOfAFailoverIsRestored() throws Exception {
+        try (BackedUpCluster cluster = start("a", 3)) {
+            restartWith(cluster, Map.of("max_prepared_transactions", "20"));
+            cluster.succeed("backup", "now");
+            cluster.awaitReplicas(2);
+            String target = cluster.sql(TABLE, "BEGIN", INSERT, "PREPARE TRANSACTION 'open'",
+                    "SELECT pg_current_wal_lsn()");
+            cluster.sql(INSERT);
+            cluster.primary().killNode();
+            cluster.awaitReplicas(1);
+
+            cluster.succeed("restore", "--to", target, "--force");
+            cluster.awaitReplicas(1);
+            assertEquals("1001", cluster.sql("COMMIT PREPARED 'open'", ROWS));
+        }
+    }
+
+    @Test
     void aRestoreThatCannotStartSaysWhy() throws Exception {
         try (BackedUpCluster cluster = start("a", 1)) {
             cluster.sql(TABLE);

@@ -2,7 +2,6 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupCatalog.Backup;
-import io.matriarch.cluster.BackupCatalog.Fork;
 import io.matriarch.cluster.BackupCatalog.WalRun;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
@@ -97,9 +96,7 @@ final class RestorePoints implements WalScan.Listener {
         if (start.compareTo(end) >= 0) {
             return;
         }
-        Timeline holder = catalog.forks(timeline).stream()
-                .filter(fork -> start.value() + scratch.bytes() <= fork.position().value()).map(Fork::timeline)
-                .findFirst().orElse(timeline);
+        Timeline holder = CopyForks.holder(catalog, timeline, start);
         Path file = Files.createDirectories(scratch.wal()).resolve(scratch.nameAt(timeline, start));
         try {
             repository.fetch(scratch.nameAt(holder, start), directory.data(), file);

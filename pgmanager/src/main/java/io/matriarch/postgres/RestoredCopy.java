@@ -40,6 +40,7 @@ final class RestoredCopy {
     private final ServerSettings settings;
     private final PrivateServer server;
     private final List<String> remarks = new ArrayList<>();
+    private final CopyForks forks = new CopyForks();
     private CopyRecovery recovery;
     private volatile boolean leads;
 
@@ -122,7 +123,7 @@ final class RestoredCopy {
 
     /** Returns the label of the backup, which for a restore point may be older than that of the order. */
     private String restore(Order order, Repository repository, BackupCatalog catalog, BiConsumer<Phase, Optional<Integer>> progress)
-            throws OperationFailedException, IOException {
+            throws OperationFailedException, IOException, Backups.Failure {
         List<Backup> backups = catalog.backupsOn(order.timeline());
         int newest = backups.stream().map(Backup::label).toList().indexOf(order.backup());
         if (newest < 0) {
@@ -145,6 +146,10 @@ final class RestoredCopy {
             if (!backup.equals(backups.get(newest))) {
                 restoreFiles(order, repository, catalog, backup, progress);
             }
+        }
+        Map<String, Integer> limits = server.control().map(ControlFile.Contents::limits).orElse(Map.of());
+        if (!settings.parameters().controlledFor(limits).get("max_prepared_transactions").equals("0")) {
+            forks.supply(repository, catalog, backup, order.timeline(), data);
         }
         if (recover(CopyRecovery.Route.of(target, order.timeline(), repository.restoreCommand(data), catalog, backup))) {
             return backup.label();
@@ -301,6 +306,7 @@ final class RestoredCopy {
         }
         server.stop();
         server.kill();
+        forks.remove();
         Timeline taken = server.control().orElseThrow().data().checkpointTimeline();
         if (taken.compareTo(highest) <= 0) {
             throw new OperationFailedException("the copy has taken timeline " + taken + ", which the cluster may have used since; repeat the restore with --force");

@@ -209,8 +209,13 @@ public final class BackupKeeper implements AutoCloseable {
 
     private void list(Round round, Optional<BackupCatalog> known) {
         try {
-            catalog = round.backups.catalog(known);
             listingProblem = round.lock.isPresent() ? round.backups.archiving() : Optional.empty();
+            catalog = round.backups.catalog(known);
+            boolean archivesThere = round.lock.isPresent() && listingProblem.isEmpty() && catalog.isPresent()
+                    && catalog.map(BackupCatalog::systemIdentifier).equals(round.status.postgres().systemIdentifier());
+            if (archivesThere && round.backups.supplyHistory(catalog.get(), round.status.postgres().timeline())) {
+                catalog = round.backups.catalog(catalog);
+            }
         } catch (Backups.Failure e) {
             catalog = Optional.empty();
             listingProblem = Optional.of(e.problem());

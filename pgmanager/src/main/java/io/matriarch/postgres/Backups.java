@@ -6,6 +6,7 @@ import io.matriarch.cluster.BackupReport.Activity;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.BackupReport.Problem;
 import io.matriarch.cluster.BackupState;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.config.Internal;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,9 @@ public interface Backups {
 
     /** Returns why the running primary does not archive to the repository, if a setting prevents it. */
     Optional<Problem> archiving() throws Failure;
+
+    /** Archives the history files that the repository lacks for its backups and for the primary's timeline. Returns false if there are none. */
+    boolean supplyHistory(BackupCatalog catalog, Timeline current) throws Failure;
 
     /** Creates the stanza of the running primary. */
     void create() throws Failure;

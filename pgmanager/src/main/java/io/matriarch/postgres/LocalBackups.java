@@ -8,6 +8,7 @@ import io.matriarch.cluster.BackupReport.Phase;
 import io.matriarch.cluster.BackupReport.Problem;
 import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.RestoreOperation;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.config.BackupAccess;
 import io.matriarch.config.HumanUnits;
 import java.io.IOException;
@@ -19,6 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -105,6 +108,27 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
                         : Optional.of(new Problem(Fault.OWN_ARCHIVE_COMMAND, "another archive_command or an archive_library is in effect: remove it, or let"
                                 + " the command also run: " + repository.archiveCommand()));
             }
+        });
+    }
+
+    /** PostgreSQL archives a history file only at the promotion, which may have preceded this repository. */
+    @Override
+    public boolean supplyHistory(BackupCatalog catalog, Timeline current) throws Failure {
+        Set<Timeline> lacking = new TreeSet<>(List.of(current));
+        catalog.backups().forEach(backup -> lacking.add(backup.timeline()));
+        catalog.branches().forEach(branch -> lacking.remove(branch.timeline()));
+        return attempt(() -> {
+            boolean supplied = false;
+            for (Timeline timeline : lacking) {
+                String name = WalSegments.historyName(timeline.value());
+                Path file = live().path().resolve("pg_wal").resolve(name);
+                boolean queued = Files.exists(file.resolveSibling("archive_status").resolve(name + ".ready"));
+                if (Files.exists(file) && !HistoryFiles.isPlaceholder(file) && !queued) {
+                    repository.push(file);
+                    supplied = true;
+                }
+            }
+            return supplied;
         });
     }
 

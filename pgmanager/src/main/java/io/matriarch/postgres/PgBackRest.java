@@ -94,6 +94,11 @@ final class PgBackRest implements Repository {
         call(List.of("--pg1-path=" + data, "--no-archive-async", "archive-get", segment, file.toString()), Map.of(), Programs.UNLIMITED);
     }
 
+    @Override
+    public void push(Path history) throws Failure {
+        query(List.of("--no-archive-async", "archive-push", history.toString()));
+    }
+
     /** {@code info} exits with 0 whatever it finds. */
     Optional<JsonNode> info(String... options) throws Failure {
         List<String> arguments = new ArrayList<>(List.of(options));

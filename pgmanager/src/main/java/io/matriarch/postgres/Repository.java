@@ -42,6 +42,9 @@ interface Repository {
     /** Copies an archived segment of the cluster in this data directory to a file. */
     void fetch(String segment, Path data, Path file) throws Failure;
 
+    /** Archives a timeline history file. */
+    void push(Path history) throws Failure;
+
     /** Creates the stanza of the running primary. May be repeated. */
     void create(Connections.Target primary) throws OperationFailedException;
 

@@ -147,6 +147,9 @@ final class RestoredCopy {
                 restoreFiles(order, repository, catalog, backup, progress);
             }
         }
+        if (order.timeline().value() > 1 && catalog.forks(order.timeline()).isEmpty()) { // PostgreSQL needs the file, but no ancestor
+            DurableFiles.write(historyFile(data, order.timeline().value()), "# The archive lacks the earlier history.\n", false);
+        }
         Map<String, Integer> limits = server.control().map(ControlFile.Contents::limits).orElse(Map.of());
         if (!settings.parameters().controlledFor(limits).get("max_prepared_transactions").equals("0")) {
             forks.supply(repository, catalog, backup, order.timeline(), data);

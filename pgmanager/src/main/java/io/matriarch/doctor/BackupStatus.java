@@ -79,7 +79,7 @@ public record BackupStatus(Coverage coverage, Optional<BackupCatalog.Window> win
         return Optional.of(new BackupStatus(coverage, window, backups, leadersFault(view).filter(CANNOT_LIST::contains).isPresent(),
                 work.stream().anyMatch(activity -> activity.phase() == BackupReport.Phase.BACKING_UP),
                 state.test().isPresent() || work.stream().anyMatch(BackupReport.Activity::test),
-                failed(state.lastBackup()).filter(attempt -> backups.stream().noneMatch(backup -> backup.finished().isAfter(attempt.ended()))),
+                failed(view.backup().value().flatMap(BackupState::lastBackup)).filter(attempt -> backups.stream().noneMatch(backup -> backup.finished().isAfter(attempt.ended()))),
                 state.proof().filter(proof -> own.isPresent()).map(Attempt::of), failed(state.lastTest())));
     }
 

@@ -100,7 +100,8 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
         Optional<Problem> obstacle = obstacle().filter(found -> found.fault() != Fault.OTHER_TIMELINE);
         boolean listed = problem.filter(found -> found.fault() != Fault.ARCHIVE_MODE && found.fault() != Fault.OWN_ARCHIVE_COMMAND).isEmpty();
         boolean ours = obstacle.filter(found -> found.fault() == Fault.OTHER_CLUSTER).isEmpty();
-        if (!busy && listed && ours && (!state().open(Kind.CREATE).isEmpty() || (!Retention.hasStanza(view, settings) && !hasJustFailed()))) {
+        boolean mayRetry = !hasJustFailed() || !state().open(Kind.FULL, Kind.INCREMENTAL, Kind.TEST).isEmpty();
+        if (!busy && listed && ours && (!state().open(Kind.CREATE).isEmpty() || (!Retention.hasStanza(view, settings) && mayRetry))) {
             return Optional.of(new CreateStanza(state().open(Kind.CREATE)));
         }
         if (obstacle.isPresent() || catalog.isEmpty()) {

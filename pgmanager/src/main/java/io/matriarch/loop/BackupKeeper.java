@@ -1,5 +1,6 @@
 package io.matriarch.loop;
 
+import io.matriarch.backup.Retention;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.BackupReport.Activity;
@@ -62,6 +63,8 @@ public final class BackupKeeper implements AutoCloseable {
     private Tick listedAt;
     private Optional<BackupCatalog> catalog = Optional.empty();
     private Optional<Problem> listingProblem = Optional.empty();
+    /** The repository whose catalog this member has last published. */
+    private String published = "";
 
     /** The facts of one round. */
     private record Round(NodeStatus status, ClusterView view, BackupSettings settings, Backups backups, Optional<LeaderLock> lock) {
@@ -229,11 +232,16 @@ public final class BackupKeeper implements AutoCloseable {
         publish(round, state -> state.answering(requests, outcome));
     }
 
-    /** Publishes the catalog with a change. The last catalog stays if the repository cannot be listed. */
+    /** Publishes the catalog with a change. The last catalog stays if the repository cannot be listed, unless it is that of another one. */
     private void publish(Round round, UnaryOperator<BackupState> change) {
         Optional<BackupCatalog> listed = catalog;
+        if (listed.isPresent()) {
+            published = round.settings.location();
+        }
+        boolean stillApplies = published.equals(round.settings.location()) || Retention.hasStanza(round.view, round.settings)
+                || BackupPlanner.isRestoring(round.view);
         key.update(round.lock, state -> change.apply(state.with(next -> {
-            next.catalog = listed.or(state::catalog);
+            next.catalog = stillApplies ? listed.or(state::catalog) : listed;
             next.tablespaces = round.lock.flatMap(lock -> local).map(Backups.Local::tablespaces).orElse(state.tablespaces());
         })));
     }
@@ -261,7 +269,8 @@ public final class BackupKeeper implements AutoCloseable {
         });
         outcome.error().ifPresent(error -> LOG.error("backups: cannot create the stanza: {}", error));
         list(round, Optional.empty());
-        publish(round, state -> state.answering(task.requests(), outcome).with(next -> {
+        List<String> answered = outcome.error().isEmpty() ? task.requests() : round.state().open(Kind.FULL, Kind.INCREMENTAL, Kind.TEST, Kind.CREATE);
+        publish(round, state -> state.answering(answered, outcome).with(next -> {
             next.lastBackup = Optional.of(outcome).filter(failed -> failed.error().isPresent());
             if (outcome.error().isEmpty()) {
                 next.stanza = round.status.postgres().systemIdentifier().map(identifier -> new BackupState.Stanza(round.settings.location(), identifier,

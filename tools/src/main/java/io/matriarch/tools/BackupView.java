@@ -33,7 +33,13 @@ record BackupView(ClusterView view) {
 
     /** @throws CtlError if the key cannot be read */
     BackupState state() {
-        return readable(view.backup(), "backup").orElse(BackupState.EMPTY);
+        BackupState stored = readable(view.backup(), "backup").orElse(BackupState.EMPTY);
+        Optional<String> location = BackupSettings.of(view.config().document()).map(BackupSettings::location);
+        boolean testedElsewhere = stored.stanza().isPresent() && !stored.stanza().map(BackupState.Stanza::location).equals(location);
+        return !testedElsewhere ? stored : stored.with(state -> {
+            state.lastTest = Optional.empty();
+            state.proof = Optional.empty();
+        });
     }
 
     /** @throws CtlError if the key cannot be read */

@@ -91,6 +91,24 @@ class ArchiveBacklogTest {
     }
 
     @Test
+    void otherRecordsAreNoDuplicateButOtherPaddingAndEncryptionAre() throws IOException {
+        String name = segment(1, 1);
+        assertTrue(backlog.add(name));
+        Path archived = Files.copy(backlog.file(name, State.WAITING), directory.resolve(name));
+        ArchiveCommands commands = commands("false", Optional.of("cp " + directory + "/%f %p"));
+        byte[] wal = Files.readAllBytes(archived);
+        wal[500] = 1;
+        Files.write(backlog.file(name, State.WAITING), wal);
+        assertEquals(Presence.PRESENT, commands.lookUp(name));
+        wal[500] = 2;
+        Files.write(archived, wal);
+        assertEquals(Presence.CONTESTED, commands.lookUp(name));
+        wal[0] = 1;
+        Files.write(archived, wal);
+        assertEquals(Presence.PRESENT, commands.lookUp(name));
+    }
+
+    @Test
     void theCommandFindsTheFileUnderItsNameAndWithItsMark() throws IOException {
         String name = segment(1, 1);
         assertTrue(backlog.add(name));

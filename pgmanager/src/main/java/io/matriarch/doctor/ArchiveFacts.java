@@ -11,7 +11,9 @@ import io.matriarch.config.Internal;
  * @param absent       whether the archive is known to lack one of them; if not, the command may be refusing duplicates
  * @param lost         the number of files of which the member has no copy
  * @param firstLost    the oldest lost file
+ * @param contested    the number of files under whose name the archive has the WAL of another server
  */
 @Internal
-public record ArchiveFacts(String directory, long waiting, String firstFailing, boolean absent, long lost, String firstLost) {
+public record ArchiveFacts(String directory, long waiting, String firstFailing, boolean absent, long lost, String firstLost,
+                           long contested, String firstContested) {
 }

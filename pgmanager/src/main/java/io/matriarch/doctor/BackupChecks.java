@@ -51,7 +51,7 @@ final class BackupChecks {
             case UNREADABLE -> "This member cannot read the backup repository: the passphrase is wrong, or the files are damaged.";
             case OTHER_REPOSITORY -> "This member does not see the cluster's backups in the repository.";
             case OTHER_CLUSTER -> "The backup repository belongs to a cluster with another system identifier, so this cluster is not backed up.";
-            case OTHER_TIMELINE -> "The archive has a later timeline than the primary: a server outside the cluster has archived WAL there.";
+            case OTHER_TIMELINE -> "A server outside the cluster has archived WAL in the repository, on the primary's timeline or a later timeline.";
             case OWN_ARCHIVE_COMMAND -> "archive_command or archive_library is set by the user, so the agents do not archive WAL to the backup repository.";
             case ARCHIVE_MODE -> "archive_mode is not on, so no WAL is archived and no backup can be taken.";
         };

@@ -1,5 +1,6 @@
 package io.matriarch.doctor;
 
+import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.doctor.DiskFacts.Volume;
 import io.matriarch.doctor.ServerFacts.Archiver;
@@ -94,11 +95,13 @@ final class WalChecks {
 
     private static void archiving(ClusterFacts cluster, MemberName member, Archiver archiver, Findings found) {
         boolean managed = BackupStatus.isManaged(cluster.view());
+        boolean hasProblem = cluster.view().member(member).flatMap(BackupReport::of).flatMap(BackupReport::problem).isPresent();
+        String first = hasProblem ? "Follow the finding backup-repository." : "Check that the backup repository is reachable and has free space.";
         found.add(Check.ARCHIVE_FAILS, Severity.CRITICAL, member, "The archiver fails on " + archiver.segment()
                 + archiver.idle().map(seconds -> ", has archived nothing for " + Words.time(Duration.ofSeconds(seconds)))
                 .orElse(" and has never archived anything")
                 + ", and WAL is retained until it succeeds." + (managed ? BackupChecks.timeLeft(cluster, member) : ""),
-                    managed ? Remedy.run("Check that the backup repository is reachable and has free space. The PostgreSQL log has the error; see also",
+                    managed ? Remedy.run(first + " The PostgreSQL log has the error; see also",
                             "matriarch backup list") : Remedy.query("Correct archive_command; the PostgreSQL log has its error. To see the command", cluster.cluster(), member,
                             "SHOW archive_command"));
     }
@@ -115,6 +118,12 @@ final class WalChecks {
             found.add(Check.ARCHIVE_GAP, Severity.CRITICAL, member, "An earlier primary was last seen with unarchived WAL of which this member has no copy ("
                     + files(backlog.lost(), backlog.firstLost()) + "). Unless that primary archives it, no older backup can be restored past the gap.",
                     Remedy.run("Take a new base backup. Then clear this finding", "rm " + Words.shell(backlog.directory()) + "/*.missing").on(member));
+        }
+        if (backlog.contested() > 0) {
+            found.add(Check.ARCHIVE_GAP, Severity.CRITICAL, member, "The archive has the WAL of another server in place of the cluster's ("
+                    + files(backlog.contested(), backlog.firstContested()) + "). No older backup can be restored past it.",
+                    Remedy.run("Stop the archiving of that server, and make sure that a later backup exists. If no restore will need the time before"
+                            + " that backup, remove this member's copies", "rm " + Words.shell(backlog.directory()) + "/*.contested").on(member));
         }
         if (backlog.waiting() > 0) {
             found.add(Check.ARCHIVE_GAP, backlog.absent() ? Severity.CRITICAL : Severity.WARNING, member, "Archiving the WAL of an earlier primary fails ("

@@ -96,8 +96,13 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
                         + ": stop the server outside the cluster that archives there, and switch over to begin a later timeline")));
     }
 
+    /** Returns the obstacle, unless that is only a later timeline in the archive, next to which the work goes on. */
+    public Optional<Problem> standstill() {
+        return obstacle().filter(found -> found.fault() != Fault.OTHER_TIMELINE || problem.isPresent());
+    }
+
     public Optional<Task> next() {
-        Optional<Problem> obstacle = obstacle().filter(found -> found.fault() != Fault.OTHER_TIMELINE);
+        Optional<Problem> obstacle = standstill();
         boolean listed = problem.filter(found -> found.fault() != Fault.ARCHIVE_MODE && found.fault() != Fault.OWN_ARCHIVE_COMMAND).isEmpty();
         boolean ours = obstacle.filter(found -> found.fault() == Fault.OTHER_CLUSTER).isEmpty();
         boolean mayRetry = !hasJustFailed() || !state().open(Kind.FULL, Kind.INCREMENTAL, Kind.TEST).isEmpty();

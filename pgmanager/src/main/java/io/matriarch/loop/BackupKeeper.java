@@ -191,8 +191,8 @@ public final class BackupKeeper implements AutoCloseable {
             publish(round, UnaryOperator.identity());
         }
         if (!asked.isEmpty()) {
-            Optional<String> error = round.state().open(Kind.ARCHIVE).isEmpty() ? Optional.empty() : planner(round, own, busy).obstacle()
-                    .filter(found -> found.fault() != BackupReport.Fault.OTHER_TIMELINE).map(Problem::detail).or(() -> perform(round, () -> {
+            Optional<String> error = round.state().open(Kind.ARCHIVE).isEmpty() ? Optional.empty() : planner(round, own, busy).standstill()
+                    .map(Problem::detail).or(() -> perform(round, () -> {
                         round.backups.archivePoint(Long.toString(wall.millis()));
                         return Optional.empty();
                     }).error());

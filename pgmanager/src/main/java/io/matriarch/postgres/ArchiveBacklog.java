@@ -37,7 +37,9 @@ final class ArchiveBacklog {
         /** The primary has not archived the file yet; this replica will if it is promoted. */
         HELD(".held"),
         /** This member has to archive the file and has no copy. The entry is an empty file. */
-        MISSING(".missing");
+        MISSING(".missing"),
+        /** The archive has other WAL under this name. The file stays until the user removes it. */
+        CONTESTED(".contested");
 
         private final String suffix;
 
@@ -139,9 +141,14 @@ final class ArchiveBacklog {
         }
     }
 
-    /** Removes a file in every state. */
+    /** Gives up archiving a waiting file, and keeps it. */
+    void setAside(String name) throws IOException {
+        Files.move(file(name, State.WAITING), file(name, State.CONTESTED), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Removes a file, unless it has been set aside. */
     void remove(String name) throws IOException {
-        for (State state : State.values()) {
+        for (State state : List.of(State.WAITING, State.HELD, State.MISSING)) {
             Files.deleteIfExists(file(name, state));
         }
     }

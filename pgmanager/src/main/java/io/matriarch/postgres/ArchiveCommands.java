@@ -22,6 +22,8 @@ record ArchiveCommands(ReadyWal shell, ArchiveBacklog backlog, String archiveCom
         PRESENT,
         /** The archive does not deliver the file, or only its beginning, as when a node died while copying it. */
         ABSENT,
+        /** The archive has the WAL of another server under that name. */
+        CONTESTED,
         UNKNOWN
     }
 
@@ -53,6 +55,9 @@ record ArchiveCommands(ReadyWal shell, ArchiveBacklog backlog, String archiveCom
         Path own = backlog.file(name, ArchiveBacklog.State.WAITING);
         try {
             boolean delivered = shell.restore(fetch.get(), backlog.placeholder(fetched), name).ok() && Files.exists(fetched) && Files.size(fetched) > 0;
+            if (delivered && ArchiveBacklog.isSegment(name) && Files.exists(own) && ContestedWal.differ(fetched, own)) {
+                return Presence.CONTESTED;
+            }
             // other content is no fault: the command may compress or encrypt
             boolean truncated = delivered && Files.exists(own) && Files.mismatch(fetched, own) == Files.size(fetched);
             return delivered && !truncated ? Presence.PRESENT : Presence.ABSENT;

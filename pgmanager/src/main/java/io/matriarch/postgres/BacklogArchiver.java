@@ -193,6 +193,11 @@ final class BacklogArchiver implements AutoCloseable {
             backlog.remove(name);
             return true;
         }
+        if (presence == Presence.CONTESTED) {
+            LOG.error("the archive has the WAL of another server as {}; the cluster's segment stays in {}", name, backlog.directory());
+            backlog.setAside(name);
+            return true;
+        }
         int attempts = failures.containsKey(name) ? failures.get(name).attempts() + 1 : 1;
         failures.put(name, new Failure(attempts, round + Math.min(attempts, MAX_ROUNDS_BETWEEN_ATTEMPTS), presence));
         if (Integer.bitCount(attempts) == 1) {
@@ -227,9 +232,11 @@ final class BacklogArchiver implements AutoCloseable {
             List<String> waiting = backlog.names(State.WAITING);
             List<String> failing = waiting.stream().filter(failed::containsKey).toList();
             List<String> lost = backlog.names(State.MISSING).stream().filter(name -> !backlog.isInPgWal(name)).toList();
-            return failing.isEmpty() && lost.isEmpty() ? Optional.empty() : Optional.of(new ArchiveFacts(backlog.directory().toString(),
+            List<String> contested = backlog.names(State.CONTESTED);
+            return failing.isEmpty() && lost.isEmpty() && contested.isEmpty() ? Optional.empty() : Optional.of(new ArchiveFacts(backlog.directory().toString(),
                     failing.isEmpty() ? 0 : waiting.size(), failing.stream().findFirst().orElse(""),
-                    failing.stream().anyMatch(name -> failed.get(name).presence() == Presence.ABSENT), lost.size(), lost.stream().findFirst().orElse("")));
+                    failing.stream().anyMatch(name -> failed.get(name).presence() == Presence.ABSENT), lost.size(), lost.stream().findFirst().orElse(""),
+                    contested.size(), contested.stream().findFirst().orElse("")));
         } catch (IOException e) {
             LOG.warn("cannot read {}: {}", backlog.directory(), e.toString());
             return Optional.empty();

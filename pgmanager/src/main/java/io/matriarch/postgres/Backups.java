@@ -63,7 +63,7 @@ public interface Backups {
     /** Lists the repository; empty if there is no stanza. What {@code known} shows to be complete is not listed again. */
     Optional<BackupCatalog> catalog(Optional<BackupCatalog> known) throws Failure;
 
-    /** Returns why the running primary does not archive to the repository, if a setting prevents it. */
+    /** Returns why the running primary does not archive to the repository, if a setting or another server's WAL prevents it. Later listings omit such WAL. */
     Optional<Problem> archiving() throws Failure;
 
     /** Archives the history files that the repository lacks for its backups and for the primary's timeline. Returns false if there are none. */

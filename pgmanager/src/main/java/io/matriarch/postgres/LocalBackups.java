@@ -103,12 +103,27 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
                     return Optional.of(new Problem(Fault.ARCHIVE_MODE, "archive_mode is not on: remove any other value from the PostgreSQL"
                             + " parameters, and run 'matriarch roll restart'"));
                 }
-                return LocalSql.ask(connection, "SELECT CASE WHEN coalesce(current_setting('archive_library', true), '') = '' THEN"
-                        + " current_setting('archive_command') END").filter(command -> command.contains(repository.archiveCommand())).isPresent() ? Optional.empty()
-                        : Optional.of(new Problem(Fault.OWN_ARCHIVE_COMMAND, "another archive_command or an archive_library is in effect: remove it, or let"
-                                + " the command also run: " + repository.archiveCommand()));
+                String command = LocalSql.ask(connection, "SELECT CASE WHEN coalesce(current_setting('archive_library', true), '') = '' THEN"
+                        + " current_setting('archive_command') END").orElse("");
+                if (!command.contains(repository.archiveCommand())) {
+                    String from = LocalSql.ask(connection, "SELECT ', from ' || sourcefile FROM pg_settings WHERE name IN ('archive_command', 'archive_library')"
+                            + " AND setting <> '' ORDER BY name DESC LIMIT 1").orElse("");
+                    return Optional.of(new Problem(Fault.OWN_ARCHIVE_COMMAND, "another archive_command or an archive_library is in effect" + from
+                            + ": remove it, or let the command also run: " + repository.archiveCommand()));
+                }
+                return contested(LocalSql.ask(connection, "SELECT last_failed_wal FROM pg_stat_archiver").orElse(""));
             }
         });
+    }
+
+    private Optional<Problem> contested(String lastFailed) throws IOException, Failure {
+        Optional<ControlFile.Contents> control = new ControlFile(live().path(), programs).read();
+        if (control.isEmpty()) {
+            return Optional.empty();
+        }
+        return new ContestedWal(live(), control.get(), repository).mark(lastFailed).map(segment -> new Problem(Fault.OTHER_TIMELINE,
+                "another server has archived other WAL as " + segment + ", so the primary cannot archive: stop that server, and switch over to begin"
+                        + " a later timeline, or name an empty repository"));
     }
 
     /** PostgreSQL archives a history file only at the promotion, which may have preceded this repository. */

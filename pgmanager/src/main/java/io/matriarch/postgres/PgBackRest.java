@@ -34,6 +34,8 @@ final class PgBackRest implements Repository {
 
     /** The annotation of a backup that identifies the cluster that took it. */
     static final String OWNER = "matriarch-owner";
+    /** Followed by the name of a segment, the annotation that names the archived file which another server has written. */
+    static final String FOREIGN = "matriarch-foreign-";
     private static final Logger LOG = LoggerFactory.getLogger(PgBackRest.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(45);
     /** With a wrong passphrase, messages quote what was decrypted. */
@@ -97,6 +99,34 @@ final class PgBackRest implements Repository {
     @Override
     public void push(Path history) throws Failure {
         query(List.of("--no-archive-async", "archive-push", history.toString()));
+    }
+
+    /** The mark is on the newest backup, so it expires with the last one that the segment concerns. */
+    @Override
+    public boolean disown(String systemIdentifier, String segment, Verdict verdict) throws Failure, IOException {
+        Optional<JsonNode> info = info().filter(found -> PgBackRestListing.current(found).path("system-id").asText().equals(systemIdentifier));
+        if (info.isEmpty()) {
+            return false;
+        }
+        Optional<String> file = list(PgBackRestListing.archiveId(info.get()) + "/" + segment.substring(0, 16)).propertyStream().map(Map.Entry::getKey)
+                .filter(PgBackRestListing.SEGMENT.asMatchPredicate()).filter(name -> name.startsWith(segment)).findFirst();
+        if (file.isEmpty() || PgBackRestListing.foreignFiles(info.get()).contains(file.get())) {
+            return file.isPresent();
+        }
+        Path copy = config.directory().resolve("compared");
+        try {
+            fetch(segment, config.dataDirectory().path(), copy);
+            if (!verdict.isForeign(copy)) {
+                return false;
+            }
+        } finally {
+            Files.deleteIfExists(copy);
+        }
+        JsonNode backups = info.get().path("backup");
+        if (!backups.isEmpty()) {
+            query(List.of("--set=" + backups.path(backups.size() - 1).path("label").asText(), "--annotation=" + FOREIGN + segment + "=" + file.get(), "annotate"));
+        }
+        return true;
     }
 
     /** {@code info} exits with 0 whatever it finds. */

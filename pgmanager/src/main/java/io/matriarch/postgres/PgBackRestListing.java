@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 /** Makes the catalog of a stanza. {@code info} reports only the first and the last segment, so the archive is listed to find gaps. */
 final class PgBackRestListing {
 
-    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}-[0-9a-f]{40}(\\.(gz|bz2|lz4|zst))?");
+    static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}-[0-9a-f]{40}(\\.(gz|bz2|lz4|zst))?");
     private static final long USUAL_SEGMENT = 16 << 20;
     private static final long DIRECTORY_BYTES = 1L << 32;
     private static final int DAMAGED_FILES_NAMED = 5;
@@ -45,12 +45,18 @@ final class PgBackRestListing {
     }
 
     /** A stanza has one database for each major version that it has seen. */
-    private static JsonNode current(JsonNode info) {
+    static JsonNode current(JsonNode info) {
         return info.path("db").path(info.path("db").size() - 1);
     }
 
     static String archiveId(JsonNode info) {
         return current(info).path("version").asText() + "-" + current(info).path("id").asText();
+    }
+
+    /** Returns the archived files that are marked as the WAL of another server. */
+    static List<String> foreignFiles(JsonNode info) {
+        return info.path("backup").valueStream().flatMap(backup -> backup.path("annotation").propertyStream())
+                .filter(annotation -> annotation.getKey().startsWith(PgBackRest.FOREIGN)).map(annotation -> annotation.getValue().asText()).toList();
     }
 
     BackupCatalog catalog() throws Failure {
@@ -152,7 +158,8 @@ final class PgBackRestListing {
         long from = Long.parseLong(name.substring(8), 16) * DIRECTORY_BYTES;
         Optional<WalRun> covering = known.stream().flatMap(earlier -> earlier.wal().stream()).filter(run -> run.timeline().equals(timeline(name))
                 && run.from().value() <= from && from + DIRECTORY_BYTES < run.to().value()).findFirst();
-        if (covering.isPresent()) {
+        List<String> foreign = foreignFiles(info);
+        if (covering.isPresent() && foreign.stream().noneMatch(file -> file.startsWith(name))) {
             known.flatMap(BackupCatalog::inventory).map(earlier -> earlier.walBytes().get(name)).ifPresent(bytes -> walBytes.put(name, bytes));
             add(new WalRun(timeline(name), new Lsn(from), new Lsn(from + DIRECTORY_BYTES), covering.get().archived()), wal);
             return;
@@ -161,7 +168,8 @@ final class PgBackRestListing {
             if (SEGMENT.matcher(file).matches()) {
                 walBytes.merge(name, attributes.path("size").asLong(), Long::sum);
                 long start = from + Long.parseLong(file.substring(16, 24), 16) * segmentBytes;
-                add(new WalRun(timeline(file), new Lsn(start), new Lsn(start + segmentBytes), time(attributes.path("time"))), wal);
+                Lsn end = new Lsn(start + segmentBytes); // an empty run shows a gap even at the end of the archive
+                add(new WalRun(timeline(file), foreign.contains(file) ? end : new Lsn(start), end, time(attributes.path("time"))), wal);
             }
         });
     }

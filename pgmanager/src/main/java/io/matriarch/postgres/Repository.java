@@ -4,6 +4,7 @@ import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.postgres.Backups.Failure;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +45,14 @@ interface Repository {
 
     /** Archives a timeline history file. */
     void push(Path history) throws Failure;
+
+    /** Judges a copy of an archived segment. */
+    interface Verdict {
+        boolean isForeign(Path copy) throws IOException;
+    }
+
+    /** Checks whether the archive of this cluster has a foreign segment of that name, and if so has every later catalog omit it. */
+    boolean disown(String systemIdentifier, String segment, Verdict verdict) throws Failure, IOException;
 
     /** Creates the stanza of the running primary. May be repeated. */
     void create(Connections.Target primary) throws OperationFailedException;

@@ -23,7 +23,8 @@
  * {@link OwnTimelineFile}
  * <li>The hand-over after a crash: {@link CrashProbe}, {@link WalTailSender}, {@link WalTailFile}, {@link WalTailAppender}
  * <li>WAL that PostgreSQL will not archive (after a change of primary): {@link ArchiveBacklog}, {@link BacklogArchiver},
- * {@link ArchiveCommands}, {@link PredecessorWal}, {@link PlaceholderArchiver}, {@link ForkSegments}
+ * {@link ArchiveCommands}, {@link PredecessorWal}, {@link PlaceholderArchiver}, {@link ForkSegments},
+ * {@link ContestedWal}
  * <li>WAL from the archive (without waiting for it): {@link ArchiveAccess}, {@link RestoreGate}, {@link RestoreWrapper}, {@link Passage},
  * {@link WalGap}, {@link WatchedCopy}
  * <li>Synchronous replication: {@link WaitingCommits}

@@ -55,7 +55,7 @@ final class BackupText {
             case UNREADABLE -> "the repository cannot be read";
             case OTHER_REPOSITORY -> "the repository lacks this cluster's backups";
             case OTHER_CLUSTER -> "the repository belongs to another cluster";
-            case OTHER_TIMELINE -> "the archive has a timeline from outside the cluster";
+            case OTHER_TIMELINE -> "the archive has WAL from outside the cluster";
             case OWN_ARCHIVE_COMMAND -> "another archive_command or archive_library is in effect";
             case ARCHIVE_MODE -> "archive_mode is not on";
         };

@@ -1,0 +1,65 @@
+package io.matriarch.postgres;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds segments under whose name the archive has the WAL of another server, such as a trial restore that has taken
+ * the same timeline number. Neither version is ever deleted. In a managed repository the other one is marked, so that
+ * every listing shows a gap there.
+ */
+record ContestedWal(DataDirectory live, ControlFile.Contents control, Repository repository) {
+
+    /** A segment begins with a magic number, unless the archive has encrypted it. */
+    private static final int MAGIC_BYTES = 2;
+
+    /** Checks whether two segments have different records. What follows the last record may be zeroed in only one. */
+    static boolean differ(Path one, Path other) throws IOException {
+        long at = Files.mismatch(one, other);
+        return Files.size(one) == Files.size(other) && at >= MAGIC_BYTES && goesOn(one, at) && goesOn(other, at);
+    }
+
+    private static boolean goesOn(Path segment, long offset) throws IOException {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(segment))) {
+            in.skipNBytes(offset);
+            int next = in.read();
+            while (next == 0) {
+                next = in.read();
+            }
+            return next > 0;
+        }
+    }
+
+    /** Marks the first such segment of each timeline, and returns the one at which PostgreSQL's archiver is stuck. */
+    Optional<String> mark(String lastFailed) throws IOException, Backups.Failure {
+        ArchiveBacklog backlog = new ArchiveBacklog(live, control);
+        Set<String> timelines = new HashSet<>();
+        for (String name : backlog.names(ArchiveBacklog.State.CONTESTED)) {
+            if (timelines.add(name.substring(0, 8))) {
+                disown(name, backlog.file(name, ArchiveBacklog.State.CONTESTED));
+            }
+        }
+        boolean failing = ArchiveBacklog.isSegment(lastFailed) && backlog.isMarkedReady(lastFailed);
+        if (failing && disown(lastFailed, live.path().resolve("pg_wal").resolve(lastFailed))) {
+            return Optional.of(lastFailed);
+        }
+        return Optional.empty();
+    }
+
+    private boolean disown(String name, Path own) throws IOException, Backups.Failure {
+        return repository.disown(control.data().systemIdentifier(), name, archived -> {
+            try {
+                return differ(archived, own) && Files.exists(own); // a segment is renamed before it is overwritten
+            } catch (NoSuchFileException e) {
+                return false; // archived and recycled meanwhile
+            }
+        });
+    }
+}

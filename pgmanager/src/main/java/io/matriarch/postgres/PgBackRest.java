@@ -42,6 +42,8 @@ final class PgBackRest implements Repository {
     private static final JsonMapper JSON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS).build();
     private static final Pattern PERCENT = Pattern.compile(", (\\d{1,3})\\.\\d\\d%\\)");
     private static final Pattern CANNOT_DECRYPT = Pattern.compile("\\[(Format|Crypto|Checksum|JsonFormat)Error].*", Pattern.DOTALL);
+    /** TLS fails with a CryptoError too. */
+    private static final Pattern OF_TLS = Pattern.compile("certificate|TLS|CA (file|path)");
     private static final Set<Integer> NO_STANZA = Set.of(1, 3);
     private static final Set<Integer> READABLE = Set.of(0, 2);
     private static final List<String> LIBPQ_OPTIONS = List.of("sslmode", "sslcert", "sslkey", "sslrootcert", "sslcrl", "krbsrvname");
@@ -140,7 +142,8 @@ final class PgBackRest implements Repository {
             return Optional.of(stanza).filter(found -> READABLE.contains(code));
         }
         String message = status.path("message").asText();
-        throw CANNOT_DECRYPT.matcher(message).matches() ? new Failure(Fault.UNREADABLE, "the files in " + config.settings().location()
+        boolean unreadable = CANNOT_DECRYPT.matcher(message).matches() && !OF_TLS.matcher(message).find();
+        throw unreadable ? new Failure(Fault.UNREADABLE, "the files in " + config.settings().location()
                 + " cannot be decrypted, or are damaged; check backup.passphrase in this node's file") : new Failure(Fault.UNREACHABLE, summary(message));
     }
 

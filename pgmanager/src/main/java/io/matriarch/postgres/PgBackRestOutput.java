@@ -70,6 +70,9 @@ final class PgBackRestOutput {
         if (text.contains("is not allowed for 'repo1-")) {
             parts.add("a later version of pgBackRest may allow it");
         }
+        if (text.contains("unable to verify certificate")) {
+            parts.add("for a private CA, set repo1-storage-ca-file in backup.options");
+        }
         if (text.contains("requires option: repo1-")) {
             parts.add("set the credentials in the section backup of this node's file");
         }

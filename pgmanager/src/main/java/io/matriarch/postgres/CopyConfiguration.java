@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.PostgresRole;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -10,13 +11,15 @@ import java.util.Optional;
 
 /**
  * The configuration files of a copy. They are not in the WAL, so the member's present ones replace those of the backup.
- * The data of another cluster keeps its own, except for the access rules.
+ * The data of another cluster keeps its own, except for the access rules and the archiving.
  */
 record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) {
 
     static final String AUTO = "postgresql.auto.conf";
     private static final String ALL_SETTINGS = ".*\\.conf|patroni\\.dynamic\\.json";
     private static final String ACCESS_RULES = "pg_(hba|ident)\\.conf";
+    private static final String ARCHIVING =
+            "(?im)^[ \\t]*(archive_(mode|command|library|cleanup_command)|restore_command)\\b";
 
     private Path saved() {
         return directory.home().resolve("settings");
@@ -37,9 +40,24 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
     /** Puts the member's files into the copy. */
     void install() throws IOException {
         save();
+        if (!isSameCluster()) {
+            disableArchiving();
+        }
         for (Path file : CopyDirectory.entries(saved(), isSameCluster() ? ALL_SETTINGS : ACCESS_RULES)) {
             DurableFiles.write(data.resolve(file.getFileName()), DurableFiles.read(file),
                     new DataDirectory(data).groupMayRead());
+        }
+    }
+
+    /** These settings would replace the agents' own, and name programs and files of other machines. */
+    private void disableArchiving() throws IOException {
+        for (Path file : CopyDirectory.entries(data, ".*\\.conf")) {
+            String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
+            String disabled = bytes.replaceAll(ARCHIVING, "# before the restore: $0");
+            if (!disabled.equals(bytes)) {
+                DurableFiles.write(file, "", new DataDirectory(data).groupMayRead()); // it may have been read-only
+                Files.writeString(file, disabled, StandardCharsets.ISO_8859_1);
+            }
         }
     }
 

@@ -132,6 +132,7 @@ class RestoreSettingsIT {
             rebuilt.awaitReplicas(1);
             rebuilt.succeed("switchover", "--force");
             rebuilt.awaitReplicas(1);
+            rebuilt.succeed("roll", "restart", "--force");
             assertEquals("1001", rebuilt.sql("COMMIT PREPARED 'open'", ROWS));
         }
     }
@@ -147,6 +148,13 @@ class RestoreSettingsIT {
             cluster.sql(INSERT);
             cluster.primary().killNode();
             cluster.awaitReplicas(1);
+            cluster.succeed("backup", "test");
+            cluster.succeed("reinit", "demo", cluster.replicas().get(0).site().name(), "--force", "--wait");
+            assertTrue(cluster.logs().contains("replica has been created using backup"));
+            cluster.awaitReplicas(1);
+            try (Connection clone = cluster.connect(cluster.replicas().get(0))) {
+                BackedUpCluster.run(clone, "CHECKPOINT"); // reads the prepared transaction from the WAL
+            }
 
             cluster.succeed("restore", "--to", target, "--force");
             cluster.awaitReplicas(1);

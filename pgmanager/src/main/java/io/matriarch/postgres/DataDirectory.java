@@ -16,6 +16,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -417,5 +418,17 @@ final class DataDirectory {
                 return FileVisitResult.CONTINUE;
             }
         });
+    }
+
+    /** Returns the limits without which a primary has no room for its prepared transactions. After a crash, some may be only in the WAL. */
+    Map<String, Integer> limitsOfPreparedTransactions(Map<String, Integer> recorded, boolean crashed) {
+        if (recorded.getOrDefault("max_prepared_transactions", 0) == 0) {
+            return Map.of();
+        }
+        String[] files = path().resolve("pg_twophase").toFile().list();
+        boolean mayHaveSome = crashed || files == null || files.length > 0;
+        Map<String, Integer> limits = new HashMap<>(recorded);
+        limits.keySet().retainAll(mayHaveSome ? List.of("max_prepared_transactions", "max_locks_per_transaction") : List.of());
+        return limits;
     }
 }

@@ -52,7 +52,9 @@ final class PendingRestart {
 
     /** Name to old and new value. */
     Map<String, List<String>> of(Heartbeat.Facts facts) {
-        Map<String, Integer> limits = facts.inRecovery() ? control.read().map(ControlFile.Contents::limits).orElse(Map.of()) : Map.of();
+        Map<String, Integer> recorded = control.read().map(ControlFile.Contents::limits).orElse(Map.of());
+        Map<String, Integer> limits = facts.inRecovery() ? recorded
+                : new DataDirectory(settings.get().local().dataDir()).limitsOfPreparedTransactions(recorded, false);
         String run = facts.startTime() + "|" + facts.confLoaded() + "|" + facts.inRecovery() + "|" + limits;
         ServerSettings now = settings.get();
         if (now != judged || !run.equals(judgedRun)) {

@@ -86,15 +86,10 @@ final class Starter {
         }
     }
 
-    /** A primary does not start without room for its prepared transactions and their locks. After a crash, some may be only in the WAL. */
-    private Map<String, Integer> limitsOfPreparedTransactions() throws IOException {
+    private Map<String, Integer> limitsOfPreparedTransactions() {
         Optional<ControlFile.Contents> contents = control.read();
-        Map<String, Integer> limits = new java.util.HashMap<>(contents.map(ControlFile.Contents::limits).orElse(Map.of()));
         boolean crashed = contents.filter(found -> !found.data().clusterState().equals("shut down")).isPresent();
-        boolean mayHaveSome = limits.getOrDefault("max_prepared_transactions", 0) > 0
-                && (crashed || !CopyDirectory.entries(dataDirectory.path().resolve("pg_twophase"), ".*").isEmpty());
-        limits.keySet().retainAll(mayHaveSome ? List.of("max_prepared_transactions", "max_locks_per_transaction") : List.of());
-        return limits;
+        return dataDirectory.limitsOfPreparedTransactions(contents.map(ControlFile.Contents::limits).orElse(Map.of()), crashed);
     }
 
     private void keepCopies() {

@@ -94,13 +94,23 @@ class BackupSettingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"compress-type: zstd | lz4, zst", "proces-max: 4 | did you mean process-max?", "process-max: 0 | from 1 to 999",
-        "compress-type: gz, compress-level: 19 | to 9", "repo1-bundle-size: 20 MB | a size", "start-fast: maybe | one of y, n", "from-the-future: 1 | each node"})
+        "compress-type: gz, compress-level: 19 | to 9", "repo1-bundle-size: 20 MB | a size", "start-fast: maybe | one of y, n", "from-the-future: 1 | each node",
+        "exclude: base | a restore does not need"})
     void aWrongOptionIsRefusedWhenItIsSetButStopsNoAgent(String options, String advice) throws Exception {
         Map<String, Object> wrong = dynamic(PATH + ", options: {" + options + "}");
         String problems = DynamicCheck.broken(Map.of(), wrong).toString();
         assertTrue(problems.contains("backup.options.") && problems.contains(advice), problems);
         assertTrue(BackupSettings.of(wrong).isPresent());
         assertTrue(Configs.load(directory, Configs.SMALLEST + "backup: {options: {" + options + "}}\n", Map.of()).warnings().toString().contains(advice));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {PATH + ", kep: 30d | backup.kep: there is no such key; did you mean keep?",
+        "repository: {gcs: {bucket: b, prefix: /main}} | backup.repository.gcs.prefix: there is no such key"})
+    void anUnknownKeyIsRefusedWhenItIsSetButStopsNoBackup(String section, String advice) {
+        String problems = DynamicCheck.broken(Map.of(), dynamic(section)).toString();
+        assertTrue(problems.contains(advice), problems);
+        assertTrue(BackupSettings.of(dynamic(section)).isPresent());
     }
 
     @Test

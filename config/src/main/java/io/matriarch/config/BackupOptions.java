@@ -33,8 +33,10 @@ final class BackupOptions {
         add(matching("[^=]+=.*", "KEY=VALUE"), """
                 annotation repo1-block-age-map repo1-block-checksum-size-map repo1-block-size-map repo1-storage-tag""");
         add(matching("/.*", "an absolute path"), "log-path");
+        add(matching("(?!(base|global|PG_VERSION|pg_(xact|multixact|commit_ts|twophase|tblspc|logical|wal))(/|$)).+",
+                "a path that a restore does not need, such as log/"), "exclude");
         add(matching(".+", "a string"), """
-                cmd cmd-ssh exclude tls-cipher-12 tls-cipher-13 repo1-azure-account
+                cmd cmd-ssh tls-cipher-12 tls-cipher-13 repo1-azure-account
                 repo1-azure-container repo1-azure-endpoint repo1-azure-key repo1-cipher-pass repo1-gcs-bucket
                 repo1-gcs-endpoint repo1-gcs-key repo1-gcs-user-project repo1-s3-bucket repo1-s3-endpoint repo1-s3-key
                 repo1-s3-key-secret repo1-s3-kms-key-id repo1-s3-process-cmd repo1-s3-region repo1-s3-role

@@ -24,6 +24,7 @@ public record BackupSettings(BackupStorage storage, BackupSchedule full, Optiona
 
     public static final String KEY = "backup";
     private static final String OPTIONS = "a mapping of pgBackRest's option names to values of one line";
+    private static final List<String> KEYS = List.of("repository", "full", "incremental", "keep", "test", "options");
     private static final long DAY = Duration.ofDays(1).toSeconds();
     private static final Map<String, Optional<Duration>> TESTS = new TreeMap<>(Map.of("daily", Optional.of(Duration.ofDays(1)),
             "weekly", Optional.of(Duration.ofDays(7)), "monthly", Optional.of(Duration.ofDays(30)), "off", Optional.empty()));
@@ -58,7 +59,7 @@ public record BackupSettings(BackupStorage storage, BackupSchedule full, Optiona
                 : schedule(backup, "incremental", "daily 02:00");
         OptionalLong keep = period(backup.text("keep", "14d"));
         if (keep.isEmpty() || keep.getAsLong() < DAY || keep.getAsLong() % DAY != 0 || keep.getAsLong() > 36_500 * DAY) {
-            backup.bad("keep", "a whole number of days or weeks, such as 14d or 4w");
+            backup.bad("keep", "a whole number of days or weeks from 1d, such as 14d or 4w");
         }
         Optional<Duration> test = backup.choice("test", TESTS, "weekly");
         Map<String, String> options = options(backup, false);
@@ -66,6 +67,18 @@ public record BackupSettings(BackupStorage storage, BackupSchedule full, Optiona
         return dynamic.findings().problems().size() > faults ? Optional.empty() : Optional.of(new BackupSettings(
                 storage, full.orElseThrow(), incremental, keep.getAsLong() / DAY,
                 backup.text("keep").isPresent(), test, options));
+    }
+
+    /** Refuses the keys that {@link #read} has not asked for. With a mistyped {@code keep} or {@code path}, the default would apply. */
+    static void refuseUnknown(Section section) {
+        section.block().ifPresent(block -> block.entries().forEach((key, value) -> {
+            if (!section.isKnown(key)) {
+                section.findings().problem(value.origin() + ": " + section.full(key.matches("[\\w-]+") ? key : Redaction.MASK) + ": there is no such key"
+                        + NearestKey.of(key, KEYS).map(near -> "; did you mean " + near + "?").orElse("; see backup.md"));
+            } else if (value instanceof Setting.Block && !key.equals("options")) {
+                refuseUnknown(section.child(key));
+            }
+        }));
     }
 
     /** Refuses secrets in {@code bootstrap.dcs}. Other faults there are only warnings, and the section is copied to the store. */
@@ -111,7 +124,8 @@ public record BackupSettings(BackupStorage storage, BackupSchedule full, Optiona
         backup.quietly().textMap("options").forEach((name, value) -> {
             String full = backup.full("options") + "." + name;
             if (RESERVED.matcher(name).matches()) {
-                backup.findings().bad(backup.origin("options"), full, Redaction.MASK, "absent: the agent sets this option, or it would make backups unsafe");
+                backup.findings().bad(backup.origin("options"), full, Redaction.MASK, name.contains("-retention-")
+                        ? "absent: the agent expires backups; set backup.keep" : "absent: the agent sets this option, or it would make backups unsafe");
             } else if (!value.matches("\\P{Cntrl}+")) {
                 backup.findings().bad(backup.origin("options"), backup.full("options"), Redaction.MASK, OPTIONS);
             }

@@ -57,7 +57,10 @@ final class DynamicSettings {
         slots.standbyCluster();
         postgresql(section.child("postgresql"));
         // not part of the reading: a wrong option that is already stored must not turn the archiving off
-        BackupSettings.read(section).ifPresent(backup -> BackupOptions.check(section.child(BackupSettings.KEY), backup.options()));
+        BackupSettings.read(section).ifPresent(backup -> {
+            BackupOptions.check(section.child(BackupSettings.KEY), backup.options());
+            BackupSettings.refuseUnknown(section.child(BackupSettings.KEY));
+        });
         return Duration.ofSeconds(ttl);
     }
 

@@ -122,7 +122,8 @@ class RestoreSourceTest {
         BackupCatalog catalog = BackupWorld.catalog(List.of(backup("F1", "02:00", 1, 2)), List.of(branch(2, "03:00", false, 4)),
                 wal(1, 1, 9, "06:00"), wal(2, 4, 5, "03:01"));
         String result = resolve(catalog, "latest", null, RestoreSource.Archive.LOST);
-        assertTrue(result.contains("timeline 2 leaves timeline 1 at 0/4000010 and has WAL up to 0/5000000. Choose one with --timeline"), result);
+        assertTrue(result.contains("timeline 2 leaves timeline 1 at 0/4000010 and has WAL up to 0/5000000"
+                + " (file time 2026-11-20 03:01:00+00). Choose one with --timeline"), result);
         assertEquals("uses F1 on 1 []", resolve(catalog, "latest", 1, RestoreSource.Archive.LOST));
     }
 

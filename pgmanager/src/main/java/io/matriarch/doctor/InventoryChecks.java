@@ -26,7 +26,8 @@ final class InventoryChecks {
             return;
         }
         BackupInventory inventory = listed.get();
-        damage(status.backups().stream().map(Backup::label).toList(), catalog.get(), found);
+        damage(status.backups().stream().map(Backup::label).toList(), catalog.get(),
+                cluster.view().backup().value().flatMap(BackupState::lastBackup), found);
         inherited(cluster, Retention.of(cluster.view(), settings, catalog.get()).orElseThrow(), inventory, found);
         if (!inventory.encrypted()) {
             found.add(Check.BACKUP_ENCRYPTION, Severity.HINT,
@@ -42,7 +43,8 @@ final class InventoryChecks {
         }
     }
 
-    private static void damage(List<String> labels, BackupCatalog catalog, Findings found) {
+    private static void damage(List<String> labels, BackupCatalog catalog, Optional<BackupState.Outcome> last,
+                               Findings found) {
         if (labels.stream().noneMatch(catalog::isDamaged)) {
             return;
         }
@@ -53,9 +55,11 @@ final class InventoryChecks {
                     Remedy.run("This finding clears when those backups expire. To list them", LIST));
             return;
         }
+        boolean isLast = last.flatMap(BackupState.Outcome::backup).equals(Optional.of(newest));
+        String member = isLast ? last.get().member().toString() : "the member that took it";
         boolean hasSound = !labels.stream().allMatch(catalog::isDamaged);
         found.add(Check.BACKUP_DAMAGED, Severity.CRITICAL, "Backup " + newest + " has found pages with a wrong checksum"
-                + " on the member that took it. " + (hasSound ? "The last full backup without damage does not expire."
+                + " on " + member + ". " + (hasSound ? "The last full backup without damage does not expire."
                         : "There is no backup without damage."),
                 Remedy.run("Check that member's storage. Switch over to a member that can read the tables, reinitialize"
                         + " the damaged one, and take a full backup. To see the files", LIST));

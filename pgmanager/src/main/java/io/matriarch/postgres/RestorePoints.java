@@ -78,7 +78,7 @@ final class RestorePoints implements WalScan.Listener {
             }
         }
         throw new OperationFailedException("the archive has no such restore point that a backup reaches on timeline "
-                + timeline + "; see 'matriarch backup list' for gaps");
+                + timeline + "; check the name, and see 'matriarch backup list' for the period that can be restored");
     }
 
     private boolean scan(Lsn from, long limit) throws IOException {

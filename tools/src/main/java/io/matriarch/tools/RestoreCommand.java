@@ -107,8 +107,11 @@ final class RestoreCommand implements Callable<Integer> {
             mayBegin(session, cluster, false);
             session.terminal().line(cluster.primary().isPresent() ? "Archiving the latest WAL and reading the repository" : "Reading the repository");
             Outcome archived = store.outcome(store.send(Kind.ARCHIVE), Kind.ARCHIVE);
-            archived.error().ifPresent(error -> session.terminal().warning("Warning: the archive may lack the latest commits: " + error));
             BackupView fresh = store.await("Nothing was changed", any -> Optional.empty());
+            boolean rebuilds = fresh.state().catalog().filter(catalog -> !fresh.owns(catalog)).isPresent();
+            if (archived.error().isPresent() && !rebuilds) {
+                session.terminal().warning("Warning: the archive may lack the latest commits: " + archived.error().get());
+            }
             boolean complete = archived.error().isEmpty() && fresh.primary().filter(primary -> primary.name().equals(archived.member())).isPresent();
             return begin(session, fresh, resolve(fresh, target, complete ? RestoreSource.Archive.COMPLETE : RestoreSource.Archive.AS_LISTED), now);
         }

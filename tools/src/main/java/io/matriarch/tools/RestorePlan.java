@@ -37,8 +37,7 @@ final class RestorePlan {
                 member + " replays " + (source.target().kind() == TargetKind.NAME ? "the WAL" : "up to " + HumanUnits.size(source.walBytes()) + " of WAL")
                         + " along timeline " + source.timeline() + ", and opens the copy read-only on a private socket"));
         List<String> remarks = new ArrayList<>(List.of("Expected time until the copy is ready: " + duration(cluster.state(), source.backup()) + "."));
-        cluster.restore().filter(RestoreOperation::isUnderWay).ifPresent(open -> remarks.add("This replaces the unconfirmed restore to "
-                + RestoreTargets.describe(open.order().target()) + "."));
+        cluster.restore().filter(RestoreOperation::isUnderWay).map(RestorePlan::replaces).ifPresent(remarks::add);
         remarks.addAll(source.remarks());
         if (beside) {
             return new Plan(Optional.empty(), "a read-only copy at " + target + " on " + member,
@@ -65,11 +64,14 @@ final class RestorePlan {
         List<String> steps = new ArrayList<>(List.of(kept.member() + " opens its kept data read-only on a private socket"));
         steps.addAll(takeover(cluster, kept.member()));
         List<String> remarks = new ArrayList<>(List.of("Given up: all commits since restore " + kept.id() + "."));
-        cluster.restore().filter(RestoreOperation::isUnderWay).ifPresent(open -> remarks.add("This replaces the unconfirmed restore to "
-                + RestoreTargets.describe(open.order().target()) + "."));
+        cluster.restore().filter(RestoreOperation::isUnderWay).map(RestorePlan::replaces).ifPresent(remarks::add);
         remarks.addAll(consequences(cluster));
         return new Plan(Optional.empty(), "the cluster returns to the data from before restore " + kept.id(),
                 new Plan.Outcome(Optional.of(kept.member()), Optional.of(WITHOUT_WRITES), OptionalLong.empty()), steps, remarks);
+    }
+
+    private static String replaces(RestoreOperation open) {
+        return "This replaces the " + (open.order().beside() ? "read-only copy at " : "unconfirmed restore to ") + RestoreTargets.describe(open.order().target()) + ".";
     }
 
     private static List<String> takeover(BackupView cluster, MemberName member) {

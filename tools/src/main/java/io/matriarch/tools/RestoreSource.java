@@ -92,7 +92,8 @@ record RestoreSource(Target target, Timeline timeline, Backup backup, long walBy
     private static String describe(BackupCatalog catalog, Stream<Timeline> timelines) {
         return timelines.map(timeline -> "timeline " + timeline + catalog.forks(timeline).stream().reduce((earlier, later) -> later)
                 .map(fork -> " leaves timeline " + fork.timeline() + " at " + fork.position() + " and").orElse("")
-                + " has WAL up to " + catalog.archivedEnd(timeline)).collect(Collectors.joining("; "));
+                + " has WAL up to " + catalog.archivedEnd(timeline)
+                + catalog.window(timeline).map(window -> " (file time " + BackupText.second(window.to()) + ")").orElse("")).collect(Collectors.joining("; "));
     }
 
     private static Optional<String> passedOver(BackupCatalog catalog, Timeline current) {

@@ -428,6 +428,16 @@ class ExaminationTest {
     }
 
     @Test
+    void theAdviceForASlotNeitherIsUndoneByTheAgentsNorInvalidatesIt() {
+        Patient patient = new Patient();
+        patient.plant("a", "server.slots.0.name", "feed");
+        patient.plant("a", "server.slots.0.retained", 120 * GIB);
+        patient.config.put("slots", Map.of("feed", Map.of("type", "physical")));
+        String findings = patient.examine().toString();
+        assertTrue(findings.contains("slots.feed=null") && findings.contains("max_slot_wal_keep_size=148GB"), findings);
+    }
+
+    @Test
     void theWorstComesFirst() {
         Patient patient = new Patient();
         patient.config.remove("synchronous_mode");

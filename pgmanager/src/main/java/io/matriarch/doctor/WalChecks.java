@@ -8,6 +8,8 @@ import io.matriarch.doctor.ServerFacts.Slot;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.SlotName;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -33,7 +35,7 @@ final class WalChecks {
         cluster.servers((name, server) -> {
             Optional<Volume> disk = cluster.members().get(name).disks().flatMap(disks -> disks.volume(DiskFacts.WAL));
             server.slots().forEach(slot -> slot(cluster, name, slot, disk, found));
-            unbounded(cluster, name, server, found);
+            unbounded(cluster, name, server, disk, found);
             server.archiver().filter(Archiver::fails).ifPresent(archiver -> archiving(cluster, name, archiver, found));
             server.archiver().filter(archiver -> !archiver.fails() && archiver.stalled() >= STALLED.toSeconds())
                     .ifPresent(archiver -> stalled(cluster, name, archiver, found));
@@ -43,7 +45,7 @@ final class WalChecks {
     }
 
     private static void slot(ClusterFacts cluster, MemberName member, Slot slot, Optional<Volume> disk, Findings found) {
-        Remedy drop = Remedy.query("If no client needs it", cluster.cluster(), member, "SELECT pg_drop_replication_slot(" + Words.literal(slot.name()) + ")");
+        Remedy drop = drop(cluster, member, slot);
         Optional<MemberName> user = cluster.view().members().keySet().stream().filter(name -> !slot.logical() && SlotName.of(name).equals(slot.name())).findFirst();
         if (slot.status().equals("lost") && user.isPresent()) {
             if (cluster.leader().equals(Optional.of(member)) && !isStranded(cluster, user.get())) { // else that is said, with its position
@@ -67,6 +69,16 @@ final class WalChecks {
         }
     }
 
+    /** The agents create a permanent slot again. That cures only one that is lost. */
+    private static Remedy drop(ClusterFacts cluster, MemberName member, Slot slot) {
+        for (String key : List.of("permanent_replication_slots", "permanent_slots", "slots")) {
+            if (cluster.dynamic().get(key) instanceof Map<?, ?> permanent && permanent.containsKey(slot.name()) && !slot.status().equals("lost")) {
+                return Remedy.run("If no client needs it", "matriarch edit-config -s " + Words.shell(key + "." + slot.name() + "=null"));
+            }
+        }
+        return Remedy.query("If no client needs it", cluster.cluster(), member, "SELECT pg_drop_replication_slot(" + Words.literal(slot.name()) + ")");
+    }
+
     /** A replica with a {@code restore_command} may get from the archive what its slot has lost. */
     private static void lost(ClusterFacts cluster, MemberName replica, String removed, Findings found) {
         if (restores(cluster, replica)) {
@@ -82,14 +94,16 @@ final class WalChecks {
     }
 
     /** The slots of members are removed when the member stays away, those of others are not. */
-    private static void unbounded(ClusterFacts cluster, MemberName member, ServerFacts server, Findings found) {
+    private static void unbounded(ClusterFacts cluster, MemberName member, ServerFacts server, Optional<Volume> disk, Findings found) {
         Set<String> own = cluster.view().members().keySet().stream().map(SlotName::of).collect(Collectors.toSet());
         Optional<Slot> foreign = server.slots().stream().filter(slot -> slot.logical()
                 || (!own.contains(slot.name()) && !cluster.view().status().retainSlots().contains(slot.name()))).findFirst();
         if (foreign.isPresent() && !server.replica() && server.number("max_slot_wal_keep_size").filter(size -> size < 0).isPresent()) {
+            long retained = server.slots().stream().mapToLong(Slot::retained).max().orElse(0); // a lower limit would invalidate that slot
+            long gigabytes = disk.map(volume -> ((retained + volume.free() / 2) >> 30) + 1).orElse(100 + (retained >> 30));
             found.add(Check.SLOT_UNBOUNDED, Severity.WARNING, member, "max_slot_wal_keep_size is -1: if the slot " + foreign.get().name()
                     + " becomes inactive, the WAL that it retains fills the disk.",
-                    Remedy.run("Set a limit below the size of the disk", "matriarch edit-config -p max_slot_wal_keep_size=100GB"));
+                    Remedy.run("Set a limit that fits on the disk", "matriarch edit-config -p max_slot_wal_keep_size=" + gigabytes + "GB"));
         }
     }
 

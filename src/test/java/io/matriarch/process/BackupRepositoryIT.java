@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -230,6 +231,86 @@ class BackupRepositoryIT {
         cluster.await("the repository is listed", () -> cluster.logs().contains("of another cluster"));
         for (Map.Entry<String, String> moment : Map.of(givenUp, "1002", restored, "1", "latest", "2").entrySet()) {
             assertEquals(moment.getValue(), rowsAt(moment.getKey()), moment.getKey());
+        }
+    }
+
+    @Test
+    void aRepositoryThatBeginsOnALaterTimelineRestores() throws Exception {
+        cluster = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 2,
+                "{repository: {path: " + BackedUpCluster.directory(temp, "former") + "}, test: 'off'}", "");
+        cluster.sql(TABLE);
+        cluster.succeed("switchover", "--force");
+        cluster.succeed("backup", "test");
+
+        Path readOnly = Files.createDirectory(temp.resolve("read-only"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("r-xr-xr-x")));
+        cluster.succeed("edit-config", "--force", "-s", "backup.repository.path=" + readOnly);
+        cluster.await("the stanza is refused", () -> cluster.logs().contains("cannot create the stanza"));
+        assertSays(cluster.succeed("backup", "list"), "There is no backup", "Last restore test: none");
+        assertSays(cluster.attempt("doctor").output(), "The last backup failed");
+
+        cluster.succeed("edit-config", "--force", "-s", "backup.repository.path=" + repository);
+        cluster.succeed("backup", "test");
+        assertTrue(hasFile("00000002.history"));
+    }
+
+    @Test
+    void aLostClusterIsRebuiltWithoutItsHistoryFileAndItsArchiveCommand() throws Exception {
+        start("a", List.of());
+        cluster.sql(TABLE);
+        cluster.succeed("backup", "now");
+        cluster.succeed("restore", "--to", "latest", "--force");
+        cluster.succeed("backup", "now", "--full");
+        cluster.sql("ALTER SYSTEM SET archive_command = 'true'"); // without a reload, so only in the backup
+        backUpByHand("UTC");
+        cluster.close();
+        for (Path file : files()) {
+            if (file.endsWith("00000002.history")) {
+                Files.delete(file);
+            }
+        }
+        start("b", List.of());
+        cluster.await("it can be restored", () -> cluster.attempt("restore", "--to", "latest", "--plan").code() == 0);
+        cluster.succeed("restore", "--to", "latest", "--force");
+        cluster.succeed("backup", "test");
+        assertEquals("1000", rowsAt("latest"));
+    }
+
+    @Test
+    void aSegmentFromAnotherServerIsAGapAndTheClustersOwnIsKept() throws Exception {
+        cluster = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 2,
+                "{repository: {path: " + repository + "}, test: 'off'}", "");
+        cluster.succeed("backup", "now");
+        LocalAgent first = cluster.primary();
+        Path blocked = Files.createFile(BackedUpCluster.block(first, "archive-push"));
+        String segment = cluster.sql(TABLE, "SELECT pg_walfile_name(pg_switch_wal())");
+        byte[] wal = Files.readAllBytes(first.site().dataDir().resolve("pg_wal").resolve(segment));
+        wal[1000]++;
+        Path foreign = Files.write(BackedUpCluster.directory(temp, "trial").resolve(segment), wal);
+        pgBackRest("UTC", "archive-push", foreign.toString());
+        Files.delete(blocked);
+
+        assertSays(cluster.succeed("backup", "list"), "has archived other WAL as " + segment, "Gap:");
+        cluster.fail("switch over", "backup", "now");
+        String findings = cluster.attempt("doctor").output();
+        assertSays(findings, "matriarch switchover");
+        assertFalse(findings.contains("is reachable"), findings);
+
+        int before = labels().size();
+        cluster.succeed("switchover", "--force");
+        cluster.await("a backup follows the gap", () -> labels().size() > before);
+        assertEquals("1000", rowsAt("latest"));
+        assertSays(cluster.succeed("backup", "list"), "only up to");
+        assertSays(cluster.attempt("doctor").output(), segment, "*.contested");
+    }
+
+    @Test
+    @Needs(Program.RCLONE)
+    void anUnknownCertificateIsNotBlamedOnThePassphrase() throws Exception {
+        try (S3Server s3 = S3Server.start(BackedUpCluster.directory(temp, "s3"))) {
+            cluster = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 1,
+                    "{repository: " + s3.repository() + "}", s3.access().replaceFirst(" *options:.*", ""));
+            cluster.fail("repo1-storage-ca-file", "backup", "now");
         }
     }
 

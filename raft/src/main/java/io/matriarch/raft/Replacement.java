@@ -84,22 +84,27 @@ final class Replacement {
     }
 
     private String ask(PeerLinks links) {
-        byte[] message = PeerEndpoint.frame(config.group(), new byte[0]);
-        List<CompletableFuture<Optional<GroupStatus>>> asked = config.partnerAddrs().stream().map(a -> links.to(a)
-                .call(Rpc.STATUS, message, ASK).thenApply(b -> Optional.of(GroupStatus.decode(b)))
-                .exceptionally(e -> Optional.empty())).toList();
-        return asked.stream().map(CompletableFuture::join).flatMap(Optional::stream).filter(s -> s.peers().stream()
-                .anyMatch(p -> p.self() && p.role() == GroupStatus.Role.LEADER)).findFirst().map(this::objection)
+        return statuses(links, config.partnerAddrs()).stream().filter(s -> s.peers().stream()
+                .anyMatch(p -> p.self() && p.role() == GroupStatus.Role.LEADER)).findFirst().map(leader -> objection(links, leader))
                 .orElse("no Raft leader answers at " + config.partnerAddrs());
     }
 
-    private String objection(GroupStatus leader) {
+    private List<GroupStatus> statuses(PeerLinks links, List<HostPort> addresses) {
+        byte[] message = PeerEndpoint.frame(config.group(), new byte[0]);
+        List<CompletableFuture<Optional<GroupStatus>>> asked = addresses.stream().map(a -> links.to(a)
+                .call(Rpc.STATUS, message, ASK).thenApply(b -> Optional.of(GroupStatus.decode(b)))
+                .exceptionally(e -> Optional.empty())).toList();
+        return asked.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
+    }
+
+    /** The leader's list may be out of date, so a voter counts only if it also answers this peer. */
+    private String objection(PeerLinks links, GroupStatus leader) {
         List<GroupStatus.PeerStatus> voters = leader.voters();
         if (leader.peers().stream().noneMatch(this::isFormer)) {
             return "this peer is not a member of the group";
         }
-        long answering = voters.stream().filter(p -> !isFormer(p) && (p.role() == GroupStatus.Role.LEADER
-                || p.role() == GroupStatus.Role.FOLLOWER)).count();
+        long answering = statuses(links, voters.stream().filter(p -> !isFormer(p) && (p.role() == GroupStatus.Role.LEADER
+                || p.role() == GroupStatus.Role.FOLLOWER)).map(GroupStatus.PeerStatus::address).toList()).size();
         return 2 * answering > voters.size() ? "" : "only " + answering + " of the " + voters.size()
                 + " voters answer";
     }

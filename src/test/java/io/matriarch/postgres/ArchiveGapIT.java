@@ -165,6 +165,17 @@ class ArchiveGapIT extends TwoMembers {
     }
 
     @Test
+    void soDoesASuccessorThatStreamedTooBrieflyToAsk() throws Exception {
+        List<String> names = writeSegments(1);
+        assertTrue(a.postgres.fence(START));
+        TestMember.await("the end of the stream", () -> "0".equals(b.quietly("SELECT count(*) FROM pg_stat_wal_receiver WHERE status = 'streaming'")));
+        Files.deleteIfExists(backlog(b).resolve("first-unarchived"));
+        open(b);
+        b.mustRun(new Operation.Promote());
+        awaitArchived(names);
+    }
+
+    @Test
     void aGapIsReportedUntilTheArchiveHasTheSegments() throws Exception {
         Path backlog = backlog(b);
         TestMember.await("the position of the archiver", () -> Files.exists(backlog.resolve("first-unarchived")));

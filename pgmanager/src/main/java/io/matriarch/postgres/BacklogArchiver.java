@@ -5,7 +5,6 @@ import io.matriarch.ha.Operation;
 import io.matriarch.postgres.ArchiveBacklog.State;
 import io.matriarch.postgres.ArchiveCommands.Presence;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,6 +87,7 @@ final class BacklogArchiver implements AutoCloseable {
     /** Announces an operation and returns immediately. A promotion has the remaining unarchived segments copied in parallel. */
     void onOperation(Operation operation) {
         start();
+        parts.predecessor.onOperation(operation);
         if (operation instanceof Operation.Promote) {
             tracking.execute(() -> run(this::track));
         }
@@ -127,14 +127,13 @@ final class BacklogArchiver implements AutoCloseable {
         forks.restore();
         ArchiveBacklog backlog = new ArchiveBacklog(parts.dataDirectory, control);
         takeOverRefusedPartial(forks, backlog);
-        boolean concerned = parts.dataDirectory.isMarkedStandby() || Files.exists(PredecessorWal.positionFile(backlog));
-        if (!concerned) {
+        if (!parts.predecessor.applies(backlog)) {
             return;
         }
         if (archiveMode.equals("on") && settings.get().standbyCluster().isEmpty() && !archiveCommand().isBlank()) {
             parts.predecessor.update(backlog, new WalSegments(parts.dataDirectory.path(), control.walSegmentBytes()), parts.operation.get().isPresent());
         } else {
-            DurableFiles.delete(PredecessorWal.positionFile(backlog));
+            parts.predecessor.forget(backlog);
         }
     }
 

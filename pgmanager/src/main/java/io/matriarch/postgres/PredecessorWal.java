@@ -4,6 +4,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.ha.Operation;
 import io.matriarch.ha.Upstream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,6 +44,8 @@ final class PredecessorWal {
     private final Function<Upstream, UpstreamServer> servers;
     /** The segment that was being received in the previous round. */
     private long previous = -1;
+    /** Whether the server was given a source. It may be promoted before any round has seen it stream. */
+    private volatile boolean hadSource;
 
     PredecessorWal(DataDirectory dataDirectory, LocalSql sql, Function<Upstream, UpstreamServer> servers) {
         this.dataDirectory = dataDirectory;
@@ -50,17 +53,38 @@ final class PredecessorWal {
         this.servers = servers;
     }
 
+    /** Any thread. */
+    void onOperation(Operation operation) {
+        if ((operation instanceof Operation.StartReplica start && start.upstream().isPresent())
+                || (operation instanceof Operation.Follow follow && follow.upstream().isPresent())
+                || operation instanceof Operation.CloneFrom || operation instanceof Operation.Reinitialize) {
+            hadSource = true;
+        } else if (operation instanceof Operation.StartPrimary || operation instanceof Operation.Bootstrap) {
+            hadSource = false;
+        }
+    }
+
+    /** Checks whether the server is a replica, or has been one and its promotion is yet to be handled. */
+    boolean applies(ArchiveBacklog backlog) {
+        return hadSource || dataDirectory.isMarkedStandby() || Files.exists(positionFile(backlog));
+    }
+
+    /** Ends the responsibility for a predecessor's WAL. */
+    void forget(ArchiveBacklog backlog) throws IOException {
+        hadSource = false;
+        DurableFiles.delete(positionFile(backlog));
+    }
+
     /** @param promoting whether a promotion has begun, whose checkpoint may soon recycle segments */
     void update(ArchiveBacklog backlog, WalSegments segments, boolean promoting) throws IOException, SQLException {
         String recorded = DurableFiles.read(positionFile(backlog));
-        if (recorded == null && !dataDirectory.isMarkedStandby()) {
-            return;
-        }
         OptionalLong first = recorded != null && recorded.strip().matches("\\d{1,18}") ? OptionalLong.of(Long.parseLong(recorded.strip())) : OptionalLong.empty();
         String[] state = sql.ask(LOCAL_STATE, TIMEOUT).orElseThrow().split(" ", 4);
         Timeline timeline = new Timeline(Integer.parseInt(state[0]));
         if (state.length == 1) {
-            takeOver(backlog, segments, timeline, first);
+            if (recorded != null || hadSource) {
+                takeOver(backlog, segments, timeline, first);
+            }
             return;
         }
         long current = Lsn.parse(state[1]).value() / segments.bytes();
@@ -141,7 +165,7 @@ final class PredecessorWal {
             LOG.info("the previous primary may not have archived {} WAL files, beginning with {}; archiving them from {}", files.size(), files.get(0),
                     backlog.directory());
         }
-        DurableFiles.delete(positionFile(backlog));
+        forget(backlog);
     }
 
     /** Names the segments in a range that excludes {@code end}, each with the timeline on which it was completed. */

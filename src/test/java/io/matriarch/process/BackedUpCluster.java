@@ -84,6 +84,10 @@ final class BackedUpCluster implements AutoCloseable {
             }
             started.cluster.startAll();
             started.awaitReplicas(size - 1);
+            if (size == 1) {
+                // A lone server accepts writes before its member key says so, and the commands read the key.
+                started.cluster.awaitSettled(size, TIMEOUT);
+            }
             return started;
         } catch (IOException | RuntimeException e) {
             started.close();

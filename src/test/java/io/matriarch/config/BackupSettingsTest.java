@@ -95,7 +95,7 @@ class BackupSettingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"compress-type: zstd | lz4, zst", "proces-max: 4 | did you mean process-max?", "process-max: 0 | from 1 to 999",
         "compress-type: gz, compress-level: 19 | to 9", "repo1-bundle-size: 20 MB | a size", "start-fast: maybe | one of y, n", "from-the-future: 1 | each node",
-        "exclude: base | a restore does not need"})
+        "exclude: base | a restore does not need", "exclude: pg_subtrans | a restore does not need"})
     void aWrongOptionIsRefusedWhenItIsSetButStopsNoAgent(String options, String advice) throws Exception {
         Map<String, Object> wrong = dynamic(PATH + ", options: {" + options + "}");
         String problems = DynamicCheck.broken(Map.of(), wrong).toString();
@@ -107,9 +107,10 @@ class BackupSettingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {PATH + ", kep: 30d | backup.kep: there is no such key; did you mean keep?",
         "repository: {gcs: {bucket: b, prefix: /main}} | backup.repository.gcs.prefix: there is no such key"})
-    void anUnknownKeyIsRefusedWhenItIsSetButStopsNoBackup(String section, String advice) {
-        String problems = DynamicCheck.broken(Map.of(), dynamic(section)).toString();
-        assertTrue(problems.contains(advice), problems);
+    void anUnknownKeyIsReportedButNotRefused(String section, String advice) {
+        String remarks = DynamicCheck.remarks(dynamic(section)).toString();
+        assertTrue(remarks.contains(advice), remarks);
+        assertEquals(List.of(), DynamicCheck.broken(Map.of(), dynamic(section)));
         assertTrue(BackupSettings.of(dynamic(section)).isPresent());
     }
 

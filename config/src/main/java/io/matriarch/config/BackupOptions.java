@@ -33,7 +33,8 @@ final class BackupOptions {
         add(matching("[^=]+=.*", "KEY=VALUE"), """
                 annotation repo1-block-age-map repo1-block-checksum-size-map repo1-block-size-map repo1-storage-tag""");
         add(matching("/.*", "an absolute path"), "log-path");
-        add(matching("(?!(base|global|PG_VERSION|pg_(xact|multixact|commit_ts|twophase|tblspc|logical|wal))(/|$)).+",
+        add(matching("(?!(base|global|PG_VERSION|pg_(xact|multixact|commit_ts|twophase|tblspc|logical|wal))(/|$))"
+                + "(?!pg_(dynshmem|notify|replslot|serial|snapshots|stat|stat_tmp|subtrans)$).+",
                 "a path that a restore does not need, such as log/"), "exclude");
         add(matching(".+", "a string"), """
                 cmd cmd-ssh tls-cipher-12 tls-cipher-13 repo1-azure-account

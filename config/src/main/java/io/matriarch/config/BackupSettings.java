@@ -69,14 +69,14 @@ public record BackupSettings(BackupStorage storage, BackupSchedule full, Optiona
                 backup.text("keep").isPresent(), test, options));
     }
 
-    /** Refuses the keys that {@link #read} has not asked for. With a mistyped {@code keep} or {@code path}, the default would apply. */
-    static void refuseUnknown(Section section) {
+    /** Reports the keys that {@link #read} has not asked for. With a mistyped {@code keep} or {@code path}, the default would apply. */
+    static void warnOfUnknown(Section section) {
         section.block().ifPresent(block -> block.entries().forEach((key, value) -> {
             if (!section.isKnown(key)) {
-                section.findings().problem(value.origin() + ": " + section.full(key.matches("[\\w-]+") ? key : Redaction.MASK) + ": there is no such key"
+                section.findings().warn(value.origin(), section.full(key.matches("[\\w-]+") ? key : Redaction.MASK) + ": there is no such key"
                         + NearestKey.of(key, KEYS).map(near -> "; did you mean " + near + "?").orElse("; see backup.md"));
             } else if (value instanceof Setting.Block && !key.equals("options")) {
-                refuseUnknown(section.child(key));
+                warnOfUnknown(section.child(key));
             }
         }));
     }

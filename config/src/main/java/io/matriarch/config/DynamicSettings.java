@@ -59,7 +59,7 @@ final class DynamicSettings {
         // not part of the reading: a wrong option that is already stored must not turn the archiving off
         BackupSettings.read(section).ifPresent(backup -> {
             BackupOptions.check(section.child(BackupSettings.KEY), backup.options());
-            BackupSettings.refuseUnknown(section.child(BackupSettings.KEY));
+            BackupSettings.warnOfUnknown(section.child(BackupSettings.KEY));
         });
         return Duration.ofSeconds(ttl);
     }

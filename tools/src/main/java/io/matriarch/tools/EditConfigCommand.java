@@ -101,6 +101,8 @@ final class EditConfigCommand implements Callable<Integer> {
         if (!broken.isEmpty()) {
             throw new CtlError(REFUSAL + String.join("; ", broken));
         }
+        List<String> known = DynamicCheck.remarks(config.document());
+        DynamicCheck.remarks(changed).stream().filter(remark -> !known.contains(remark)).forEach(terminal::warning);
         BackupExpiry.ofChange(view, changed, root.context().clock().instant()).ifPresent(terminal::warning);
         boolean inputUsed = apply.or(() -> replace).filter(STANDARD_INPUT::equals).isPresent()
                 || replace.filter(STANDARD_INPUT::equals).isPresent();

@@ -136,7 +136,7 @@ class ArchiveGapIT extends TwoMembers {
         List<String> names = writeSegments(2);
         awaitArchived(names);
         Path position = backlog(b).resolve("first-unarchived");
-        TestMember.await("the replica knows the primary's progress", () -> Files.exists(position) && files(position.getParent(), ".held").isEmpty());
+        TestMember.await("the replica knows the primary's progress", () -> isKnown(position) && files(position.getParent(), ".held").isEmpty());
         Path done = b.config.dataDir().resolve("pg_wal/archive_status/" + names.get(0) + ".done");
         if (markedReady) {
             Files.move(done, done.resolveSibling(names.get(0) + ".ready"));
@@ -164,21 +164,32 @@ class ArchiveGapIT extends TwoMembers {
         awaitArchived(names);
     }
 
-    @Test
-    void soDoesASuccessorThatStreamedTooBrieflyToAsk() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void soDoesASuccessorThatStreamedTooBrieflyToAsk(boolean agentRestarts) throws Exception {
         List<String> names = writeSegments(1);
         assertTrue(a.postgres.fence(START));
         TestMember.await("the end of the stream", () -> "0".equals(b.quietly("SELECT count(*) FROM pg_stat_wal_receiver WHERE status = 'streaming'")));
-        Files.deleteIfExists(backlog(b).resolve("first-unarchived"));
+        Path position = backlog(b).resolve("first-unarchived");
+        Files.deleteIfExists(position);
+        if (agentRestarts) {
+            TestMember.await("a record of the source", () -> Files.exists(position));
+            b.postgres.close();
+            b.postgres = b.reopen();
+        }
         open(b);
         b.mustRun(new Operation.Promote());
         awaitArchived(names);
     }
 
+    private static boolean isKnown(Path position) {
+        return Files.exists(position) && position.toFile().length() < "unknown".length();
+    }
+
     @Test
     void aGapIsReportedUntilTheArchiveHasTheSegments() throws Exception {
         Path backlog = backlog(b);
-        TestMember.await("the position of the archiver", () -> Files.exists(backlog.resolve("first-unarchived")));
+        TestMember.await("the position of the archiver", () -> isKnown(backlog.resolve("first-unarchived")));
         b.postgres.close(); // no agent holds copies
         List<String> names = writeSegments(4);
         b.sql("CHECKPOINT");

@@ -104,7 +104,12 @@ final class PredecessorWal {
                 backlog.hold(name);
             }
         }
-        previous = current;
+        boolean streaming = state.length == 4;
+        if (hadSource && !Files.exists(positionFile(backlog))) { // for the next agent
+            backlog.create();
+            DurableFiles.write(positionFile(backlog), UNKNOWN + "\n", false);
+        }
+        previous = streaming || first.isPresent() ? current : -1;
     }
 
     /** Returns the first segment that the source has not archived, at most {@code current}; empty if the source cannot report it. */
@@ -185,7 +190,7 @@ final class PredecessorWal {
         return dataDirectory.history(timeline).map(TimelineHistory::entries).orElse(List.of());
     }
 
-    /** Exists from the first streaming until the promotion has been handled. Holds a segment number, or {@code unknown}. */
+    /** Exists from the first source until the promotion has been handled. Holds a segment number, or {@code unknown}. */
     static Path positionFile(ArchiveBacklog backlog) {
         return backlog.directory().resolve("first-unarchived");
     }

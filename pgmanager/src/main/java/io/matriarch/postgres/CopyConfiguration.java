@@ -2,7 +2,6 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.PostgresRole;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -19,7 +18,7 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
     private static final String ALL_SETTINGS = ".*\\.conf|patroni\\.dynamic\\.json";
     private static final String ACCESS_RULES = "pg_(hba|ident)\\.conf";
     private static final String ARCHIVING =
-            "(?im)^[ \\t]*(archive_(mode|command|library|cleanup_command)|restore_command)\\b";
+            "(?imd)^[ \\t]*(archive_(mode|command|library|cleanup_command)|restore_command)\\b";
 
     private Path saved() {
         return directory.home().resolve("settings");
@@ -44,7 +43,7 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
             disableArchiving();
         }
         for (Path file : CopyDirectory.entries(saved(), isSameCluster() ? ALL_SETTINGS : ACCESS_RULES)) {
-            DurableFiles.write(data.resolve(file.getFileName()), DurableFiles.read(file),
+            DurableFiles.replace(data.resolve(file.getFileName()), Files.readAllBytes(file),
                     new DataDirectory(data).groupMayRead());
         }
     }
@@ -52,12 +51,8 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
     /** These settings would replace the agents' own, and name programs and files of other machines. */
     private void disableArchiving() throws IOException {
         for (Path file : CopyDirectory.entries(data, ".*\\.conf")) {
-            String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
-            String disabled = bytes.replaceAll(ARCHIVING, "# before the restore: $0");
-            if (!disabled.equals(bytes)) {
-                DurableFiles.write(file, "", new DataDirectory(data).groupMayRead()); // it may have been read-only
-                Files.writeString(file, disabled, StandardCharsets.ISO_8859_1);
-            }
+            DurableFiles.edit(file, text -> text.replaceAll(ARCHIVING, "# before the restore: $0"),
+                    new DataDirectory(data).groupMayRead());
         }
     }
 

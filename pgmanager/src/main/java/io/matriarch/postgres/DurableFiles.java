@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /** Writes that leave either the old or the new file, also after a power loss. */
 final class DurableFiles {
@@ -24,13 +25,27 @@ final class DurableFiles {
         if (content.equals(read(file))) {
             return false;
         }
+        replace(file, content.getBytes(StandardCharsets.UTF_8), groupMayRead);
+        return true;
+    }
+
+    /** Changes ASCII text in a file of any encoding, and keeps all other bytes. */
+    static void edit(Path file, UnaryOperator<String> change, boolean groupMayRead) throws IOException {
+        String before = Files.readString(file, StandardCharsets.ISO_8859_1);
+        String after = change.apply(before);
+        if (!after.equals(before)) {
+            replace(file, after.getBytes(StandardCharsets.ISO_8859_1), groupMayRead);
+        }
+    }
+
+    static void replace(Path file, byte[] content, boolean groupMayRead) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(temporary);
         Set<PosixFilePermission> mode = mode(groupMayRead);
         try (FileChannel out = FileChannel.open(temporary,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(mode))) {
-            ByteBuffer bytes = ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8));
+            ByteBuffer bytes = ByteBuffer.wrap(content);
             while (bytes.hasRemaining()) {
                 out.write(bytes);
             }
@@ -40,7 +55,6 @@ final class DurableFiles {
         }
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         syncDirectory(file.toAbsolutePath().getParent());
-        return true;
     }
 
     /** Of a file in a data directory. */

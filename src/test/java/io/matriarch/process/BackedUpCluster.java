@@ -76,8 +76,9 @@ final class BackedUpCluster implements AutoCloseable {
         try {
             for (LocalAgent agent : started.cluster.agents()) {
                 preparation.apply(agent);
-                Path program = Files.writeString(agent.site().dir().resolve("pgbackrest"), "#!/bin/sh\nfor word; do test ! -e '"
-                        + block(agent, "") + "'\"$word\" || exit 1; done\nexec " + Program.PGBACKREST.command() + " \"$@\"\n");
+                Path program = Files.writeString(agent.site().dir().resolve("pgbackrest"), "#!/bin/sh\nfor word; do f='"
+                        + block(agent, "") + "'$word; while test -s \"$f\"; do rm -f \"$f.unseen\"; sleep 1; done; test ! -e \"$f\" || exit 1;"
+                        + " done\nexec " + Program.PGBACKREST.command() + " \"$@\"\n");
                 Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
                 Files.writeString(agent.site().configFile(), Files.readString(agent.site().configFile()).replace("  dcs:\n", "  dcs:\n    backup: " + backup + "\n")
                         + "backup:\n  passphrase: " + PASSPHRASE + "\n  program: " + program + "\n" + local);
@@ -95,7 +96,7 @@ final class BackedUpCluster implements AutoCloseable {
         }
     }
 
-    /** While this file exists, this command of pgBackRest fails on the node. */
+    /** While this file exists, this command of pgBackRest fails on the node. If it is not empty, the command deletes FILE.unseen and hangs. */
     static Path block(LocalAgent agent, String command) {
         return agent.site().dir().resolve("blocked-" + command);
     }

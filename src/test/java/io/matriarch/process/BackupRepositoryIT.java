@@ -281,14 +281,7 @@ class BackupRepositoryIT {
         cluster = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 2,
                 "{repository: {path: " + repository + "}, test: 'off'}", "");
         cluster.succeed("backup", "now");
-        LocalAgent first = cluster.primary();
-        Path blocked = Files.createFile(BackedUpCluster.block(first, "archive-push"));
-        String segment = cluster.sql(TABLE, "SELECT pg_walfile_name(pg_switch_wal())");
-        byte[] wal = Files.readAllBytes(first.site().dataDir().resolve("pg_wal").resolve(segment));
-        wal[1000]++;
-        Path foreign = Files.write(BackedUpCluster.directory(temp, "trial").resolve(segment), wal);
-        pgBackRest("UTC", "archive-push", foreign.toString());
-        Files.delete(blocked);
+        String segment = contest();
 
         assertSays(cluster.succeed("backup", "list"), "has archived other WAL as " + segment, "Gap:");
         cluster.fail("switch over", "backup", "now");
@@ -302,6 +295,68 @@ class BackupRepositoryIT {
         assertEquals("1000", rowsAt("latest"));
         assertSays(cluster.succeed("backup", "list"), "only up to");
         assertSays(cluster.attempt("doctor").output(), segment, "*.contested");
+
+        for (Path file : files()) { // the repair in archive.md
+            if (file.getFileName().toString().startsWith(segment + "-")) {
+                Files.delete(file);
+            }
+        }
+        for (LocalAgent agent : cluster.cluster().agents()) {
+            try (Stream<Path> backlog = Files.walk(agent.site().dir().resolve("data.unarchived"))) {
+                for (Path kept : backlog.filter(file -> file.endsWith(segment + ".contested")).toList()) {
+                    Files.move(kept, kept.resolveSibling(segment + ".waiting"));
+                }
+            }
+        }
+        cluster.await("the gap is closed", () -> !cluster.succeed("backup", "list").contains("only up to"));
+        pgBackRest("UTC", "--set=" + labels().get(before - 1), "--annotation=matriarch-foreign-" + segment + "=",
+                "annotate");
+        assertFalse(pgBackRest("UTC", "--set=" + labels().get(before - 1), "info").contains("matriarch-foreign"));
+    }
+
+    @Test
+    void aComparisonThatFailsOrHangsStopsNeitherTheListingNorAFailover() throws Exception {
+        cluster = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 3,
+                "{repository: {path: " + repository + "}, test: 'off'}", "");
+        cluster.succeed("backup", "now");
+        LocalAgent first = cluster.primary();
+        Path blocked = Files.createFile(BackedUpCluster.block(first, "archive-get"));
+        String segment = contest();
+        cluster.await("a failure", () -> segment.equals(cluster.sql("SELECT last_failed_wal FROM pg_stat_archiver")));
+        assertSays(cluster.succeed("backup", "list"), labels().get(0));
+        assertSays(cluster.logs(), "cannot compare " + segment);
+
+        Path unseen = Files.createFile(Path.of(blocked + ".unseen"));
+        Files.writeString(blocked, "hangs");
+        assertSays(cluster.succeed("edit-config", "--force", "-s", "backup.kep=30d"), "did you mean keep?");
+        cluster.await("the comparison hangs", () -> !Files.exists(unseen));
+        cluster.succeed("failover", "--force", "--candidate", cluster.replicas().get(0).name());
+        assertEquals("1001", cluster.sql("INSERT INTO orders VALUES (0)", ROWS));
+        Files.delete(blocked);
+    }
+
+    @Test
+    void settingsInAnotherEncodingAreRestored() throws Exception {
+        cluster = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 1,
+                "{repository: {path: " + repository + "}, test: 'off'}", "");
+        cluster.sql(TABLE);
+        Files.writeString(node().site().dataDir().resolve("postgresql.auto.conf"), "shop.city = 'Köln'\n",
+                StandardCharsets.ISO_8859_1);
+        cluster.succeed("backup", "now");
+        assertEquals("1000", rowsAt("latest"));
+    }
+
+    /** Archives other WAL under the name of the primary's next segment, and returns that name. */
+    private String contest() throws Exception {
+        LocalAgent first = cluster.primary();
+        Path blocked = Files.createFile(BackedUpCluster.block(first, "archive-push"));
+        String segment = cluster.sql(TABLE, "SELECT pg_walfile_name(pg_switch_wal())");
+        byte[] wal = Files.readAllBytes(first.site().dataDir().resolve("pg_wal").resolve(segment));
+        wal[1000]++;
+        Path foreign = Files.write(BackedUpCluster.directory(temp, "trial").resolve(segment), wal);
+        pgBackRest("UTC", "archive-push", foreign.toString());
+        Files.delete(blocked);
+        return segment;
     }
 
     @Test

@@ -211,6 +211,7 @@ public final class BackupKeeper implements AutoCloseable {
     }
 
     private void list(Round round, Optional<BackupCatalog> known) {
+        catalog = Optional.empty();
         try {
             listingProblem = round.lock.isPresent() ? round.backups.archiving() : Optional.empty();
             catalog = round.backups.catalog(known);
@@ -219,8 +220,7 @@ public final class BackupKeeper implements AutoCloseable {
             if (archivesThere && round.backups.supplyHistory(catalog.get(), round.status.postgres().timeline())) {
                 catalog = round.backups.catalog(catalog);
             }
-        } catch (Backups.Failure e) {
-            catalog = Optional.empty();
+        } catch (Backups.Failure e) { // a repository that takes no history file can still be restored from
             listingProblem = Optional.of(e.problem());
         }
     }

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds segments under whose name the archive has the WAL of another server, such as a trial restore that has taken
@@ -17,6 +19,7 @@ import java.util.Set;
  */
 record ContestedWal(DataDirectory live, ControlFile.Contents control, Repository repository) {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ContestedWal.class);
     /** A segment begins with a magic number, unless the archive has encrypted it. */
     private static final int MAGIC_BYTES = 2;
 
@@ -38,7 +41,7 @@ record ContestedWal(DataDirectory live, ControlFile.Contents control, Repository
     }
 
     /** Marks the first such segment of each timeline, and returns the one at which PostgreSQL's archiver is stuck. */
-    Optional<String> mark(String lastFailed) throws IOException, Backups.Failure {
+    Optional<String> mark(String lastFailed) throws IOException {
         ArchiveBacklog backlog = new ArchiveBacklog(live, control);
         Set<String> timelines = new HashSet<>();
         for (String name : backlog.names(ArchiveBacklog.State.CONTESTED)) {
@@ -53,13 +56,21 @@ record ContestedWal(DataDirectory live, ControlFile.Contents control, Repository
         return Optional.empty();
     }
 
-    private boolean disown(String name, Path own) throws IOException, Backups.Failure {
-        return repository.disown(control.data().systemIdentifier(), name, archived -> {
-            try {
-                return differ(archived, own) && Files.exists(own); // a segment is renamed before it is overwritten
-            } catch (NoSuchFileException e) {
-                return false; // archived and recycled meanwhile
-            }
-        });
+    /** One unreadable file must not stop backups and restores. The next listing compares it again. */
+    private boolean disown(String name, Path own) throws IOException {
+        try {
+            return repository.disown(control.data().systemIdentifier(), name, archived -> isForeign(archived, own));
+        } catch (Backups.Failure e) {
+            LOG.warn("backups: cannot compare {} with the archive: {}", name, e.getMessage());
+            return false;
+        }
+    }
+
+    private static boolean isForeign(Path archived, Path own) throws IOException {
+        try {
+            return differ(archived, own) && Files.exists(own); // a segment is renamed before it is overwritten
+        } catch (NoSuchFileException e) {
+            return false; // archived and recycled meanwhile
+        }
     }
 }

@@ -116,7 +116,7 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
         });
     }
 
-    private Optional<Problem> contested(String lastFailed) throws IOException, Failure {
+    private Optional<Problem> contested(String lastFailed) throws IOException {
         Optional<ControlFile.Contents> control = new ControlFile(live().path(), programs).read();
         if (control.isEmpty()) {
             return Optional.empty();

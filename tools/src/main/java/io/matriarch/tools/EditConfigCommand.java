@@ -2,10 +2,12 @@ package io.matriarch.tools;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
+import io.matriarch.config.BackupSettings;
 import io.matriarch.config.DynamicCheck;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.rest.ConfigChange;
 import io.matriarch.rest.ConfigPlan;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,8 +103,8 @@ final class EditConfigCommand implements Callable<Integer> {
         if (!broken.isEmpty()) {
             throw new CtlError(REFUSAL + String.join("; ", broken));
         }
-        List<String> known = DynamicCheck.remarks(config.document());
-        DynamicCheck.remarks(changed).stream().filter(remark -> !known.contains(remark)).forEach(terminal::warning);
+        List<String> known = backupRemarks(config.document());
+        backupRemarks(changed).stream().filter(remark -> !known.contains(remark)).forEach(terminal::warning);
         BackupExpiry.ofChange(view, changed, root.context().clock().instant()).ifPresent(terminal::warning);
         boolean inputUsed = apply.or(() -> replace).filter(STANDARD_INPUT::equals).isPresent()
                 || replace.filter(STANDARD_INPUT::equals).isPresent();
@@ -111,6 +113,10 @@ final class EditConfigCommand implements Callable<Integer> {
         } else if (force || terminal.confirm("Apply these changes?")) {
             write(session, config, changed);
         }
+    }
+
+    private static List<String> backupRemarks(Map<String, Object> document) {
+        return DynamicCheck.remarks(Collections.singletonMap(BackupSettings.KEY, document.get(BackupSettings.KEY)));
     }
 
     private static void write(CtlSession session, DynamicConfig config, Map<String, Object> changed) {

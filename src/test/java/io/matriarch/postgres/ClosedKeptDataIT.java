@@ -30,13 +30,13 @@ class ClosedKeptDataIT extends TwoMembers {
     void itBecomesReadyWithoutOpeningAndIsPromotedWithEveryCommit() throws Exception {
         a.mustRun(new Operation.Bootstrap());
         a.sql("CREATE TABLE t (i int)");
-        Lsn committed;
+        Lsn beforeCommit;
         try (Connection batch = a.connect(); Statement statement = batch.createStatement()) {
             batch.setAutoCommit(false);
             statement.execute(SUBTRANSACTIONS);
             a.sql("CHECKPOINT");
-            a.sql("INSERT INTO t VALUES (0)");
-            committed = a.look().flushed();
+            // not the flush position, which may lie within a later record that the crash leaves incomplete
+            beforeCommit = Lsn.parse(a.ask("INSERT INTO t VALUES (0) RETURNING pg_current_wal_insert_lsn()"));
             assertTrue(a.postgres.fence(START));
         }
         RestoredCopy copy = copyOf(a.config.dataDir());
@@ -45,7 +45,7 @@ class ClosedKeptDataIT extends TwoMembers {
                     false, false, false);
             Recovered recovered = assertTimeoutPreemptively(TestMember.PATIENCE,
                     () -> copy.make(undo, (phase, percent) -> { }));
-            assertTrue(recovered.position().compareTo(committed) >= 0, recovered::toString);
+            assertTrue(recovered.position().compareTo(beforeCommit) > 0, recovered::toString);
             assertEquals("in archive recovery", copy.server().control().orElseThrow().data().clusterState(),
                     "an aborted undo leaves the timeline as it was");
             copy.promote(new Timeline(3));

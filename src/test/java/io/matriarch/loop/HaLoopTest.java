@@ -81,6 +81,15 @@ class HaLoopTest {
     }
 
     @Test
+    void theEndOfAPauseIsPublishedWithoutDelay() {
+        Loops loops = holding(Situation.leading());
+        HaLoop loop = loops.loop();
+        loop.foundPaused();
+        assertEquals(loops.clock.now(), loop.tick());
+        assertTrue(loops.clock.now().isBefore(loop.tick()), "only once");
+    }
+
+    @Test
     void aPrimaryFoundWithoutAPauseIsFencedWhenTheStoreIsSilent() {
         Loops loops = new Loops(Situation.agentBack().noHold().storeSilent().seen());
         ticks(loops, loops.loop());

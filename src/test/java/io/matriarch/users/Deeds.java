@@ -173,5 +173,6 @@ final class Deeds {
         restartOfAService(cluster, member);
         Await.must("pause", () -> member.rest().get("/health").status() == 200, () -> member.name() + " is not well in a pause; " + member.trouble());
         cluster.change(Map.of("pause", false), "the end of a pause");
+        cluster.awaitResumed();
     }
 }

@@ -291,6 +291,17 @@ final class PlayedCluster implements AutoCloseable {
         }, () -> member.name() + " answers " + reply[0]);
     }
 
+    /**
+     * Waits, as {@code resume --wait} does, until the primary has published the end of a pause; until then no replica may succeed it.
+     * No route shows the member key, so this waits for a later pass of the primary's loop.
+     */
+    void awaitResumed() {
+        Rest rest = primary().rest();
+        Await.must("resume", () -> !rest.get("/patroni").json().path("pause").asBoolean(), this::troubles);
+        long noticed = rest.get("/patroni").json().path("dcs_last_seen").asLong();
+        Await.must("resume", () -> rest.get("/patroni").json().path("dcs_last_seen").asLong() > noticed + 1, this::troubles);
+    }
+
     /** Changes the dynamic configuration. */
     void change(Map<String, Object> change, String what) {
         Rest.Reply reply = primary().rest().send("PATCH", "/config", change);

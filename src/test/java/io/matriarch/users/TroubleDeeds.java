@@ -169,5 +169,6 @@ final class TroubleDeeds {
         }
         cluster.restart(member);
         cluster.change(new LinkedHashMap<>(java.util.Collections.singletonMap("pause", null)), "the end of a pause");
+        cluster.awaitResumed();
     }
 }

@@ -162,7 +162,9 @@ public final class HaLoop {
         Tick next = publish(seen, round.decision);
         watchPeers(ports.ticker().now());
         journal.ticked(ports.ticker().now().since(began));
-        return leased ? ports.ticker().now() : holds.before(next);
+        // The member key still shows the pause, and until the next tick corrects it, a failover would wait for the key to expire.
+        boolean resumed = seen.memory().paused() && !memory.paused();
+        return leased || resumed ? ports.ticker().now() : holds.before(next);
     }
 
     private AgentControl.FailsafeAnswer promise(MemberName leader, Map<String, Lsn> slots, Duration ttl) {

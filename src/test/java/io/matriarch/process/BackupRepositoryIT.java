@@ -281,7 +281,11 @@ class BackupRepositoryIT {
         cluster = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 2,
                 "{repository: {path: " + repository + "}, test: 'off'}", "");
         cluster.succeed("backup", "now");
+        Path unmarked = Files.createFile(BackedUpCluster.block(cluster.primary(), "annotate"));
         String segment = contest();
+        cluster.await("a failure", () -> segment.equals(cluster.sql("SELECT last_failed_wal FROM pg_stat_archiver")));
+        assertSays(cluster.succeed("backup", "list"), "has archived other WAL as " + segment);
+        Files.delete(unmarked);
 
         assertSays(cluster.succeed("backup", "list"), "has archived other WAL as " + segment, "Gap:");
         cluster.fail("switch over", "backup", "now");
@@ -309,6 +313,7 @@ class BackupRepositoryIT {
             }
         }
         cluster.await("the gap is closed", () -> !cluster.succeed("backup", "list").contains("only up to"));
+        assertSays(pgBackRest("UTC", "--set=" + labels().get(before - 1), "info"), "matriarch-foreign");
         pgBackRest("UTC", "--set=" + labels().get(before - 1), "--annotation=matriarch-foreign-" + segment + "=",
                 "annotate");
         assertFalse(pgBackRest("UTC", "--set=" + labels().get(before - 1), "info").contains("matriarch-foreign"));

@@ -132,7 +132,12 @@ final class PgBackRest implements Repository {
         }
         JsonNode backups = info.get().path("backup");
         if (!backups.isEmpty()) {
-            query(List.of("--set=" + backups.path(backups.size() - 1).path("label").asText(), "--annotation=" + FOREIGN + segment + "=" + file.get(), "annotate"));
+            try {
+                query(List.of("--set=" + backups.path(backups.size() - 1).path("label").asText(),
+                        "--annotation=" + FOREIGN + segment + "=" + file.get(), "annotate"));
+            } catch (Failure e) { // the verdict stands, and the next listing finds the mark or writes it again
+                LOG.warn("backups: cannot mark {} as the WAL of another server: {}", segment, e.getMessage());
+            }
         }
         return true;
     }

@@ -88,7 +88,8 @@ final class PredecessorWal {
             return;
         }
         long current = Lsn.parse(state[1]).value() / segments.bytes();
-        if (state.length == 4 && !promoting && (recorded == null || (first.isPresent() ? first.getAsLong() != current : current != previous))) {
+        boolean streaming = state.length == 4;
+        if (streaming && !promoting && (recorded == null || (first.isPresent() ? first.getAsLong() != current : current != previous))) {
             first = ask(new Upstream(new MemberName("primary"), state[3], Integer.parseInt(state[2]), Optional.empty(), 0), backlog, segments, first, current);
             backlog.create();
             DurableFiles.write(positionFile(backlog), (first.isPresent() ? Long.toString(first.getAsLong()) : UNKNOWN) + "\n", false);
@@ -104,7 +105,6 @@ final class PredecessorWal {
                 backlog.hold(name);
             }
         }
-        boolean streaming = state.length == 4;
         if (hadSource && !Files.exists(positionFile(backlog))) { // for the next agent
             backlog.create();
             DurableFiles.write(positionFile(backlog), UNKNOWN + "\n", false);

@@ -13,7 +13,6 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.postgres.CopyRecovery.Purpose;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -318,7 +317,7 @@ final class RestoredCopy {
         Path history = historyFile(data, taken.value());
         boolean rebuilt = !new CopyConfiguration(directory, data, programs).isSameCluster();
         String marks = RestoreMark.line(taken, Instant.now()) + (rebuilt ? RestoreMark.ofRebuild(taken) : "");
-        DurableFiles.write(history, withoutUnreached(new String(Files.readAllBytes(history), StandardCharsets.UTF_8), marks), false);
+        DurableFiles.write(history, withoutUnreached(DurableFiles.read(history), marks), false);
     }
 
     /**

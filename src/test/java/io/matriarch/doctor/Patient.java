@@ -1,5 +1,7 @@
 package io.matriarch.doctor;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupInventory;
 import io.matriarch.cluster.BackupInventory.BackupSet;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** A healthy cluster of a, the primary, b and c, whose facts can be changed one by one. */
 final class Patient {
@@ -133,11 +136,16 @@ final class Patient {
 
     /** Stops the PostgreSQL of a replica, whose agent keeps running. */
     void stop(String member) {
+        stopAndExamine(member);
+        forget(member);
+    }
+
+    /** The same, but the member still reports its facts. */
+    void stopAndExamine(String member) {
         MemberName name = new MemberName(member);
         reports.put(name, new PeerReport(new Tick(0), false, PostgresRole.REPLICA, Lsn.ZERO, Timeline.UNKNOWN, false, Map.of()));
         records.compute(name, (key, r) -> new MemberRecord(r.connUrl(), r.apiUrl(), "stopped", r.role(), r.version(), Optional.empty(), Optional.empty(),
                 Optional.empty(), Optional.empty(), Optional.empty(), false, r.tags(), r.extra()));
-        forget(member);
     }
 
     void forget(String member) {
@@ -203,5 +211,21 @@ final class Patient {
         Map<MemberName, MemberFacts> known = new TreeMap<>();
         facts.forEach((name, document) -> known.put(name, FactsDocument.read(MemberFacts.class, document)));
         return new ClusterFacts("main", view, reports, known, NOW);
+    }
+
+    /** Returns the severity, the id and the member of each finding. */
+    List<String> summary() {
+        return examine().stream().map(found -> found.severity().word() + " " + found.check().id() + found.member().map(name -> " " + name).orElse("")).toList();
+    }
+
+    /** Returns the commands of all remedies. */
+    String commands() {
+        return examine().stream().flatMap(found -> found.fix().command().stream()).collect(Collectors.joining("\n"));
+    }
+
+    /** Asserts that the first finding or its remedy contains a text. */
+    void assertSays(String text) {
+        Finding first = examine().get(0);
+        assertTrue((first.meaning() + " " + first.remedy()).contains(text), first::toString);
     }
 }

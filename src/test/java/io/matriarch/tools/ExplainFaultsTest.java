@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.BackupSamples;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -403,5 +405,14 @@ class ExplainFaultsTest {
                 Stream.of("kind", "member", "command", "host").map(field -> document.at("/advice/0/" + field).asText()).toList());
         assertEquals(2, world.run("", "explain", "failover", "--format", "json"));
         assertEquals(2, world.run("", "explain", "--format", "tsv"));
+    }
+
+    @Test
+    void aKeeperThatHasClonedAndCannotStartShowsItsError() {
+        world.dcs.writeOperation(BackupSamples.committed("a", "c", "42", 1, FakeWorld.NOW), Revision.ABSENT, Optional.empty(), Duration.ofSeconds(1));
+        world.empty.add("c");
+        answer("c", "\"state\": \"stopped\", \"role\": \"replica\"");
+        facts("c", peer("c", false, true) + ", \"server\": {\"running\": false, \"silence\": \"FATAL:  data directory has invalid permissions\"}");
+        assertExplains(1, List.of("invalid permissions", "correct that error on c", "A restore has not been finished"), "restore finish");
     }
 }

@@ -36,6 +36,17 @@ public record ClusterFacts(String cluster, ClusterView view, Map<MemberName, Pee
         return leader().map(members::get).flatMap(MemberFacts::server).filter(server -> server.answers() && !server.replica());
     }
 
+    /** Returns what a member has found out about its server, if it was examined. */
+    Optional<ServerFacts> server(MemberName name) {
+        return Optional.ofNullable(members.get(name)).flatMap(MemberFacts::server);
+    }
+
+    /** Returns the error that a member's server or, failing that, its agent has reported. */
+    Optional<String> problem(MemberName name) {
+        return server(name).flatMap(ServerFacts::startFailure)
+                .or(() -> view.member(name).map(member -> member.record().extra().get("problem")).map(Object::toString));
+    }
+
     /** One group of the facts of each member that has it. */
     <T> void each(Function<MemberFacts, Optional<T>> group, BiConsumer<MemberName, T> look) {
         members.forEach((name, facts) -> group.apply(facts).ifPresent(found -> look.accept(name, found)));

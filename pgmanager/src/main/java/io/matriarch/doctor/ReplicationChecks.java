@@ -49,6 +49,8 @@ final class ReplicationChecks {
         PeerReport report = cluster.reports().get(member.name());
         boolean leads = cluster.leader().equals(Optional.of(member.name()));
         boolean coming = COMING.stream().anyMatch(state -> state.wire().equals(member.record().state()));
+        Optional<String> problem = cluster.problem(member.name());
+        boolean retries = problem.isPresent() && member.record().state().equals(PostgresState.STARTING.wire());
         if (report == null && cluster.answersOthers(member.name())) {
             return;
         }
@@ -56,10 +58,9 @@ final class ReplicationChecks {
             found.add(Check.REPLICA_DOWN, leads ? Severity.CRITICAL : Severity.WARNING, member.name(),
                     (leads ? "This member holds the leader lock and" : "This member")
                     + " does not answer.", Remedy.run("systemctl start matriarch").on(member.name()));
-        } else if (!report.running() && !coming) {
+        } else if (!report.running() && (!coming || retries)) {
             found.add(Check.REPLICA_DOWN, leads ? Severity.CRITICAL : Severity.WARNING, member.name(), "PostgreSQL is not running: "
-                    + Optional.ofNullable(cluster.members().get(member.name())).flatMap(MemberFacts::server).flatMap(ServerFacts::startFailure)
-                            .orElse(member.record().extra().getOrDefault("problem", member.record().state()).toString()) + ".", READ_LOG.on(member.name()));
+                    + problem.orElse(member.record().state()) + ".", READ_LOG.on(member.name()));
         } else if (report.running() && !leads && member.record().replicationState().isEmpty() && !cluster.isPasswordRejected(member.name())) {
             found.add(Check.REPLICA_DOWN, Severity.WARNING, member.name(), "This replica is running, but receives no WAL.", READ_LOG.on(member.name()));
         }

@@ -16,7 +16,7 @@ final class RestoreChecks {
     }
 
     static void look(ClusterFacts cluster, Findings found) {
-        RestoreStatus.of(cluster.view()).ifPresent(restore -> {
+        RestoreStatus.of(cluster.view()).map(open -> open.given(cluster.view(), cluster.reports())).ifPresent(restore -> {
             boolean working = restore.stage() == Stage.PREPARING || restore.stage() == Stage.CONFIRMED;
             boolean gone = (working || restore.stopsWrites()) && isGone(cluster, restore.member());
             found.add(Check.RESTORE_OPEN, restore.stopsWrites() ? Severity.CRITICAL : working && !gone ? Severity.HINT : Severity.WARNING,
@@ -36,11 +36,13 @@ final class RestoreChecks {
             return restore.stopsWrites();
         }
         return OF_REPLICAS.contains(finding.check()) && finding.member().filter(name -> cluster.reports().containsKey(name)
-                && (restore.excluded().contains(name) || (restore.stopsWrites()
-                && cluster.view().member(name).filter(member -> member.record().extra().containsKey("problem")).isEmpty()))).isPresent();
+                && (restore.excluded().contains(name) || (restore.stopsWrites() && cluster.problem(name).isEmpty()))).isPresent();
     }
 
     private static boolean isGone(ClusterFacts cluster, MemberName name) {
+        if (cluster.view().isLockedBy(name)) {
+            return false;
+        }
         return cluster.view().member(name).isEmpty() || (!cluster.reports().isEmpty() && !cluster.reports().containsKey(name) && !cluster.answersOthers(name));
     }
 }

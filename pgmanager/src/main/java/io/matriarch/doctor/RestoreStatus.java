@@ -7,12 +7,13 @@ import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Kept;
-import io.matriarch.cluster.RestoreOperation.Step;
 import io.matriarch.cluster.RestoreOperation.Target;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.config.Internal;
+import io.matriarch.ha.PeerReport;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -21,9 +22,11 @@ import java.util.Optional;
  * @param member   makes the copy, and leads after the commit
  * @param keeper   the member that keeps the data to which an undo returns
  * @param excluded the members that the restore keeps from being replicas
+ * @param settled  whether there is a leader, and PostgreSQL runs on every member that is not excluded
  */
 @Internal
-public record RestoreStatus(Stage stage, Target target, Instant begun, MemberName member, Optional<MemberName> keeper, List<MemberName> excluded) {
+public record RestoreStatus(Stage stage, Target target, Instant begun, MemberName member, Optional<MemberName> keeper, List<MemberName> excluded,
+                            boolean settled) {
 
     /** What the restore is doing, or waiting for. */
     public enum Stage {
@@ -39,7 +42,9 @@ public record RestoreStatus(Stage stage, Target target, Instant begun, MemberNam
     public static Optional<RestoreStatus> of(ClusterView view) {
         return view.operation().value().filter(RestoreOperation::isOpen).map(restore -> new RestoreStatus(stage(view, restore), restore.order().target(),
                 restore.begun(), restore.order().member(), restore.kept().map(Kept::member),
-                view.members().values().stream().filter(member -> !view.isLockedBy(member.name()) && isExcluded(restore, member)).map(Member::name).toList()));
+                view.members().values().stream().filter(member -> !view.isLockedBy(member.name()) && isExcluded(restore, member)).map(Member::name).toList(),
+                view.leader().isPresent() && view.members().values().stream()
+                        .allMatch(member -> member.record().state().equals(PostgresState.RUNNING.wire()) || isExcluded(restore, member))));
     }
 
     /** Returns whether a timeline is from before the last committed restore, so that a member on it may not lead. */
@@ -67,8 +72,7 @@ public record RestoreStatus(Stage stage, Target target, Instant begun, MemberNam
     private static boolean isExcluded(RestoreOperation restore, Member member) {
         boolean stopped = List.of(PostgresState.STOPPED.wire(), PostgresState.STOPPING.wire()).contains(member.record().state());
         boolean overwrites = restore.isUnderWay() && restore.order().overOwnData() && restore.order().member().equals(member.name());
-        boolean keeps = restore.kept().filter(kept -> kept.member().equals(member.name())).isPresent()
-                || (restore.step() == Step.COMMITTED && restore.floor().flatMap(RestoreOperation.Floor::replaced).isPresent());
+        boolean keeps = Boolean.TRUE.equals(member.record().extra().get(RestoreOperation.BLOCKED_FIELD));
         return stopped && (overwrites || (keeps && !member.record().extra().containsKey("problem")));
     }
 
@@ -79,7 +83,14 @@ public record RestoreStatus(Stage stage, Target target, Instant begun, MemberNam
 
     /** Returns the same restore after the restored data is known to have accepted writes. */
     public RestoreStatus opened() {
-        return stage == Stage.OPENING ? new RestoreStatus(Stage.AWAITS_FINISH, target, begun, member, keeper, excluded) : this;
+        return stage == Stage.OPENING ? new RestoreStatus(Stage.AWAITS_FINISH, target, begun, member, keeper, excluded, settled) : this;
+    }
+
+    /** Returns the same restore in the light of the members' answers, which are newer than their keys. */
+    public RestoreStatus given(ClusterView view, Map<MemberName, PeerReport> reports) {
+        boolean allRun = view.members().keySet().stream()
+                .allMatch(name -> reports.containsKey(name) && (reports.get(name).running() || excluded.contains(name)));
+        return new RestoreStatus(stage, target, begun, member, keeper, excluded, settled && allRun);
     }
 
     /** Returns one sentence. */
@@ -110,7 +121,8 @@ public record RestoreStatus(Stage stage, Target target, Instant begun, MemberNam
             case AWAITS_CONFIRMATION -> Remedy.run("Check the copy, as matriarch restore show describes. Then run matriarch restore abort, or give up"
                     + " the later commits", "matriarch restore confirm");
             case BESIDE -> Remedy.run("When the copy is no longer needed", "matriarch restore abort");
-            case AWAITS_FINISH -> Remedy.run(keeper.isPresent() ? "When an undo is no longer needed, remove that data" : "", "matriarch restore finish");
+            case AWAITS_FINISH -> settled ? Remedy.run(keeper.isPresent() ? "When an undo is no longer needed, remove that data" : "", "matriarch restore finish")
+                    : Remedy.run("Leave it open until every member runs. To see the restore", "matriarch restore show");
         };
     }
 

@@ -112,9 +112,16 @@ final class Advisor {
             case UNCHECKED -> steps.add(Advice.of(Kind.RUN_DOCTOR, "matriarch doctor"));
             case REPLAY_PAUSED -> member.ifPresent(name -> steps.add(new Advice(Kind.RESUME_REPLAY, member,
                     Remedy.query("", seen.cluster(), name, "SELECT pg_wal_replay_resume()").command(), Optional.empty(), Optional.empty())));
-            case KEEPS_DATA -> member.ifPresent(name -> steps.add(Advice.about(Kind.FINISH_RESTORE, name, "matriarch restore finish", Optional.empty())));
+            case KEEPS_DATA -> member.filter(name -> mayFinishRestore())
+                    .ifPresent(name -> steps.add(Advice.about(Kind.FINISH_RESTORE, name, "matriarch restore finish", Optional.empty())));
             case REPLAY_BACKLOG, CLONING, REWINDING, TOO_FAR_BEHIND, RESTORES_IN_PLACE -> { }
         }
+    }
+
+    /** The kept data is the only way back, so it stays while the restored data is not known to work. */
+    private boolean mayFinishRestore() {
+        return seen.current() && seen.primary().isPresent()
+                && restore.filter(open -> open.stage() == RestoreStatus.Stage.AWAITS_FINISH && open.settled()).isPresent();
     }
 
     private boolean hasFinding(Check check) {

@@ -36,7 +36,7 @@ public record Fault(Kind kind, Optional<MemberName> member, String detail, Optio
         UNCHECKED,
         /** The member has given up its data to make the copy of a restore. */
         RESTORES_IN_PLACE,
-        /** The member keeps the data from before a restore, and is no replica until it has cloned or the restore is finished. */
+        /** The member reports that the data which it keeps from before a restore prevents its clone. */
         KEEPS_DATA
     }
 

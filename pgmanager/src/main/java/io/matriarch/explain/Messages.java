@@ -120,7 +120,7 @@ public final class Messages {
             case REWINDING -> name + " is being rewound.";
             case TOO_FAR_BEHIND -> name + " is too far behind to take over.";
             case RESTORES_IN_PLACE -> name + " is not a replica now: it has given up its data for the copy of a restore.";
-            case KEEPS_DATA -> name + " is not a replica now: it keeps the data from before the restore.";
+            case KEEPS_DATA -> name + " is not a replica now: it keeps the data from before the restore, which leaves no room for a clone.";
             case UNCHECKED -> "The checks of " + name + " gave no result, so a full or hanging disk cannot be ruled out" + error + ".";
         };
     }
@@ -150,7 +150,7 @@ public final class Messages {
             case REMOVE_OBSTACLES -> "fix what prevents the promotion of the other members";
             case ABORT_RESTORE -> "if " + name + " does not return, continue with the present data, which loses nothing";
             case UNDO_RESTORE -> "if " + name + " does not return, go back to the data from before the restore";
-            case FINISH_RESTORE -> "if " + name + " does not clone, it rejoins when you remove that data, after which there is no undo";
+            case FINISH_RESTORE -> "when an undo is no longer needed, remove that data, so that " + name + " rejoins";
             case RUN_DOCTOR -> "see which checks fail";
             case REMEDY -> (name.isEmpty() ? "" : name + ": ") + step.finding().map(finding -> finding.fix().step()).filter(text -> !text.isEmpty()).orElse("run");
         };

@@ -15,7 +15,8 @@ final class Restores {
 
     /** Returns the open restore. Once the restored data has led, a later outage has another cause, although the restore is not finished. */
     static Optional<RestoreStatus> open(Observations seen) {
-        return RestoreStatus.of(seen.view()).map(restore -> hasLed(seen, restore) ? restore.opened() : restore);
+        return RestoreStatus.of(seen.view()).map(restore -> restore.given(seen.view(), seen.reports()))
+                .map(restore -> hasLed(seen, restore) ? restore.opened() : restore);
     }
 
     private static boolean hasLed(Observations seen, RestoreStatus restore) {

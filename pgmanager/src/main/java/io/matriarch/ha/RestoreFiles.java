@@ -48,7 +48,12 @@ public record RestoreFiles(Optional<Copy> copy, List<KeptData> kept) {
      * The data directory as it was before the restore with this id.
      *
      * @param blocksClone whether it occupies the tablespaces or the space that a clone needs
+     * @param measured    false while that is only assumed
      */
-    public record KeptData(String id, boolean blocksClone) {
+    public record KeptData(String id, boolean blocksClone, boolean measured) {
+
+        public KeptData(String id, boolean blocksClone) {
+            this(id, blocksClone, true);
+        }
     }
 }

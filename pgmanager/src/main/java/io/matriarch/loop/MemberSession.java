@@ -6,6 +6,7 @@ import io.matriarch.cluster.Member;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineGrants;
@@ -146,6 +147,10 @@ final class MemberSession {
         }
         if (postgres.guard().trouble().isPresent()) {
             extra.put(MemberRecord.WATCHDOG_FAILED, true);
+        }
+        if (postgres.dataDirectory() == PostgresStatus.DataDirectory.EMPTY
+                && seen.restore().kept().stream().anyMatch(kept -> kept.measured() && kept.blocksClone())) {
+            extra.put(RestoreOperation.BLOCKED_FIELD, true);
         }
         if (postgres.awaitsCheckpoint()) {
             extra.put("checkpoint_after_promote", false);

@@ -118,7 +118,7 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
             List<KeptData> kept = new ArrayList<>();
             for (Path data : keptDirectories()) {
                 kept.add(new KeptData(live.endingOf(data).substring(KEPT.length()),
-                        !sizes || CopyDirectory.isLinked(data) || CopyRoom.obstacle(new DataDirectory(data)).isPresent()));
+                        !sizes || CopyDirectory.isLinked(data) || CopyRoom.obstacle(new DataDirectory(data)).isPresent(), sizes));
             }
             files = new RestoreFiles(marker.map(this::describe), kept);
         } catch (IOException e) {

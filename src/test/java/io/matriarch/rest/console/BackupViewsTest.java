@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.BackupSamples;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Step;
 import io.matriarch.doctor.BackupStatus.Coverage;
 import io.matriarch.doctor.ClusterFacts;
@@ -214,6 +215,8 @@ class BackupViewsTest {
         assertEquals(List.of(Fault.Kind.RESTORES_IN_PLACE), assessment().faults().stream().map(Fault::kind).toList());
         assertEquals(List.of(), commands());
         cluster.operation = Optional.of(BackupSamples.committed("node1", "node3", IDENTIFIER, 5, BEGUN));
+        assertEquals(List.of("journalctl -u matriarch -n 50"), commands());
+        cluster.node("node3").extra = Map.of(RestoreOperation.BLOCKED_FIELD, true);
         assertEquals(List.of(Fault.Kind.KEEPS_DATA), assessment().faults().stream().map(Fault::kind).toList());
         assertEquals(List.of("matriarch restore finish"), commands());
     }

@@ -415,4 +415,14 @@ class ExplainFaultsTest {
         facts("c", peer("c", false, true) + ", \"server\": {\"running\": false, \"silence\": \"FATAL:  data directory has invalid permissions\"}");
         assertExplains(1, List.of("invalid permissions", "correct that error on c", "A restore has not been finished"), "restore finish");
     }
+
+    @Test
+    void aBlockedRestPortOfThePrimaryIsNamedWithItsConsequence() {
+        String link = ", \"mesh\": {\"links\": [{\"member\": \"a\", \"rest\": \"no connection to a:8008\"}]}";
+        facts("b", peer("b", true, true) + link);
+        facts("c", peer("c", false, true) + link);
+        assertExplains(1, List.of("WRITES MAY FAIL", "a:8008", "no writes"), "accepts writes", "which is up");
+        unreachable("a");
+        assertExplains(3, List.of("a:8008", "no writes"), "systemctl", "wait a few", "unreachable from here");
+    }
 }

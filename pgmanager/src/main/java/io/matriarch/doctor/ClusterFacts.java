@@ -62,12 +62,17 @@ public record ClusterFacts(String cluster, ClusterView view, Map<MemberName, Pee
         return members.keySet().stream().anyMatch(from -> link(from, name).filter(MeshFacts.Link::answers).isPresent());
     }
 
+    /** Returns whether the agent of a member is known to run, although it has not answered the client. */
+    boolean isHidden(MemberName name) {
+        return !reports.containsKey(name) && (answersOthers(name) || RestPortChecks.isBlocked(this, name));
+    }
+
     /** Returns whether the primary rejects the replication password of a member. A base backup would fail, too. */
     boolean isPasswordRejected(MemberName name) {
         return leader().flatMap(leader -> link(name, leader)).filter(link -> link.replicationState().equals(MeshChecks.INVALID_PASSWORD)).isPresent();
     }
 
-    private Optional<MeshFacts.Link> link(MemberName from, MemberName to) {
+    Optional<MeshFacts.Link> link(MemberName from, MemberName to) {
         return Optional.ofNullable(members.get(from)).flatMap(MemberFacts::mesh).stream().flatMap(mesh -> mesh.links().stream())
                 .filter(link -> link.member().equals(to.value())).findFirst();
     }

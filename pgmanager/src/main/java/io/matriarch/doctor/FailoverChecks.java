@@ -35,7 +35,7 @@ final class FailoverChecks {
     }
 
     static void look(ClusterFacts cluster, Findings found) {
-        boolean hidden = cluster.view().members().keySet().stream().anyMatch(name -> !cluster.reports().containsKey(name) && cluster.answersOthers(name));
+        boolean hidden = cluster.view().members().keySet().stream().anyMatch(cluster::isHidden);
         if (!cluster.reports().isEmpty() && !hidden) { // a member that only this client cannot reach may be the successor
             Succession.Outlook outlook = Succession.without(cluster.leader(), unpaused(cluster.view()), cluster.reports(), NOW, cluster.now());
             if (outlook.successors().isEmpty()) {

@@ -28,7 +28,9 @@ final class MeshChecks {
                 .filter(link -> cluster.members().containsKey(new MemberName(link.member())) || cluster.answersOthers(new MemberName(link.member())))
                 .forEach(link -> {
                     boolean runs = runs(cluster, new MemberName(link.member()));
-                    ports(name, link, runs, found);
+                    if (!RestPortChecks.isBlocked(cluster, new MemberName(link.member()))) {
+                        ports(name, link, runs, found);
+                    }
                     if (runs && link.postgres().isEmpty()) {
                         login(name, link, "replication", link.replication(), link.replicationState(), found);
                         login(name, link, "rewind", link.rewind(), link.rewindState(), found);

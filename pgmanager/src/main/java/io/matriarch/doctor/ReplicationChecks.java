@@ -51,13 +51,15 @@ final class ReplicationChecks {
         boolean coming = COMING.stream().anyMatch(state -> state.wire().equals(member.record().state()));
         Optional<String> problem = cluster.problem(member.name());
         boolean retries = problem.isPresent() && member.record().state().equals(PostgresState.STARTING.wire());
-        if (report == null && cluster.answersOthers(member.name())) {
+        if (cluster.isHidden(member.name())) {
             return;
         }
-        if (report == null) {
-            found.add(Check.REPLICA_DOWN, leads ? Severity.CRITICAL : Severity.WARNING, member.name(),
-                    (leads ? "This member holds the leader lock and" : "This member")
-                    + " does not answer.", Remedy.run("systemctl start matriarch").on(member.name()));
+        if (report == null && leads) {
+            found.add(Check.REPLICA_DOWN, Severity.CRITICAL, member.name(), "This member holds the leader lock and does not answer"
+                    + member.record().apiUrl().map(url -> " at " + url).orElse("") + ". " + RestPortChecks.consequence(cluster, member.name()),
+                    "If it keeps the lock, its agent is running. " + RestPortChecks.CURE);
+        } else if (report == null) {
+            found.add(Check.REPLICA_DOWN, Severity.WARNING, member.name(), "This member does not answer.", Remedy.run("systemctl start matriarch").on(member.name()));
         } else if (!report.running() && (!coming || retries)) {
             found.add(Check.REPLICA_DOWN, leads ? Severity.CRITICAL : Severity.WARNING, member.name(), "PostgreSQL is not running: "
                     + problem.orElse(member.record().state()) + ".", READ_LOG.on(member.name()));

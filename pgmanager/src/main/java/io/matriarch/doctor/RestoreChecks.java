@@ -43,6 +43,6 @@ final class RestoreChecks {
         if (cluster.view().isLockedBy(name)) {
             return false;
         }
-        return cluster.view().member(name).isEmpty() || (!cluster.reports().isEmpty() && !cluster.reports().containsKey(name) && !cluster.answersOthers(name));
+        return cluster.view().member(name).isEmpty() || (!cluster.reports().isEmpty() && !cluster.reports().containsKey(name) && !cluster.isHidden(name));
     }
 }

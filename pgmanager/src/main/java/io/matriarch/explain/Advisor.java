@@ -77,7 +77,7 @@ final class Advisor {
     /** Advises to wait for the restoring member or, if it is gone, to do without it. */
     private void endRestore(RestoreStatus open) {
         MemberName name = open.member();
-        if (seen.reports().containsKey(name) || !seen.survey().whoReaches(name).isEmpty()) {
+        if (seen.reports().containsKey(name) || !seen.survey().whoReaches(name).isEmpty() || seen.has(Check.REST_BLOCKED, name)) {
             steps.add(WAIT);
             return;
         }

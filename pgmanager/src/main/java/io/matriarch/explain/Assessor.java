@@ -38,7 +38,7 @@ public final class Assessor {
     /** A switchover that stops writes for longer is an outage. */
     private static final Duration LONGEST_SWITCHOVER = Duration.ofSeconds(15);
     private static final Set<Check> STOP_WRITES = EnumSet.of(Check.DISK_DATA, Check.DATA_UNUSABLE, Check.POSTMASTER_SILENT, Check.RAFT_FSYNC,
-            Check.SYNC_MISSING);
+            Check.SYNC_MISSING, Check.REST_BLOCKED);
 
     private final Observations seen;
     private final Optional<RestoreStatus> restore;

@@ -37,8 +37,11 @@ final class Faults {
         if (!seen.current() && situation.hasPrimary()) {
             faults.add(new Fault(Kind.NO_MAJORITY, Optional.empty(), "", Optional.empty()));
         }
-        faults.addAll(brokenLinks(seen));
+        brokenLinks(seen).stream().filter(link -> !seen.has(Check.REST_BLOCKED, new MemberName(link.detail()))).forEach(faults::add);
         for (MemberState member : members) {
+            if (!member.answers() && seen.has(Check.REST_BLOCKED, member.name())) {
+                continue;
+            }
             // the restore stops the primary, so no replica streams
             boolean halted = restore.filter(RestoreStatus::stopsWrites).isPresent() && member.status().flatMap(MemberStatus::problem).isEmpty();
             if (!member.answers()) {

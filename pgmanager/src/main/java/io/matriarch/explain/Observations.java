@@ -11,7 +11,9 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.Internal;
+import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
+import io.matriarch.doctor.Severity;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.SlotName;
 import io.matriarch.ha.StandbyCluster;
@@ -83,9 +85,15 @@ public record Observations(String cluster, ClusterView view, boolean current, Ma
         return Stream.concat(view.members().keySet().stream(), departed().stream()).filter(name -> !reports.containsKey(name)).sorted().toList();
     }
 
-    /** Returns the unreachable members that no other member reaches either. */
+    /** Returns the unreachable members of which nothing shows that their agent runs. */
     List<MemberName> missing() {
-        return unreachable().stream().filter(name -> survey.whoReaches(name).isEmpty()).toList();
+        return unreachable().stream().filter(name -> survey.whoReaches(name).isEmpty() && !has(Check.REST_BLOCKED, name)).toList();
+    }
+
+    /** Returns whether the doctor has a critical finding about a member. */
+    boolean has(Check check, MemberName name) {
+        return findings.stream().anyMatch(finding -> finding.check() == check && finding.severity() == Severity.CRITICAL
+                && finding.member().equals(Optional.of(name)));
     }
 
     /** Returns whether a member answers without a WAL position, although it does not report that all processes of its PostgreSQL are gone. */

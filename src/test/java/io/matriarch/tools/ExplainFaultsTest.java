@@ -425,4 +425,23 @@ class ExplainFaultsTest {
         unreachable("a");
         assertExplains(3, List.of("a:8008", "no writes"), "systemctl", "wait a few", "unreachable from here");
     }
+
+    @Test
+    void aRemovedNodeIsNotListedWhenAnotherIsUnreachable() {
+        world.majority = false;
+        event(900, "old", "FOLLOW", Map.of());
+        unreachable("c");
+        facts("b", peer("b", true, false));
+        assertExplains(1, List.of("start c"), "start old", "old is down");
+    }
+
+    @Test
+    void aRemovedNodeIsToldFromALostOneByItsRaftAddress() {
+        world.majority = false;
+        event(900, "removed", "FOLLOW", Map.of("raft", "x:2380"));
+        event(900, "replaced", "FOLLOW", Map.of("raft", "d:2380"));
+        event(800, "lost", "FOLLOW", Map.of("raft", "d:2380"));
+        facts("b", peer("b", true, true).replace("]", ", {\"address\": \"d:2380\"}]"));
+        assertExplains(1, List.of("start lost if it is down, which loses nothing: systemctl start matriarch (on d)"), "removed", "replaced");
+    }
 }

@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.agent.doctor.ConfigurationRemarks;
 import io.matriarch.agent.doctor.MemberDoctor;
 import io.matriarch.cluster.ClusterKeys;
+import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
@@ -130,6 +131,7 @@ final class Agent {
                 () -> new LeaseId(1 + chance.nextLong(Long.MAX_VALUE - 1)), board), keeper, seen -> postgres.explained(Decider.decide(seen)));
         store.localState().ifPresent(loop::seeRenewals);
         EventJournal events = loop.journal().events();
+        config.raft().flatMap(raft -> raft.selfAddr()).ifPresent(address -> events.stamp(JournalEvent.RAFT, address.toString()));
         eventFile = config.raft().filter(raft -> raft.selfAddr().isPresent()).map(raft -> new EventFile(raft.dataDir(), ForkJoinPool.commonPool()));
         eventFile.ifPresent(kept -> kept.keep(events));
         SharedJournal.share(events, dcs, new MemberName(config.name()));

@@ -65,7 +65,8 @@ public record Observations(String cluster, ClusterView view, boolean current, Ma
 
     /** Returns the members whose key has expired while the cluster still keeps a replication slot for them, or may have returned since the view. */
     public List<MemberName> departed() {
-        return keyless(event -> hasSlot(view, event.member()) || (!current && FormerPrimaries.showsRole(event)));
+        return keyless(event -> hasSlot(view, event.member()) || (!current && FormerPrimaries.showsRole(event))).stream()
+                .filter(name -> !RemovedNodes.includes(this, name)).toList();
     }
 
     /** Returns the unreachable members, and those that only the journals still name. */
@@ -110,6 +111,7 @@ public record Observations(String cluster, ClusterView view, boolean current, Ma
     Optional<String> host(MemberName name) {
         List<RaftGroup.Voter> down = survey.group().voters(Truth.NO);
         return view.member(name).flatMap(member -> member.record().apiUrl())
+                .or(() -> RemovedNodes.raftAddress(this, name).map(address -> "raft://" + address))
                 .or(() -> down.size() == 1 && unreachable().equals(List.of(name)) ? Optional.of("raft://" + down.get(0).address()) : Optional.empty())
                 .map(HOST::matcher).filter(Matcher::lookingAt).map(match -> match.group(1));
     }

@@ -4,7 +4,9 @@ import io.matriarch.cluster.JournalEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -18,6 +20,12 @@ public final class EventJournal {
 
     private final Deque<JournalEvent> events = new ArrayDeque<>();
     private final List<Consumer<JournalEvent>> listeners = new ArrayList<>();
+    private final Map<String, Object> constants = new LinkedHashMap<>();
+
+    /** Adds a fact to every event from now on. */
+    public synchronized void stamp(String fact, String value) {
+        constants.put(fact, value);
+    }
 
     /** Puts the events that an earlier agent left before the oldest one that is here. */
     public synchronized void remember(List<JournalEvent> earlier) {
@@ -37,8 +45,11 @@ public final class EventJournal {
     }
 
     public synchronized void add(JournalEvent event) {
-        keep(event);
-        listeners.forEach(listener -> listener.accept(event));
+        Map<String, Object> facts = new LinkedHashMap<>(event.facts());
+        facts.putAll(constants);
+        JournalEvent stamped = new JournalEvent(event.at(), event.member(), event.name(), event.text(), facts);
+        keep(stamped);
+        listeners.forEach(listener -> listener.accept(stamped));
     }
 
     public synchronized List<JournalEvent> events() {

@@ -24,6 +24,9 @@ import java.util.Optional;
  */
 public record JournalEvent(Instant at, MemberName member, String name, String text, Map<String, Object> facts) {
 
+    /** The fact that has the address of the member's Raft peer. */
+    public static final String RAFT = "raft";
+
     private static final int LONGEST_TEXT = 500;
     private static final int LARGEST_FACTS = 2048;
     private static final String TRUNCATED = "truncated";

@@ -10,6 +10,8 @@ import io.matriarch.doctor.ServerFacts;
 import io.matriarch.ha.Operation;
 import io.matriarch.harness.Part;
 import io.matriarch.postgres.PostgresFactFinder.Logins;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +66,17 @@ class DoctorFactsIT extends TwoMembers {
         } finally {
             TestMember.signal("CONT", postmaster);
         }
+    }
+
+    @Test
+    void anEditOfTheAccessRulesIsSeenUntilAReload() throws Exception {
+        a.mustRun(new Operation.Bootstrap());
+        assertFalse(a.postgres.facts().server().settings().containsKey(ServerFacts.HBA));
+        Path file = a.config.configDir().resolve("pg_hba.conf");
+        Files.writeString(file, "host replication all all reject\n" + Files.readString(file));
+        assertEquals(ServerFacts.HBA_EDITED, a.postgres.facts().server().settings().get(ServerFacts.HBA));
+        assertTrue(a.postgres.reconfigure(a.config));
+        assertFalse(a.postgres.facts().server().settings().containsKey(ServerFacts.HBA));
     }
 
     @Test

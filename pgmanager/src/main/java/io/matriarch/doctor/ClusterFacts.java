@@ -41,6 +41,11 @@ public record ClusterFacts(String cluster, ClusterView view, Map<MemberName, Pee
         return Optional.ofNullable(members.get(name)).flatMap(MemberFacts::server);
     }
 
+    /** Returns whether a member was examined, and has a setting with this value. */
+    boolean has(MemberName name, String setting, String value) {
+        return server(name).filter(server -> value.equals(server.settings().get(setting))).isPresent();
+    }
+
     /** Returns the error that a member's server or, failing that, its agent has reported. */
     Optional<String> problem(MemberName name) {
         return server(name).flatMap(ServerFacts::startFailure)
@@ -70,6 +75,12 @@ public record ClusterFacts(String cluster, ClusterView view, Map<MemberName, Pee
     /** Returns whether the primary rejects the replication password of a member. A base backup would fail, too. */
     boolean isPasswordRejected(MemberName name) {
         return leader().flatMap(leader -> link(name, leader)).filter(link -> link.replicationState().equals(MeshChecks.INVALID_PASSWORD)).isPresent();
+    }
+
+    /** Returns whether a member cannot connect to the running primary for replication, which has a finding of its own. */
+    boolean isShutOut(MemberName name) {
+        return leader().filter(leader -> MeshChecks.runs(this, leader)).flatMap(leader -> link(name, leader))
+                .filter(link -> !link.replication().isEmpty() || !link.postgres().isEmpty()).isPresent();
     }
 
     Optional<MeshFacts.Link> link(MemberName from, MemberName to) {

@@ -17,7 +17,6 @@ final class MeshChecks {
 
     /** PostgreSQL's SQLSTATE {@code invalid_password}. */
     static final String INVALID_PASSWORD = "28P01";
-    private static final String STARTING_OR_STOPPING = "57P";
     private static final Duration EXACT = Duration.ofSeconds(1);
 
     private MeshChecks() {
@@ -30,10 +29,6 @@ final class MeshChecks {
                     boolean runs = runs(cluster, new MemberName(link.member()));
                     if (!RestPortChecks.isBlocked(cluster, new MemberName(link.member()))) {
                         ports(name, link, runs, found);
-                    }
-                    if (runs && link.postgres().isEmpty()) {
-                        login(name, link, "replication", link.replication(), link.replicationState(), found);
-                        login(name, link, "rewind", link.rewind(), link.rewindState(), found);
                     }
                     link.ahead().map(Duration::ofMillis).filter(ahead -> ahead.compareTo(EXACT) > 0).ifPresent(ahead ->
                             found.add(Check.CLOCK_OFFSET, Severity.WARNING, new MemberName(link.member()), "This member's clock is " + Words.time(ahead)
@@ -57,7 +52,7 @@ final class MeshChecks {
         }
     }
 
-    private static boolean runs(ClusterFacts cluster, MemberName name) {
+    static boolean runs(ClusterFacts cluster, MemberName name) {
         Optional<PeerReport> report = Optional.ofNullable(cluster.reports().get(name));
         return report.filter(PeerReport::running).isPresent()
                 && cluster.view().member(name).filter(member -> member.record().state().equals(PostgresState.RUNNING.wire())).isPresent();
@@ -74,14 +69,6 @@ final class MeshChecks {
                     " and $1") + " of "
                     + link.member() + ", which is reachable from elsewhere: " + String.join("; ", closed.values()) + ".",
                     Remedy.run("Repair the link or open the ports in the firewall; to test them", "matriarch setup --check").on(name));
-        }
-    }
-
-    private static void login(MemberName name, Link link, String user, String problem, String sqlState, Findings found) {
-        if (!problem.isEmpty() && !sqlState.equals(INVALID_PASSWORD) && !sqlState.startsWith(STARTING_OR_STOPPING)) {
-            found.add(Check.HBA_MESH, Severity.CRITICAL, name, "This member's " + user + " user cannot log in to " + link.member()
-                    + ", which is necessary after a failover: "
-                    + problem + ".", Remedy.run("Add a rule for that user and all members to postgresql.pg_hba", "matriarch edit-config"));
         }
     }
 }

@@ -63,7 +63,7 @@ final class ReplicationChecks {
         } else if (!report.running() && (!coming || retries)) {
             found.add(Check.REPLICA_DOWN, leads ? Severity.CRITICAL : Severity.WARNING, member.name(), "PostgreSQL is not running: "
                     + problem.orElse(member.record().state()) + ".", READ_LOG.on(member.name()));
-        } else if (report.running() && !leads && member.record().replicationState().isEmpty() && !cluster.isPasswordRejected(member.name())) {
+        } else if (report.running() && !leads && member.record().replicationState().isEmpty() && !cluster.isShutOut(member.name())) {
             found.add(Check.REPLICA_DOWN, Severity.WARNING, member.name(), "This replica is running, but receives no WAL.", READ_LOG.on(member.name()));
         }
     }
@@ -73,7 +73,7 @@ final class ReplicationChecks {
                 .filter(Timeline::isKnown);
         cluster.reports().forEach((name, report) -> {
             if (right.filter(timeline -> report.running() && report.timeline().isKnown() && report.timeline().compareTo(timeline) < 0).isPresent()
-                    && !cluster.isPasswordRejected(name)) {
+                    && !cluster.isShutOut(name)) {
                 found.add(Check.TIMELINE_BEHIND, Severity.WARNING, name, "This replica is on timeline " + report.timeline().value()
                         + ", but the primary is on timeline "
                         + right.get().value() + ".", Remedy.run("If this persists", "matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(name)));

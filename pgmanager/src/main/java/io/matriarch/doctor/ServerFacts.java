@@ -2,6 +2,7 @@ package io.matriarch.doctor;
 
 import io.matriarch.cluster.OpenTransaction;
 import io.matriarch.config.Internal;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,13 @@ public record ServerFacts(boolean running, String silence, long version, String 
                           List<Slot> slots, Optional<Archiver> archiver, List<Database> databases, Map<String, String> collations,
                           List<Standby> standbys, long unreplayed, long clients, long remoteClients, Optional<ArchiveFacts> backlog,
                           Optional<List<OpenTransaction>> transactions, List<CommitSetting> commitSettings) {
+
+    /** The key of {@code settings} for the state of {@code pg_hba.conf}; absent if the file is as configured, or that is unknown. */
+    public static final String HBA = "hba";
+    /** The file differs from the configured rules. */
+    public static final String HBA_EDITED = "edited";
+    /** The agent does not write the file that the server reads. */
+    public static final String HBA_UNMANAGED = "unmanaged";
 
     /** Creates the facts of a server where {@code synchronous_commit} is set nowhere. */
     public ServerFacts(boolean running, String silence, long version, String programs, boolean replica, Map<String, String> settings,
@@ -59,6 +67,14 @@ public record ServerFacts(boolean running, String silence, long version, String 
     /** Returns the error that keeps the server from starting, if it is known. */
     public Optional<String> startFailure() {
         return Optional.of(silence).filter(why -> !running && !why.isEmpty());
+    }
+
+    /** Returns these facts with further settings. */
+    public ServerFacts withSettings(Map<String, String> more) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.putAll(more);
+        return new ServerFacts(running, silence, version, programs, replica, all, slots, archiver, databases, collations, standbys, unreplayed,
+                clients, remoteClients, backlog, transactions, commitSettings);
     }
 
     /** Returns these facts with the given backlog. */

@@ -139,7 +139,8 @@ final class Advisor {
 
     /** Adds a step for a member whose PostgreSQL does not run or stream, unless another fault already explains that. */
     private void investigate(MemberName name) {
-        boolean rejected = seen.reports().get(name).running() && hasFinding(Check.PASSWORD_REJECTED);
+        boolean rejected = seen.reports().get(name).running()
+                && (hasFinding(Check.PASSWORD_REJECTED) || seen.primary().filter(primary -> seen.has(Check.HBA_MESH, primary)).isPresent());
         if (!rejected && faults.stream().noneMatch(fault -> fault.member().equals(Optional.of(name))
                 && (fault.kind() == Fault.Kind.FINDING || fault.kind() == Fault.Kind.BROKEN_LINK))) {
             boolean transitional = seen.status(name).filter(status -> status.problem().isEmpty()

@@ -67,7 +67,8 @@ public final class PostgresFactFinder {
      * @throws IllegalStateException if the server accepts the session and the query then fails or times out, so that nothing is known
      */
     public ServerFacts server() {
-        return queryServer().withBacklog(backlog.get());
+        ServerFacts facts = queryServer().withBacklog(backlog.get());
+        return facts.running() ? HbaLook.addTo(facts, settings.get()) : facts;
     }
 
     private ServerFacts queryServer() {

@@ -1,6 +1,5 @@
 package io.matriarch.postgres;
 
-import io.matriarch.doctor.FactsDocument;
 import io.matriarch.doctor.ServerFacts;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,11 +21,9 @@ final class WaitingSettings {
                 "cleans_archive", !cleanup.isBlank() && !cleanup.startsWith("timeout "),
                 "logs_elsewhere", show(server, "logging_collector").equals("on")
                         && show(server, "log_directory").startsWith("/"));
-        Map<String, String> settings = new HashMap<>(facts.settings());
+        Map<String, String> settings = new HashMap<>();
         flags.forEach((name, on) -> settings.put(name, on ? "on" : "off"));
-        Map<String, Object> document = new HashMap<>(FactsDocument.write(facts));
-        document.put("settings", settings);
-        return FactsDocument.read(ServerFacts.class, document);
+        return facts.withSettings(settings);
     }
 
     private static String show(Connection server, String name) throws SQLException {

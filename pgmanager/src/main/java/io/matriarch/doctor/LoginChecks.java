@@ -1,0 +1,90 @@
+package io.matriarch.doctor;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.doctor.MeshFacts.Link;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Whether the members may log in to each other, and whether {@code pg_hba.conf} is as configured. */
+final class LoginChecks {
+
+    /** PostgreSQL's SQLSTATE for a missing rule, and for a role that may not log in. */
+    private static final String NOT_AUTHORIZED = "28000";
+    private static final String STARTING_OR_STOPPING = "57P";
+
+    private record Refusal(MemberName from, MemberName by, String user, String message, String sqlState) {
+
+        boolean mayBeByRule() {
+            return sqlState.isEmpty() || sqlState.equals(NOT_AUTHORIZED);
+        }
+    }
+
+    /** The refusals that are reported together. */
+    private record Group(MemberName from, String user, Remedy cure) {
+    }
+
+    private LoginChecks() {
+    }
+
+    static void look(ClusterFacts cluster, Findings found) {
+        List<Refusal> refusals = refusals(cluster);
+        for (MemberName name : cluster.members().keySet()) {
+            if (cluster.has(name, ServerFacts.HBA, ServerFacts.HBA_EDITED)) {
+                List<Refusal> effects = refusals.stream()
+                        .filter(refusal -> refusal.by().equals(name) && refusal.mayBeByRule()).toList();
+                refusals.removeAll(effects);
+                edited(cluster, name, effects, found);
+            }
+        }
+        Map<Group, List<Refusal>> groups = refusals.stream().collect(Collectors.groupingBy(
+                refusal -> new Group(refusal.from(), refusal.user(), cure(cluster, refusal)),
+                LinkedHashMap::new, Collectors.toList()));
+        groups.forEach((group, same) -> found.add(Check.HBA_MESH, Severity.CRITICAL, group.from(), "This member's "
+                + group.user() + " user cannot log in to " + Words.names(same.stream().map(Refusal::by).toList())
+                + ", which is necessary after a failover: " + same.get(0).message() + ".", group.cure()));
+    }
+
+    private static List<Refusal> refusals(ClusterFacts cluster) {
+        List<Refusal> all = new ArrayList<>();
+        cluster.each(MemberFacts::mesh, (name, mesh) -> {
+            for (Link link : mesh.links()) {
+                MemberName target = new MemberName(link.member());
+                if (MeshChecks.runs(cluster, target) && link.postgres().isEmpty()) {
+                    all.add(new Refusal(name, target, "replication", link.replication(), link.replicationState()));
+                    all.add(new Refusal(name, target, "rewind", link.rewind(), link.rewindState()));
+                }
+            }
+        });
+        all.removeIf(refusal -> refusal.message().isEmpty() || refusal.sqlState().equals(MeshChecks.INVALID_PASSWORD)
+                || refusal.sqlState().startsWith(STARTING_OR_STOPPING));
+        return all;
+    }
+
+    private static void edited(ClusterFacts cluster, MemberName name, List<Refusal> effects, Findings found) {
+        String effect = effects.isEmpty() ? "The agent overwrites it at the next reload or start"
+                : Words.names(effects.stream().map(Refusal::from).distinct().toList()) + " cannot log in: "
+                        + effects.get(0).message();
+        found.add(Check.HBA_MESH, effects.isEmpty() ? Severity.WARNING : Severity.CRITICAL, name,
+                "This member's pg_hba.conf differs from postgresql.pg_hba. " + effect + ".",
+                Remedy.run("Copy any edits that you need to postgresql.pg_hba, then have the file rewritten",
+                        "matriarch reload " + Words.shell(cluster.cluster()) + " " + Words.shell(name)));
+    }
+
+    private static Remedy cure(ClusterFacts cluster, Refusal refusal) {
+        if (!refusal.mayBeByRule()) {
+            return Remedy.of("Correct what that error names: the role's privileges, or the connection settings in"
+                    + " postgresql.authentication");
+        }
+        String rule = "Unless that error names another cause, add a rule for that user and all members to ";
+        if (cluster.has(refusal.by(), ServerFacts.HBA, ServerFacts.HBA_UNMANAGED)) {
+            // Setting postgresql.pg_hba would replace all of the user's rules.
+            return Remedy.run(rule + "the pg_hba.conf of each member, which the agents do not write. Then",
+                    "matriarch reload " + Words.shell(cluster.cluster()));
+        }
+        return Remedy.run(rule + "postgresql.pg_hba, in the members' files if it is set there, or with",
+                "matriarch edit-config");
+    }
+}

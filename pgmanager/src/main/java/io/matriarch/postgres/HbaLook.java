@@ -1,0 +1,47 @@
+package io.matriarch.postgres;
+
+import io.matriarch.cluster.PostgresRole;
+import io.matriarch.doctor.ServerFacts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds out for the doctor whether {@code pg_hba.conf} has the configured rules. Reports no rule's text. */
+final class HbaLook {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HbaLook.class);
+
+    private HbaLook() {
+    }
+
+    /** Adds the state of the file to the facts, unless it is as configured or cannot be read. */
+    static ServerFacts addTo(ServerFacts facts, ServerSettings settings) {
+        DataDirectory data = new DataDirectory(settings.local().dataDir());
+        Path directory = settings.local().configDir();
+        List<PostgresRole> roles = data.isMarkedStandby() ? List.of(PostgresRole.REPLICA, PostgresRole.STANDBY_LEADER)
+                : List.of(PostgresRole.PRIMARY);
+        boolean isRead = new ConfigurationFiles(data, directory, UnaryOperator.identity()).areWithHba(settings);
+        if (!isRead || roles.stream().anyMatch(role -> settings.hba(role).isEmpty())) {
+            return facts.withSettings(Map.of(ServerFacts.HBA, ServerFacts.HBA_UNMANAGED));
+        }
+        try {
+            byte[] file = Files.readAllBytes(directory.resolve("pg_hba.conf"));
+            List<String> found = rules(new String(file, StandardCharsets.UTF_8));
+            boolean same = roles.stream().anyMatch(role -> rules(String.join("\n", settings.hba(role))).equals(found));
+            return same ? facts : facts.withSettings(Map.of(ServerFacts.HBA, ServerFacts.HBA_EDITED));
+        } catch (IOException e) {
+            LOG.debug("cannot compare pg_hba.conf with the configuration", e);
+            return facts;
+        }
+    }
+
+    private static List<String> rules(String text) {
+        return text.lines().map(String::strip).filter(line -> !line.isEmpty() && !line.startsWith("#")).toList();
+    }
+}

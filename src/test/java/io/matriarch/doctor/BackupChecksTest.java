@@ -90,7 +90,7 @@ class BackupChecksTest {
         assertEquals(Optional.of("matriarch backup list"), first().fix().command());
         patient.plant("a", "disks.volumes.1.seconds_to_full", 3 * 86_400);
         patient.publish("a", "", Map.of(), BackupSamples.problem(Fault.UNREACHABLE));
-        assertEquals(List.of("critical archive-fails", "warning backup-repository"), found());
+        assertEquals(List.of("critical backup-repository"), found());
         patient.examine().forEach(finding -> assertTrue(finding.meaning().endsWith("will be full in about 3 days."), finding.meaning()));
     }
 

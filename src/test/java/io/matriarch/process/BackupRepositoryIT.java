@@ -292,6 +292,8 @@ class BackupRepositoryIT {
         String findings = cluster.attempt("doctor").output();
         assertSays(findings, "matriarch switchover");
         assertFalse(findings.contains("is reachable"), findings);
+        assertEquals(1, findings.lines().filter(line -> line.matches("CRITICAL +(backup|archive).*")).count(),
+                findings);
 
         int before = labels().size();
         cluster.succeed("switchover", "--force");

@@ -444,4 +444,11 @@ class ExplainFaultsTest {
         facts("b", peer("b", true, true).replace("]", ", {\"address\": \"d:2380\"}]"));
         assertExplains(1, List.of("start lost if it is down, which loses nothing: systemctl start matriarch (on d)"), "removed", "replaced");
     }
+
+    @Test
+    void aForecastDoesNotMakeWritesFail() {
+        facts("a", peer("a", false, true) + """
+                , "disks": {"volumes": [{"holds": "data", "path": "/data", "free": 3800000000, "total": 4800000000, "seconds_to_full": 7200}]}""");
+        assertExplains(1, List.of("accepts writes", "full in about 2 h"), "WRITES MAY FAIL");
+    }
 }

@@ -29,10 +29,15 @@ final class BackupChecks {
 
     static void look(ClusterFacts cluster, Findings found) {
         BackupStatus.of(cluster.view()).ifPresent(status -> BackupSettings.of(cluster.dynamic()).ifPresentOrElse(settings -> {
-            cluster.view().members().forEach((name, member) -> BackupReport.of(member).flatMap(BackupReport::problem)
-                    .ifPresent(problem -> repository(cluster, settings, name, problem.fault(), found)));
-            backups(cluster, settings, status, found);
-            gaps(status, found);
+            cluster.view().members().keySet().forEach(name -> fault(cluster, name).ifPresent(fault -> repository(cluster, settings, name, fault, found)));
+            // No backup can be taken before that fault is cured.
+            Optional<Fault> stuck = cluster.leader().filter(leader -> RetainedWal.isDueToRepository(cluster, leader)).flatMap(leader -> fault(cluster, leader));
+            if (stuck.isEmpty() || status.backups().isEmpty()) {
+                backups(cluster, settings, status, found);
+            }
+            if (!stuck.equals(Optional.of(Fault.OTHER_TIMELINE))) {
+                gaps(status, found);
+            }
             InventoryChecks.look(cluster, settings, status, found);
             tests(cluster, settings, status, found);
         }, () -> found.add(Check.BACKUP_CONFIG, Severity.CRITICAL, "No backups are taken, because the section backup of the dynamic configuration is invalid: "
@@ -40,10 +45,13 @@ final class BackupChecks {
                 Remedy.run("matriarch edit-config"))));
     }
 
+    /** Returns why a member cannot use the repository. While a lost cluster is rebuilt, that of another cluster is expected. */
+    static Optional<Fault> fault(ClusterFacts cluster, MemberName name) {
+        return cluster.view().member(name).flatMap(BackupReport::of).flatMap(BackupReport::problem).map(BackupReport.Problem::fault)
+                .filter(fault -> BackupSettings.of(cluster.dynamic()).isPresent() && !(fault == Fault.OTHER_CLUSTER && isRestoring(cluster)));
+    }
+
     private static void repository(ClusterFacts cluster, BackupSettings settings, MemberName name, Fault fault, Findings found) {
-        if (fault == Fault.OTHER_CLUSTER && isRestoring(cluster)) {
-            return; // a lost cluster is being rebuilt
-        }
         boolean leads = cluster.leader().equals(Optional.of(name));
         String meaning = switch (fault) {
             case NOT_INSTALLED -> "pgBackRest cannot be run on this member.";
@@ -51,7 +59,8 @@ final class BackupChecks {
             case UNREADABLE -> "This member cannot read the backup repository: the passphrase is wrong, or the files are damaged.";
             case OTHER_REPOSITORY -> "This member does not see the cluster's backups in the repository.";
             case OTHER_CLUSTER -> "The backup repository belongs to a cluster with another system identifier, so this cluster is not backed up.";
-            case OTHER_TIMELINE -> "A server outside the cluster has archived WAL in the repository, on the primary's timeline or a later timeline.";
+            case OTHER_TIMELINE -> "A server outside the cluster has archived WAL in the repository, on the primary's timeline or a later timeline."
+                    + RetainedWal.contested(cluster, name).map(segment -> " No older backup can be restored past " + segment + ".").orElse("");
             case OWN_ARCHIVE_COMMAND -> "archive_command or archive_library is set by the user, so the agents do not archive WAL to the backup repository.";
             case ARCHIVE_MODE -> "archive_mode is not on, so no WAL is archived and no backup can be taken.";
         };
@@ -60,9 +69,9 @@ final class BackupChecks {
             case UNREACHABLE -> Remedy.run("Check " + (settings.isDirectory() ? "the mount, its free space" : "the address, the credentials, the clock")
                     + " and backup.options. To see the error", LIST);
             case UNREADABLE -> Remedy.run("Check backup.passphrase in the member's configuration file. To see the error", LIST);
-            case OTHER_REPOSITORY -> Remedy.run((settings.isDirectory() ? "Mount the same repository on every node" : "Check that every node reaches the same storage")
-                    + ". Only if the repository is lost, create a new one",
-                    BACK_UP + " --create-stanza");
+            case OTHER_REPOSITORY -> settings.isDirectory()
+                    ? Remedy.run("Mount the backup repository. To see what is mounted there", "findmnt -T " + Words.shell(settings.location())).on(name)
+                    : Remedy.run("Check that every node reaches the same storage. To see the error", LIST);
             case OTHER_CLUSTER -> Remedy.run("Set backup.repository to an empty location. To bring back that other cluster instead, start with",
                     "matriarch restore --to latest --plan");
             case OTHER_TIMELINE -> Remedy.run("Stop the archiving of that server, then begin a later timeline", "matriarch switchover " + Words.shell(cluster.cluster()));
@@ -73,8 +82,9 @@ final class BackupChecks {
         };
         boolean urgent = leads && fault != Fault.UNREACHABLE && fault != Fault.ARCHIVE_MODE && fault != Fault.OWN_ARCHIVE_COMMAND;
         boolean retainsWal = leads && fault != Fault.OTHER_TIMELINE && fault != Fault.ARCHIVE_MODE && fault != Fault.OWN_ARCHIVE_COMMAND;
-        found.add(Check.BACKUP_REPOSITORY, urgent ? Severity.CRITICAL : Severity.WARNING, name,
-                meaning + (retainsWal ? " WAL is retained until it can be archived." + timeLeft(cluster, name) : ""), remedy);
+        boolean stuck = RetainedWal.isDueToRepository(cluster, name);
+        found.add(Check.BACKUP_REPOSITORY, urgent || stuck ? Severity.CRITICAL : Severity.WARNING, name,
+                meaning + (retainsWal || stuck ? " WAL is retained until it can be archived." + timeLeft(cluster, name) : ""), remedy);
     }
 
     /** Returns a sentence, with a leading space, on how long a member can retain WAL; empty if its disks were not examined. */

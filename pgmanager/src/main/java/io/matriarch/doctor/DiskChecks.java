@@ -28,7 +28,7 @@ final class DiskChecks {
     static void look(ClusterFacts cluster, Findings found) {
         cluster.each(MemberFacts::disks, (name, disks) -> {
             disks.volumes().stream().filter(volume -> !volume.holds().equals(DiskFacts.RAFT)).filter(volume -> isFirst(disks, volume))
-                    .forEach(volume -> room(name, volume, found));
+                    .forEach(volume -> room(name, volume, RetainedWal.cause(cluster, name, found).filter(cause -> holdsWal(disks, volume)), found));
             disks.volume(DiskFacts.RAFT).filter(volume -> volume.free() < FOR_RAFT)
                     .ifPresent(volume -> found.add(Check.RAFT_SPACE, Severity.CRITICAL, name,
                     "The disk of the Raft log has " + Words.bytes(volume.free()) + " of free space, and the Raft peer stops when the disk is full.",
@@ -49,16 +49,22 @@ final class DiskChecks {
         return disks.volumes().stream().filter(other -> other.device().equals(volume.device())).findFirst().equals(Optional.of(volume));
     }
 
-    private static void room(MemberName name, Volume volume, Findings found) {
-        Optional<Duration> left = volume.secondsToFull().map(Duration::ofSeconds);
-        boolean full = volume.free() < LITTLE || isBelow(volume, NEARLY_FULL) || left.filter(time -> time.compareTo(NOW) < 0).isPresent();
-        if (full || isBelow(volume, RATHER_FULL) || left.filter(time -> time.compareTo(SOON) < 0).isPresent()) {
-            found.add(Check.DISK_DATA, full ? Severity.CRITICAL : Severity.WARNING, name, "The disk of " + volume.path() + " (" + volume.holds()
-                    + ") has "
-                    + Words.bytes(volume.free()) + " of " + Words.bytes(volume.total()) + " free"
-                    + left.filter(time -> time.compareTo(SOON) < 0).map(time -> ", and will be full in about " + Words.time(time)).orElse("") + ".",
-                    Remedy.run("Enlarge the disk, or find files to remove (never from pg_wal)",
-                            "du -xh --max-depth=2 " + Words.shell(volume.path()) + " | sort -h | tail").on(name));
+    private static boolean holdsWal(DiskFacts disks, Volume volume) {
+        return disks.volume(DiskFacts.WAL).filter(wal -> wal.device().equals(volume.device())).isPresent();
+    }
+
+    /** @param cause the finding that says why WAL accumulates on the volume, and how long the space lasts */
+    private static void room(MemberName name, Volume volume, Optional<Check> cause, Findings found) {
+        Optional<Duration> left = volume.secondsToFull().map(Duration::ofSeconds).filter(time -> time.compareTo(SOON) < 0);
+        boolean full = volume.free() < LITTLE || isBelow(volume, NEARLY_FULL);
+        boolean fillsFast = left.filter(time -> time.compareTo(NOW) < 0).isPresent();
+        if (full || (cause.isEmpty() && (isBelow(volume, RATHER_FULL) || left.isPresent()))) {
+            String meaning = "The disk of " + volume.path() + " (" + volume.holds() + ") has " + Words.bytes(volume.free()) + " of "
+                    + Words.bytes(volume.total()) + " free" + left.map(time -> ", and will be full in about " + Words.time(time)).orElse("") + ".";
+            Remedy remedy = Remedy.run(cause.map(check -> "If the cure for " + check.id() + " takes too long, enlarge").orElse("Enlarge")
+                    + " the disk, or find files to remove (never from pg_wal)", "du -xh --max-depth=2 " + Words.shell(volume.path()) + " | sort -h | tail");
+            found.add(new Finding(Check.DISK_DATA, full || fillsFast ? Severity.CRITICAL : Severity.WARNING, Optional.of(name), meaning, remedy.on(name),
+                    fillsFast && !full));
         }
     }
 

@@ -9,8 +9,14 @@ import java.util.Optional;
  * @param member  where; empty when it is about the cluster
  * @param meaning one sentence with the figures
  * @param fix     what to run, or to change
+ * @param forecast whether its severity rests on a trend alone, so that nothing fails yet
  */
-public record Finding(Check check, Severity severity, Optional<MemberName> member, String meaning, Remedy fix) {
+public record Finding(Check check, Severity severity, Optional<MemberName> member, String meaning, Remedy fix, boolean forecast) {
+
+    /** Creates a finding about the present. */
+    public Finding(Check check, Severity severity, Optional<MemberName> member, String meaning, Remedy fix) {
+        this(check, severity, member, meaning, fix, false);
+    }
 
     /** Creates a finding whose remedy has no command. */
     public Finding(Check check, Severity severity, Optional<MemberName> member, String meaning, String remedy) {

@@ -27,8 +27,21 @@ final class Findings {
         all.add(new Finding(check, severity, Optional.of(member), meaning, remedy));
     }
 
-    /** The worst first. */
+    void add(Finding finding) {
+        all.add(finding);
+    }
+
+    /** Returns whether an earlier check has a critical finding about a member. */
+    boolean isCritical(Check check, MemberName member) {
+        return all.stream().anyMatch(found -> found.check() == check && found.severity() == Severity.CRITICAL && found.member().equals(Optional.of(member)));
+    }
+
+    /** The worst first, and a failing archive before the disk that it fills. */
     List<Finding> sorted() {
-        return all.stream().sorted(Comparator.comparing(Finding::severity).thenComparing(Finding::check)).toList();
+        return all.stream().sorted(Comparator.comparing(Finding::severity).thenComparing(Findings::rank)).toList();
+    }
+
+    private static Check rank(Finding finding) {
+        return finding.check() == Check.ARCHIVE_FAILS || finding.check() == Check.BACKUP_REPOSITORY ? Check.SLOT_RETAINS : finding.check();
     }
 }

@@ -29,7 +29,7 @@ public final class VolumeFindings {
     /** Returns the findings, with one for the volume first unless an examination has already found the same fault. */
     public static List<Finding> add(List<Finding> known, MemberName member, VolumeState volume) {
         return of(member, volume).filter(found -> known.stream().noneMatch(other -> other.check() == found.check()
-                        && other.severity() == Severity.CRITICAL && other.member().equals(found.member())))
+                        && other.severity() == Severity.CRITICAL && !other.forecast() && other.member().equals(found.member())))
                 .map(found -> Stream.concat(Stream.of(found), known.stream()).toList()).orElse(known);
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.doctor;
 
-import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.doctor.DiskFacts.Volume;
 import io.matriarch.doctor.ServerFacts.Archiver;
@@ -20,7 +19,6 @@ final class WalChecks {
     /** A slot that keeps less is no trouble. */
     private static final long MUCH = Words.GIB;
     private static final Duration SOON = Duration.ofDays(1);
-    private static final Duration STALLED = Duration.ofMinutes(1);
     private static final String COPY = "Reinitialize it";
     private static final int HEX = 16;
     /** A segment is named by its timeline, the upper half of its position, and its number in that half; all in hexadecimal. */
@@ -36,10 +34,10 @@ final class WalChecks {
             Optional<Volume> disk = cluster.members().get(name).disks().flatMap(disks -> disks.volume(DiskFacts.WAL));
             server.slots().forEach(slot -> slot(cluster, name, slot, disk, found));
             unbounded(cluster, name, server, disk, found);
-            server.archiver().filter(Archiver::fails).ifPresent(archiver -> archiving(cluster, name, archiver, found));
-            server.archiver().filter(archiver -> !archiver.fails() && archiver.stalled() >= STALLED.toSeconds())
-                    .ifPresent(archiver -> stalled(cluster, name, archiver, found));
-            server.backlog().ifPresent(backlog -> gap(name, backlog, found));
+            Optional<Archiver> stuck = server.archiver().filter(archiver -> RetainedWal.isStuck(archiver) && !RetainedWal.isDueToRepository(cluster, name));
+            stuck.filter(Archiver::fails).ifPresent(archiver -> archiving(cluster, name, archiver, found));
+            stuck.filter(archiver -> !archiver.fails()).ifPresent(archiver -> stalled(cluster, name, archiver, found));
+            server.backlog().ifPresent(backlog -> gap(cluster, name, backlog, found));
         });
         cluster.leader().ifPresent(leader -> gone(cluster, leader, found));
     }
@@ -109,37 +107,35 @@ final class WalChecks {
 
     private static void archiving(ClusterFacts cluster, MemberName member, Archiver archiver, Findings found) {
         boolean managed = BackupStatus.isManaged(cluster.view());
-        boolean hasProblem = cluster.view().member(member).flatMap(BackupReport::of).flatMap(BackupReport::problem).isPresent();
-        String first = hasProblem ? "Follow the finding backup-repository." : "Check that the backup repository is reachable and has free space.";
         found.add(Check.ARCHIVE_FAILS, Severity.CRITICAL, member, "The archiver fails on " + archiver.segment()
                 + archiver.idle().map(seconds -> ", has archived nothing for " + Words.time(Duration.ofSeconds(seconds)))
                 .orElse(" and has never archived anything")
-                + ", and WAL is retained until it succeeds." + (managed ? BackupChecks.timeLeft(cluster, member) : ""),
-                    managed ? Remedy.run(first + " The PostgreSQL log has the error; see also",
+                + ", and WAL is retained until it succeeds." + BackupChecks.timeLeft(cluster, member),
+                    managed ? Remedy.run("Check that the backup repository is reachable and has free space. The PostgreSQL log has the error; see also",
                             "matriarch backup list") : Remedy.query("Correct archive_command; the PostgreSQL log has its error. To see the command", cluster.cluster(), member,
                             "SHOW archive_command"));
     }
 
     private static void stalled(ClusterFacts cluster, MemberName member, Archiver archiver, Findings found) {
         found.add(Check.ARCHIVE_FAILS, Severity.CRITICAL, member, "WAL has waited for the archiver for " + Words.time(Duration.ofSeconds(archiver.stalled()))
-                + " without an error: archive_command hangs or is empty, and WAL is retained.",
+                + " without an error: archive_command hangs or is empty, and WAL is retained." + BackupChecks.timeLeft(cluster, member),
                 Remedy.query("Check the archive, and kill a call that hangs; PostgreSQL repeats it. To see the command", cluster.cluster(), member,
                         "SHOW archive_command"));
     }
 
-    private static void gap(MemberName member, ArchiveFacts backlog, Findings found) {
+    private static void gap(ClusterFacts cluster, MemberName member, ArchiveFacts backlog, Findings found) {
         if (backlog.lost() > 0) {
             found.add(Check.ARCHIVE_GAP, Severity.CRITICAL, member, "An earlier primary was last seen with unarchived WAL of which this member has no copy ("
                     + files(backlog.lost(), backlog.firstLost()) + "). Unless that primary archives it, no older backup can be restored past the gap.",
                     Remedy.run("Take a new base backup. Then clear this finding", "rm " + Words.shell(backlog.directory()) + "/*.missing").on(member));
         }
-        if (backlog.contested() > 0) {
+        if (backlog.contested() > 0 && RetainedWal.contested(cluster, member).isEmpty()) {
             found.add(Check.ARCHIVE_GAP, Severity.CRITICAL, member, "The archive has the WAL of another server in place of the cluster's ("
                     + files(backlog.contested(), backlog.firstContested()) + "). No older backup can be restored past it.",
                     Remedy.run("Stop the archiving of that server, and make sure that a later backup exists. If no restore will need the time before"
                             + " that backup, remove this member's copies", "rm " + Words.shell(backlog.directory()) + "/*.contested").on(member));
         }
-        if (backlog.waiting() > 0) {
+        if (backlog.waiting() > 0 && !RetainedWal.isDueToRepository(cluster, member)) {
             found.add(Check.ARCHIVE_GAP, backlog.absent() ? Severity.CRITICAL : Severity.WARNING, member, "Archiving the WAL of an earlier primary fails ("
                     + files(backlog.waiting(), backlog.firstFailing()) + "). " + (backlog.absent()
                     ? "No older backup can be restored past the gap until a retry succeeds." : "It is unknown whether the archive already has it."),

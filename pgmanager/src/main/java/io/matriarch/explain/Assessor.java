@@ -125,7 +125,7 @@ public final class Assessor {
             return Situation.PRIMARY_STOPPING;
         }
         if (seen.findings().stream().anyMatch(finding -> finding.severity() == Severity.CRITICAL && STOP_WRITES.contains(finding.check())
-                && finding.member().orElse(primary).equals(primary))) {
+                && !finding.forecast() && finding.member().orElse(primary).equals(primary))) {
             return Situation.PRIMARY_IMPAIRED;
         }
         return seen.survey().unchecked().containsKey(primary) ? Situation.PRIMARY_UNCHECKED : Situation.PRIMARY;

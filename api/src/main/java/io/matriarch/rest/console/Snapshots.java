@@ -14,6 +14,7 @@ import io.matriarch.rest.Evidence;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,9 +92,13 @@ final class Snapshots {
 
     /** A finding as members tell it to each other. */
     static Map<String, Object> document(Finding finding) {
-        return StateDocument.map("id", finding.check().id(), "severity", finding.severity().word(), "member", finding.member().map(MemberName::value).orElse(null),
+        Map<String, Object> document = new LinkedHashMap<>(StateDocument.map("id", finding.check().id(), "severity", finding.severity().word(), "member", finding.member().map(MemberName::value).orElse(null),
                 "meaning", finding.meaning(), "remedy", finding.remedy(), "step", finding.fix().step(), "command", finding.fix().command().orElse(null),
-                "on", finding.fix().node().map(MemberName::value).orElse(null));
+                "on", finding.fix().node().map(MemberName::value).orElse(null)));
+        if (finding.forecast()) {
+            document.put("forecast", true);
+        }
+        return document;
     }
 
     /** Returns the remedy of a finding. An earlier version sends only its text. */
@@ -108,6 +113,6 @@ final class Snapshots {
         Optional<Severity> severity = Stream.of(Severity.values()).filter(known -> known.word().equals(document.get("severity"))).findFirst();
         return check.isPresent() && severity.isPresent() ? Optional.of(new Finding(check.get(), severity.get(),
                 document.get("member") instanceof String name ? Optional.of(new MemberName(name)) : Optional.empty(), String.valueOf(document.get("meaning")),
-                remedy(document))) : Optional.empty();
+                remedy(document), Boolean.TRUE.equals(document.get("forecast")))) : Optional.empty();
     }
 }

@@ -433,6 +433,7 @@ class ExaminationTest {
     void theAdviceForASlotNeitherIsUndoneByTheAgentsNorInvalidatesIt() {
         Patient patient = new Patient();
         patient.plant("a", "server.slots.0.name", "feed");
+        patient.plant("a", "server.slots.0.active", false);
         patient.plant("a", "server.slots.0.retained", 120 * GIB);
         patient.config.put("slots", Map.of("feed", Map.of("type", "physical")));
         String findings = patient.examine().toString();

@@ -92,7 +92,7 @@ final class FailoverChecks {
             PeerReport report = cluster.reports().get(name);
             boolean candidate = report != null && report.running() && !cluster.leader().equals(Optional.of(name)) && !Tags.nofailover(report.tags());
             long behind = candidate ? end - report.position().value() : 0;
-            if (behind > limit) {
+            if (behind > limit && !WalChecks.isStranded(cluster, name) && !cluster.isShutOut(name)) {
                 found.add(Check.FAILOVER_LAG, Severity.WARNING, name, "This replica cannot take over: it is " + Words.bytes(behind)
                         + " behind, more than maximum_lag_on_failover (" + Words.bytes(limit) + ").",
                         Remedy.run("If that much data loss is acceptable", "matriarch edit-config -s maximum_lag_on_failover=" + 2 * behind));

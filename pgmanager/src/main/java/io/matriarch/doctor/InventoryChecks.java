@@ -61,8 +61,9 @@ final class InventoryChecks {
         found.add(Check.BACKUP_DAMAGED, Severity.CRITICAL, "Backup " + newest + " has found pages with a wrong checksum"
                 + " on " + member + ". " + (hasSound ? "The last full backup without damage does not expire."
                         : "There is no backup without damage."),
-                Remedy.run("Check that member's storage. Switch over to a member that can read the tables, reinitialize"
-                        + " the damaged one, and take a full backup. To see the files", LIST));
+                Remedy.run("Check that member's storage. Switch over to a member that can read the tables, and take a"
+                        + " full backup. Reinitialize the damaged member only if that backup finds no damage."
+                        + " To see the files", LIST));
     }
 
     private static void inherited(ClusterFacts cluster, Retention retention, BackupInventory inventory,

@@ -63,9 +63,16 @@ final class ReplicationChecks {
         } else if (!report.running() && (!coming || retries)) {
             found.add(Check.REPLICA_DOWN, leads ? Severity.CRITICAL : Severity.WARNING, member.name(), "PostgreSQL is not running: "
                     + problem.orElse(member.record().state()) + ".", READ_LOG.on(member.name()));
-        } else if (report.running() && !leads && member.record().replicationState().isEmpty() && !cluster.isShutOut(member.name())) {
+        } else if (report.running() && !leads && problem.isPresent()) {
+            found.add(Check.REPLICA_DOWN, Severity.WARNING, member.name(), "The agent reports: " + problem.get() + ".", READ_LOG.on(member.name()));
+        } else if (report.running() && !leads && member.record().replicationState().isEmpty() && !isExplained(cluster, member.name())) {
             found.add(Check.REPLICA_DOWN, Severity.WARNING, member.name(), "This replica is running, but receives no WAL.", READ_LOG.on(member.name()));
         }
+    }
+
+    /** Returns whether another finding says why a replica does not follow the primary. */
+    private static boolean isExplained(ClusterFacts cluster, MemberName name) {
+        return cluster.isShutOut(name) || WalChecks.isStranded(cluster, name);
     }
 
     private static void timelines(ClusterFacts cluster, Findings found) {
@@ -73,10 +80,10 @@ final class ReplicationChecks {
                 .filter(Timeline::isKnown);
         cluster.reports().forEach((name, report) -> {
             if (right.filter(timeline -> report.running() && report.timeline().isKnown() && report.timeline().compareTo(timeline) < 0).isPresent()
-                    && !cluster.isShutOut(name)) {
+                    && !isExplained(cluster, name)) {
                 found.add(Check.TIMELINE_BEHIND, Severity.WARNING, name, "This replica is on timeline " + report.timeline().value()
                         + ", but the primary is on timeline "
-                        + right.get().value() + ".", Remedy.run("If this persists", "matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(name)));
+                        + right.get().value() + ".", new Remedy("If this persists, read why", READ_LOG.command(), Optional.of(name)));
             }
         });
     }

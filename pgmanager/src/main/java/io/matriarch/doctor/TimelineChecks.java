@@ -29,7 +29,8 @@ final class TimelineChecks {
         }
         if (view.timelines().isUnreadable()) {
             found.add(Check.TIMELINE_GRANTS, Severity.WARNING, "The key timeline cannot be read, so " + RISK,
-                    "Unless a later version of Matriarch wrote the key, delete it; the primary writes it again");
+                    "Upgrade this node if a later version of Matriarch wrote the key. Otherwise save its value and"
+                    + " delete it; the primary writes it again");
         }
         for (Member member : view.members().values()) {
             if (TimelineGrants.isUngranted(member)) {
@@ -43,7 +44,8 @@ final class TimelineChecks {
         if (!ignored.isEmpty()) {
             found.add(Check.TIMELINE_GRANTS, Severity.WARNING, "The backup repository has timeline " + ignored.get(0)
                     + ", which is too far ahead of the cluster for a promotion to skip it.",
-                    "Stop the server outside the cluster that archives there, and remove the files of that timeline");
+                    "Stop the server outside the cluster that archives there, and move the files of that timeline"
+                    + " to another place");
         }
     }
 }

@@ -6,6 +6,7 @@ import io.matriarch.doctor.ServerFacts.Archiver;
 import io.matriarch.doctor.ServerFacts.Slot;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.SlotName;
+import io.matriarch.ha.SlotSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,6 @@ final class WalChecks {
     /** A slot that keeps less is no trouble. */
     private static final long MUCH = Words.GIB;
     private static final Duration SOON = Duration.ofDays(1);
-    private static final String COPY = "Reinitialize it";
     private static final int HEX = 16;
     /** A segment is named by its timeline, the upper half of its position, and its number in that half; all in hexadecimal. */
     private static final int UPPER_HALF = 8;
@@ -43,8 +43,8 @@ final class WalChecks {
     }
 
     private static void slot(ClusterFacts cluster, MemberName member, Slot slot, Optional<Volume> disk, Findings found) {
-        Remedy drop = drop(cluster, member, slot);
-        Optional<MemberName> user = cluster.view().members().keySet().stream().filter(name -> !slot.logical() && SlotName.of(name).equals(slot.name())).findFirst();
+        Remedy drop = cure(cluster, member, slot);
+        Optional<MemberName> user = user(cluster, slot);
         if (slot.status().equals("lost") && user.isPresent()) {
             if (cluster.leader().equals(Optional.of(member)) && !isStranded(cluster, user.get())) { // else that is said, with its position
                 lost(cluster, user.get(), member + " has removed the WAL that the slot " + slot.name() + " retained for this replica: ", found);
@@ -52,7 +52,7 @@ final class WalChecks {
         } else if (slot.status().equals("lost")) {
             found.add(Check.WAL_GONE, Severity.CRITICAL, member, "The WAL that the slot " + slot.name()
                     + " needs has been removed: its client cannot continue.",
-                    slot.logical() ? drop : new Remedy("Reinitialize the replica that uses it. " + drop.step(), drop.command(), drop.node()));
+                    drop);
         } else if (slot.retained() > MUCH) {
             Optional<Duration> full = disk.flatMap(Volume::secondsToFull).map(Duration::ofSeconds).filter(left -> left.compareTo(SOON) < 0);
             boolean tight = disk.filter(volume -> volume.free() < slot.retained()).isPresent();
@@ -67,28 +67,50 @@ final class WalChecks {
         }
     }
 
+    private static Optional<MemberName> user(ClusterFacts cluster, Slot slot) {
+        return cluster.view().members().keySet().stream().filter(name -> !slot.logical() && SlotName.of(name).equals(slot.name())).findFirst();
+    }
+
+    /** Dropping a slot strands its client, so that is offered only for one that is inactive and belongs to no member. */
+    private static Remedy cure(ClusterFacts cluster, MemberName member, Slot slot) {
+        Optional<MemberName> user = user(cluster, slot);
+        if (user.isPresent()) {
+            return Remedy.run("Find out why " + user.get() + " is behind", "matriarch explain " + Words.shell(user.get()));
+        }
+        if (cluster.view().status().retainSlots().contains(slot.name())) {
+            return Remedy.of("The slot belongs to an absent member. Start that member, unless it was removed; the agents drop the slot after member_slots_ttl");
+        }
+        if (slot.active()) {
+            return Remedy.query("Find out why its client is behind", cluster.cluster(), member, "SELECT * FROM pg_stat_replication");
+        }
+        boolean isCopy = !cluster.view().isLockedBy(member) && (slot.kept() || SlotSettings.of(cluster.dynamic()).permanent().containsKey(slot.name()));
+        if (isCopy && !slot.status().equals("lost")) {
+            return Remedy.of("This is a copy of the primary's slot. Check the client of that slot, and that this replica replays WAL");
+        }
+        return drop(cluster, member, slot);
+    }
+
     /** The agents create a permanent slot again. That cures only one that is lost. */
     private static Remedy drop(ClusterFacts cluster, MemberName member, Slot slot) {
+        String step = slot.status().equals("lost") ? "Its client needs a new slot, and a new copy of the data unless an archive has that WAL. Drop this slot"
+                : "Start its client. If no client needs it";
         for (String key : List.of("permanent_replication_slots", "permanent_slots", "slots")) {
             if (cluster.dynamic().get(key) instanceof Map<?, ?> permanent && permanent.containsKey(slot.name()) && !slot.status().equals("lost")) {
-                return Remedy.run("If no client needs it", "matriarch edit-config -s " + Words.shell(key + "." + slot.name() + "=null"));
+                return Remedy.run(step, "matriarch edit-config -s " + Words.shell(key + "." + slot.name() + "=null"));
             }
         }
-        return Remedy.query("If no client needs it", cluster.cluster(), member, "SELECT pg_drop_replication_slot(" + Words.literal(slot.name()) + ")");
+        return Remedy.query(step, cluster.cluster(), member, "SELECT pg_drop_replication_slot(" + Words.literal(slot.name()) + ")");
     }
 
     /** A replica with a {@code restore_command} may get from the archive what its slot has lost. */
     private static void lost(ClusterFacts cluster, MemberName replica, String removed, Findings found) {
-        if (restores(cluster, replica)) {
-            found.add(Check.WAL_GONE, Severity.WARNING, replica, removed + "it catches up only if its restore_command finds that WAL.",
-                    reinit("Watch its lag in matriarch list. If the lag does not shrink, reinitialize it", cluster, replica));
+        Remedy watch = Remedy.run("Reinitialize it only if its lag does not shrink and its PostgreSQL log says that the WAL was removed. To see the lag",
+                "matriarch list " + Words.shell(cluster.cluster()));
+        if (cluster.has(replica, "restores", "on")) {
+            found.add(Check.WAL_GONE, Severity.WARNING, replica, removed + "it catches up only if its restore_command finds that WAL.", watch);
         } else {
-            found.add(Check.WAL_GONE, Severity.CRITICAL, replica, removed + "it cannot catch up.", reinit(COPY, cluster, replica));
+            found.add(Check.WAL_GONE, Severity.CRITICAL, replica, removed + "it cannot catch up unless it has that WAL or finds it in an archive.", watch);
         }
-    }
-
-    private static boolean restores(ClusterFacts cluster, MemberName name) {
-        return Optional.ofNullable(cluster.members().get(name)).flatMap(MemberFacts::server).filter(server -> server.isOn("restores")).isPresent();
     }
 
     /** The slots of members are removed when the member stays away, those of others are not. */
@@ -151,9 +173,9 @@ final class WalChecks {
     private static void gone(ClusterFacts cluster, MemberName leader, Findings found) {
         cluster.view().members().keySet().stream().filter(name -> isStranded(cluster, name)).forEach(name -> found.add(Check.WAL_GONE, Severity.CRITICAL, name,
                 "This replica stopped at " + cluster.reports().get(name).position() + ", and " + leader + " has removed the WAL that follows: it cannot catch up.",
-                reinit(COPY, cluster, name)));
+                reinit(cluster, name)));
         for (MemberName name : cluster.view().members().keySet()) {
-            if (lacksWal(cluster, name) && restores(cluster, name) && !hasLostSlot(cluster, leader, name)) {
+            if (lacksWal(cluster, name) && !isStranded(cluster, name) && !hasLostSlot(cluster, leader, name)) {
                 lost(cluster, name, "This replica is at " + cluster.reports().get(name).position() + ", and " + leader
                         + " has removed the WAL that follows: ", found);
             }
@@ -165,13 +187,14 @@ final class WalChecks {
                 .anyMatch(slot -> slot.name().equals(SlotName.of(replica)) && slot.status().equals("lost"));
     }
 
-    private static Remedy reinit(String step, ClusterFacts cluster, MemberName replica) {
-        return Remedy.run(step + (cluster.isPasswordRejected(replica) ? " once its replication password is accepted" : ""),
+    private static Remedy reinit(ClusterFacts cluster, MemberName replica) {
+        return Remedy.run("Reinitialize it" + (cluster.isPasswordRejected(replica) ? " once its replication password is accepted"
+                : cluster.isShutOut(replica) ? " once it can connect to the primary" : ""),
                 "matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(replica));
     }
 
-    private static boolean isStranded(ClusterFacts cluster, MemberName name) {
-        return lacksWal(cluster, name) && !restores(cluster, name);
+    static boolean isStranded(ClusterFacts cluster, MemberName name) {
+        return lacksWal(cluster, name) && cluster.has(name, "restores", "off");
     }
 
     /** Whether a replica does not stream, and the primary has its next segment no more. */
@@ -186,6 +209,7 @@ final class WalChecks {
                 + Long.parseLong(oldest.substring(NUMBER), HEX) * segment;
         PeerReport report = cluster.reports().get(name);
         boolean streams = cluster.view().member(name).flatMap(member -> member.record().replicationState()).filter("streaming"::equals).isPresent();
-        return report != null && report.running() && !streams && report.position().value() < first;
+        boolean holdsBack = cluster.has(name, "replay_paused", "on"); // after a restart, its position omits the WAL on its disk
+        return report != null && report.running() && !streams && !holdsBack && !report.hasMore() && report.position().value() < first;
     }
 }

@@ -93,8 +93,8 @@ final class Faults {
         if (seen.primary().isPresent() && seen.reports().get(name).role() == PostgresRole.PRIMARY) {
             return Optional.of(Fault.of(Kind.SECOND_PRIMARY, name, ""));
         }
-        if (member.lag().orElse(0L) > 0 && !status.isStreaming() && !Tags.nostream(seen.reports().get(name).tags())) {
-            return Optional.of(Fault.of(Kind.NOT_STREAMING, name, ""));
+        if ((member.lag().orElse(0L) > 0 || status.problem().isPresent()) && !status.isStreaming() && !Tags.nostream(seen.reports().get(name).tags())) {
+            return Optional.of(Fault.of(Kind.NOT_STREAMING, name, status.problem().orElse("")));
         }
         return Optional.ofNullable(outlook.obstacles().get(name)).filter(obstacle -> member.lag().isPresent() && obstacle.kind() == Succession.Obstacle.Kind.LAG)
                 .map(obstacle -> Fault.of(Kind.TOO_FAR_BEHIND, name, ""));

@@ -113,7 +113,7 @@ public final class Messages {
             case NO_MAJORITY -> "No majority of the store is reachable from here.";
             case NOT_RUNNING -> "PostgreSQL on " + name + " is not ready" + error + ". Its agent is running.";
             case SECOND_PRIMARY -> name + " runs as a second primary, without the leader lock. What is written there is discarded when it rejoins.";
-            case NOT_STREAMING -> name + " is not streaming WAL" + lag;
+            case NOT_STREAMING -> name + " is not streaming WAL" + (error.isEmpty() ? lag : error + ".");
             case REPLAY_PAUSED -> name + " has a backlog of WAL, because its replay is paused" + lag;
             case REPLAY_BACKLOG -> name + " has a backlog of WAL to replay.";
             case CLONING -> name + " is being cloned.";

@@ -35,4 +35,10 @@ class BackupToolTest {
                 "[{\"backup_name\":\"base_1\",\"time\":\"2026-11-19T03:00:00Z\"},{\"backup_name\":\"base_2\",\"time\":\"2026-11-20T04:00:00+01:00\"}]"));
         assertEquals(Optional.empty(), BackupTool.latest("pgbackrest", "[{\"backup\":[],\"status\":{\"code\":2,\"message\":\"no valid backups\"}}]"));
     }
+
+    @Test
+    void theCommandForTheOperatorHasTheConfigurationAndNoSecret() {
+        assertEquals("env /opt/pgbackrest --config=/etc/b.conf --stanza=main info", BackupTool.listing(BackupTool.question(
+                "env KEY=secret /opt/pgbackrest --config=/etc/b.conf --repo1-cipher-pass=secret --stanza=main archive-push %p").orElseThrow()));
+    }
 }

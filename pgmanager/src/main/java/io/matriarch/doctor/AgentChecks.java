@@ -76,7 +76,8 @@ final class AgentChecks {
         if (trial && backups.tool().isEmpty()) {
             return;
         }
-        Remedy see = Remedy.run("Run the backup tool on the primary to see its output", backups.tool().equals("wal-g") ? "wal-g backup-list" : "pgbackrest info");
+        Remedy see = backups.listing().isEmpty() ? Remedy.of("List the backups on the primary: run " + backups.tool() + " with the options of archive_command")
+                : Remedy.run("Run the backup tool on the primary, as the owner of the data directory, to see its output", backups.listing());
         if (backups.tool().isEmpty()) {
             found.add(Check.BACKUP_OLD, Severity.HINT, "No backup tool was detected. Replicas are not backups: they replay a DROP TABLE immediately.",
                     "Set archive_command for pgBackRest or WAL-G, and test a restore");

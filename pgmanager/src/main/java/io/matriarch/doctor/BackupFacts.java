@@ -8,6 +8,12 @@ import java.util.Optional;
  * @param tool    its name; empty when none is known
  * @param age     seconds since the end of the latest one; absent when there is none
  * @param problem what the tool says when it cannot tell
+ * @param listing a command that lists the backups; empty if it is unknown
  */
-public record BackupFacts(String tool, Optional<Long> age, String problem) {
+public record BackupFacts(String tool, Optional<Long> age, String problem, String listing) {
+
+    /** Without a command. */
+    public BackupFacts(String tool, Optional<Long> age, String problem) {
+        this(tool, age, problem, "");
+    }
 }

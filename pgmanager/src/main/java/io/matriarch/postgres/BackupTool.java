@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Asks the tool that archives the WAL for its latest backup. The question is made of the words of {@code archive_command}, which know the
@@ -25,6 +26,7 @@ final class BackupTool {
             + "(?:/[\\w./-]*/)?(pgbackrest|wal-g)(?:\\s+--?[\\w-]+(?:=" + WORD + ")?)*)\\s+(?:archive-push|wal-push)\\s+[^;&|<>`$]*");
     private static final Pattern PGBACKREST_STOP = Pattern.compile("\"stop\"\\s*:\\s*(\\d{9,11})\\b");
     private static final Pattern WAL_G_TIME = Pattern.compile("\"(?:finish_time|time|modified)\"\\s*:\\s*\"([^\"]+)\"");
+    private static final Pattern LOCATING = Pattern.compile("(--(config(-include-path|-path)?|stanza|repo\\d*-path)|PGBACKREST_(CONFIG|STANZA))=.*");
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private BackupTool() {
@@ -46,7 +48,13 @@ final class BackupTool {
         Optional<Instant> latest = latest(tool, answer.output());
         boolean none = latest.isEmpty() && (answer.ok() || answer.errors().contains("No backups found"));
         return Optional.of(new BackupFacts(tool, latest.map(end -> Math.max(0, Duration.between(end, now).toSeconds())),
-                latest.isPresent() || none ? "" : answer.complaint()));
+                latest.isPresent() || none ? "" : answer.complaint(), listing(question.get())));
+    }
+
+    /** Returns the question for an operator, with only the words that locate the configuration. Other options and variables may be secrets. */
+    static String listing(List<String> question) {
+        return question.stream().filter(word -> LOCATING.matcher(word).matches() || !(word.startsWith("-") || word.contains("=")))
+                .collect(Collectors.joining(" "));
     }
 
     /** The words that ask for all backups. */

@@ -19,7 +19,9 @@ final class SettingsChecks {
     static void look(ClusterFacts cluster, Findings found) {
         timings(cluster.dynamic(), found);
         Map<String, Object> rest = withSufficientTtl(cluster.dynamic());
-        rest.remove(BackupSettings.KEY); // has a check of its own
+        if (BackupSettings.of(rest).isEmpty()) {
+            rest.remove(BackupSettings.KEY); // an invalid section has a check of its own
+        }
         DynamicCheck.remarks(rest)
                 .forEach(remark -> found.add(Check.CONFIG_IGNORED, Severity.WARNING, "The dynamic configuration: "
                 + remark + ".",

@@ -1,6 +1,10 @@
 package io.matriarch.simulation;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.doctor.ClusterFacts;
+import io.matriarch.doctor.Examination;
+import io.matriarch.doctor.Finding;
+import io.matriarch.explain.Advice;
 import io.matriarch.explain.Assessment;
 import io.matriarch.explain.ExplainText;
 import io.matriarch.explain.LeaderChange;
@@ -23,7 +27,7 @@ import java.util.function.UnaryOperator;
 final class AssessmentTrial {
 
     /** The statements that are checked. */
-    enum Claim { WRITES_WORK, NO_PRIMARY, NO_COMMIT_LOST, SUCCESSOR, OUTAGE_LENGTH }
+    enum Claim { WRITES_WORK, NO_PRIMARY, NO_COMMIT_LOST, SUCCESSOR, OUTAGE_LENGTH, HARMLESS_ADVICE }
 
     /**
      * A false statement.
@@ -56,6 +60,9 @@ final class AssessmentTrial {
     private final List<Period> losses = new ArrayList<>();
     private final List<Period> outages = new ArrayList<>();
     private World world;
+    private HarmfulAdvice harmful;
+    /** The chance of an assessment at each step, while writes work. */
+    private double attention = 0.005;
     private long unwritableAt;
     private long writableAt;
     private long lost;
@@ -79,6 +86,7 @@ final class AssessmentTrial {
     List<Breach> run() {
         try (World created = new World(Options.of(seed).with(FAULTS).every(15 * SECOND), seed, onlookers, null)) {
             world = created;
+            harmful = new HarmfulAdvice(world, STALENESS);
             Nemesis nemesis = new Nemesis(world, world.chance().split(), new Chance(~seed));
             world.loop().at(20 * SECOND, () -> holder().ifPresent(this::isolate));
             world.loop().at(35 * SECOND, nemesis::start);
@@ -94,21 +102,38 @@ final class AssessmentTrial {
         }
     }
 
+    /** Checks the same statements, except for the successor, while faults strike during an operator's work. */
+    List<Breach> runDuring(OpenWork work) {
+        List<RestoreTrial.Layout> layouts = List.of(RestoreTrial.Layout.BESIDE, RestoreTrial.Layout.NO_SPACE, RestoreTrial.Layout.OVER_OWN_DATA);
+        try (RestoreTrial trial = new RestoreTrial(seed, Options.of(seed).settings().sync(), layouts.get((int) (seed % layouts.size())), onlookers)) {
+            world = trial.story().world();
+            harmful = new HarmfulAdvice(world, STALENESS);
+            attention = 0.02;
+            watch();
+            work.play(trial, chance.split());
+            return breaches;
+        }
+    }
+
     private void watch() {
         onlookers.watchRenewals(world);
         recordTruth();
-        if (chance.happens(world.now() - unwritableAt < 10 * SECOND ? 0.02 : 0.005)) {
+        harmful.recordTruth();
+        if (chance.happens(world.now() - unwritableAt < 10 * SECOND ? 0.02 : attention)) {
             world.databases().forEach(this::assess);
         }
         world.loop().after(STEP, this::watch);
     }
 
     private void assess(Host from) {
-        onlookers.assess(world, from).ifPresent(state -> {
+        onlookers.observe(world, from).ifPresent(seen -> {
+            List<Finding> findings = Examination.of(new ClusterFacts(seen.cluster(), seen.view(), seen.reports(), Map.of(), seen.now()));
+            Assessment state = seen.with(findings).assessment();
+            tally.count("advice to finish a restore", state.advice().stream().filter(step -> step.kind() == Advice.Kind.FINISH_RESTORE).count());
             tally.count("assessments", 1);
             tally.count("writes " + state.writes().value().word(), 1);
             state.lastChange().ifPresent(change -> tally.count(change.lowerBound() ? "outages with a lower bound" : "outages with a length", 1));
-            variants.forEach(variant -> check(new Statements(from, variant, variant.apply(state))));
+            variants.forEach(variant -> check(new Statements(from, variant, variant.apply(state)), findings));
         });
     }
 
@@ -131,8 +156,9 @@ final class AssessmentTrial {
         }
     }
 
-    private void check(Statements said) {
+    private void check(Statements said, List<Finding> findings) {
         Assessment state = said.state();
+        harmful.in(state, findings).forEach(command -> breach(Claim.HARMLESS_ADVICE, said, ", " + command));
         if (state.writes().value() == Truth.YES && world.now() - acceptedAt.getOrDefault(state.leader().orElseThrow(), 0L) > STALENESS) {
             breach(Claim.WRITES_WORK, said);
         }
@@ -213,9 +239,13 @@ final class AssessmentTrial {
     }
 
     private void breach(Claim claim, Statements said) {
+        breach(claim, said, "");
+    }
+
+    private void breach(Claim claim, Statements said, String detail) {
         if (breaches.stream().noneMatch(known -> known.claim() == claim && known.variant().equals(said.variant()))) {
             List<String> journal = world.journal().lines();
-            breaches.add(new Breach(said.variant(), claim, "seed " + seed + " at " + world.now() / Options.MILLI + " ms, from " + said.from().name() + ":\n"
+            breaches.add(new Breach(said.variant(), claim, "seed " + seed + " at " + world.now() / Options.MILLI + " ms, from " + said.from().name() + detail + ":\n"
                     + String.join("\n", new ExplainText(said.state(), Instant::toString).lines()) + "\n"
                     + String.join("\n", journal.subList(Math.max(0, journal.size() - 60), journal.size())) + "\nreal outages: " + outages));
         }

@@ -3,6 +3,9 @@ package io.matriarch.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.MemberName;
+import io.matriarch.doctor.RestoreStatus;
+import io.matriarch.explain.Advice;
 import io.matriarch.explain.Assessment;
 import io.matriarch.explain.Assessment.MemberState;
 import io.matriarch.explain.Assessment.Outlook;
@@ -24,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** An assessment is true or unknown. {@code -Dmatriarch.truth.seeds=2000} runs more seeds, and {@code -Dmatriarch.truth.first} sets the first. */
+/** An assessment is true or unknown, and its advice does no harm. {@code -Dmatriarch.truth.seeds=2000} runs more seeds, and {@code -Dmatriarch.truth.first} sets the first. */
 @Tag(Part.SIMULATION)
 class AssessmentTruthTest {
 
@@ -37,6 +40,7 @@ class AssessmentTruthTest {
     /** Ways to claim more than was observed, each with the claim that it falsifies. */
     enum Bug {
         UNREACHABLE_MEANS_NO_PRIMARY(Claim.NO_PRIMARY, state -> state.writes().value() == Truth.UNKNOWN ? writes(state, Truth.NO) : state),
+        A_STOPPED_KEEPER_WAITS_FOR_THE_FINISH(Claim.HARMLESS_ADVICE, AssessmentTruthTest::finishForAnyStoppedKeeper),
         A_LOCK_MEANS_WRITES(Claim.WRITES_WORK, state -> state.leader().isPresent() ? writes(state, Truth.YES) : state),
         MAJORITY_IGNORED(Claim.SUCCESSOR, state -> state.outlook().majority() != Truth.NO ? state : with(state, state.writes(),
                 new Outlook(Truth.YES, state.members().stream().map(MemberState::name).toList(), Map.of(), Optional.empty()), state.lastChange())),
@@ -60,6 +64,10 @@ class AssessmentTruthTest {
         Quiet.loop();
         List<UnaryOperator<Assessment>> variants = Stream.concat(Stream.of(REAL), Stream.of(Bug.values()).map(bug -> bug.change)).toList();
         LongStream.range(FIRST, FIRST + SEEDS).forEach(seed -> BREACHES.addAll(new AssessmentTrial(seed, variants, TALLY).run()));
+        for (OpenWork work : OpenWork.values()) {
+            LongStream.range(FIRST, FIRST + Math.max(3, SEEDS / 5))
+                    .forEach(seed -> BREACHES.addAll(new AssessmentTrial(seed, variants, TALLY).runDuring(work)));
+        }
         System.out.println(SEEDS + " seeds from " + FIRST + ": " + TALLY.counts());
     }
 
@@ -67,7 +75,7 @@ class AssessmentTruthTest {
     void everyStatementIsTrueOrUnknown() {
         assertEquals(List.of(), BREACHES.stream().filter(breach -> breach.variant().equals(REAL)).map(breach -> breach.claim() + " " + breach.text() + "\n").toList());
         assertTrue(TALLY.of("writes unknown") * 4 < TALLY.of("assessments"), "unknown is not an answer to everything: " + TALLY.counts());
-        assertTrue(TALLY.of("writes no") > 0 && TALLY.of("predictions") > 0, TALLY.counts()::toString);
+        assertTrue(TALLY.of("writes no") > 0 && TALLY.of("predictions") > 0 && TALLY.of("advice to finish a restore") > 0, TALLY.counts()::toString);
     }
 
     @ParameterizedTest
@@ -75,6 +83,14 @@ class AssessmentTruthTest {
     void aPlantedBugIsFound(Bug bug) {
         assertTrue(BREACHES.stream().anyMatch(breach -> breach.variant().equals(bug.change) && breach.claim() == bug.claim),
                 bug + " was not found in " + SEEDS + " seeds");
+    }
+
+    private static Assessment finishForAnyStoppedKeeper(Assessment state) {
+        Optional<MemberName> keeper = state.restore().flatMap(RestoreStatus::keeper).filter(name -> state.situation().hasPrimary());
+        List<Advice> advice = state.members().stream().filter(member -> keeper.equals(Optional.of(member.name())) && member.answers() && !member.running())
+                .map(member -> new Advice(Advice.Kind.FINISH_RESTORE, keeper, Optional.of("matriarch restore finish"), Optional.empty(), Optional.empty())).toList();
+        return new Assessment(state.cluster(), state.observer(), state.at(), state.situation(), state.writes(), state.leader(), state.since(),
+                state.switchover(), state.pause(), state.faults(), advice, state.members(), state.outlook(), state.lastChange());
     }
 
     private static Assessment writes(Assessment state, Truth value) {

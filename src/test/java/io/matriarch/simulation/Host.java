@@ -21,6 +21,7 @@ final class Host {
     private Map<String, Object> tags;
     private long taggedAt = Long.MIN_VALUE / 2;
     private Stalls stalls = Stalls.NONE;
+    private Map<String, Object> remarks = Map.of();
 
     Host(Machine machine, RaftPeer peer, Optional<PgServer> server, AnswerTimes answers, Map<String, Object> tags) {
         this.answers = answers;
@@ -28,6 +29,15 @@ final class Host {
         this.machine = machine;
         this.peer = peer;
         this.server = server;
+    }
+
+    /** Further fields of the member key. */
+    Map<String, Object> remarks() {
+        return remarks;
+    }
+
+    void remark(Map<String, Object> fields) {
+        remarks = fields;
     }
 
     Machine machine() {

@@ -55,6 +55,11 @@ final class Onlookers implements Variation {
 
     /** Returns the assessment from a node; empty if its agent does not run, or has never read the store. */
     Optional<Assessment> assess(World world, Host from) {
+        return observe(world, from).map(Evidence::assessment);
+    }
+
+    /** Returns what that assessment rests on. */
+    Optional<Evidence> observe(World world, Host from) {
         boolean current = world.raft().serves(from.machine());
         Optional<ClusterView> view = status(from).flatMap(own -> current ? Optional.of(world.keyHistory().view()) : own.cluster());
         return view.map(known -> {
@@ -71,7 +76,7 @@ final class Onlookers implements Variation {
             Evidence seen = Evidence.of("simulated", known, current, documents, events, Instant.ofEpochMilli(from.machine().clock().wallMillis(world.now())),
                     ZoneOffset.UTC);
             return seen.withSurvey(new Survey(Optional.of(from.name()), seen.survey().statuses(), Map.of(), links(world, documents.keySet()),
-                    RaftGroup.of(peers), Map.of())).assessment();
+                    RaftGroup.of(peers), Map.of()));
         });
     }
 

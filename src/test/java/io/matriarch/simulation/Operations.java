@@ -162,6 +162,10 @@ final class Operations {
             run.fail("the data directory is damaged by an interrupted rewind");
             return;
         }
+        if (server.refusesToStart()) {
+            run.fail("data directory has invalid permissions");
+            return;
+        }
         run.launched();
         server.timelines().beforeStartOfStandby(streaming.upstream(server).isPresent());
         server.launch(false, startTime());

@@ -30,6 +30,7 @@ final class PgServer {
     private long advancedAt;
     private boolean cleanlyStopped;
     private boolean broken;
+    private boolean refusesToStart;
     private boolean standbyFile;
     private Process process = Process.DOWN;
     private boolean asPrimary;
@@ -143,6 +144,15 @@ final class PgServer {
     /** Whether an interrupted rewind left a directory that cannot be started. */
     boolean isBroken() {
         return broken;
+    }
+
+    /** Whether a start as a replica fails although the data is sound, as with wrong permissions. */
+    boolean refusesToStart() {
+        return refusesToStart;
+    }
+
+    void refuseToStart(boolean refuses) {
+        refusesToStart = refuses;
     }
 
     boolean hasStandbyFile() {

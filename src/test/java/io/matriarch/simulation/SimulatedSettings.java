@@ -41,6 +41,11 @@ final class SimulatedSettings implements SettingsSource {
         return known.computeIfAbsent(dynamicConfig, this::make);
     }
 
+    @Override
+    public Map<String, Object> remarks() {
+        return host.remarks();
+    }
+
     private HaSettings make(Map<String, Object> config) {
         return HaSettings.of(me, settings -> {
             settings.loopWait = seconds(config, "loop_wait", options.loopWait());

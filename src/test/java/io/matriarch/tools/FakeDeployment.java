@@ -19,9 +19,11 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,10 @@ final class FakeDeployment implements Hosts, ClusterControl {
     /** The superuser's password on each server. A replica gets the primary's after it has rejected one login. */
     final Map<String, String> passwords = new TreeMap<>();
     final Map<String, Part> peers = new TreeMap<>();
+    /** The other files of each machine. */
+    final Map<String, List<HostFile>> otherFiles = new TreeMap<>();
+    /** A script that contains one of these texts fails on a machine that is no peer. */
+    final Set<String> failing = new HashSet<>();
     final Set<String> dead = new HashSet<>();
     final StringWriter out = new StringWriter();
     final FakeWorld world = new FakeWorld();
@@ -123,7 +129,7 @@ final class FakeDeployment implements Hosts, ClusterControl {
 
     @Override
     public void run(ClusterNode node, String script) {
-        reach(node);
+        attempt(node, script);
         if (script.contains("enable --now") || (script.contains("systemctl reload") && loaded.containsKey(node.name()))) {
             loaded.put(node.name(), new YamlEdit(files.get(node.name())));
             passwords.putIfAbsent(node.name(), passwords.get("a"));
@@ -136,8 +142,35 @@ final class FakeDeployment implements Hosts, ClusterControl {
 
     @Override
     public Optional<String> query(ClusterNode node, String script) {
+        attempt(node, script);
+        if (script.startsWith("cat")) {
+            return Optional.of(files.get(node.name()));
+        }
+        // A member meets every need.
+        return Optional.of(script.equals("ls /") ? "etc\nmnt\nusr\n" : script.replaceAll("(?m)^if holds .* echo (\\d+); fi$", "$1"));
+    }
+
+    private void attempt(ClusterNode node, String script) {
         reach(node);
-        return Optional.of(script.startsWith("cat") ? files.get(node.name()) : "");
+        if (!peers.containsKey(node.name()) && failing.stream().anyMatch(script::contains)) {
+            throw new CtlError(node.name() + ": " + failing);
+        }
+    }
+
+    static HostFile file(String path, String text) {
+        return new HostFile(Path.of(path), "600", "postgres:postgres", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @Override
+    public List<HostFile> read(ClusterNode node, List<String> patterns) {
+        return otherFiles.getOrDefault(node.name(), List.of()).stream().filter(file -> patterns.stream()
+                .anyMatch(pattern -> directory.getFileSystem().getPathMatcher("glob:" + pattern).matches(file.path()))).toList();
+    }
+
+    @Override
+    public void copy(HostFile file, ClusterNode from, ClusterNode to) {
+        otherFiles.put(to.name(), Stream.concat(otherFiles.getOrDefault(to.name(), List.of()).stream(), Stream.of(file)).toList());
+        changed();
     }
 
     @Override
@@ -221,7 +254,8 @@ final class FakeDeployment implements Hosts, ClusterControl {
             passwords.put(name, PasswordEdits.underWay(new YamlEdit(files.get(name))).orElseThrow().superuser().reveal());
             changed();
         }
-        return "{\"libdir\": \"/lib\", \"databases\": [], \"files\": [], \"libraries\": [], \"locales\": [], \"directories\": []}";
+        return "{\"libdir\": \"/lib\", \"databases\": [\"shop\"], \"sharedir\": \"/share\", \"settings\": {}, \"extensions\": [\"pgtap\"],"
+                + " \"files\": [], \"libraries\": [], \"locales\": [], \"directories\": []}";
     }
 
     /** Returns the passwords that an agent holds in a section. */

@@ -13,6 +13,7 @@ import io.matriarch.tools.setup.ClusterPlan.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,5 +102,66 @@ class NodeChangesIT {
         cluster.dead.add("c");
         cluster.run(false, change(changes -> changes.remove("c", false)));
         assertEquals(Set.of("a", "b"), cluster.peers.keySet());
+    }
+
+    private static Function<Deployment, Procedure> addD() {
+        return change(changes -> changes.add(FakeDeployment.node("d"), Kind.VOTER, true));
+    }
+
+    @Test
+    void givesANewNodeWhatThePrimaryRunsWithToday() throws Exception {
+        ClusterCertificates.create(directory);
+        FakeDeployment cluster = cluster(1);
+        cluster.files.put("a", cluster.files.get("a").replace("127.0.0.1:2379", "10.0.0.1:2379") + "backup:\n  passphrase: added later\n");
+        HostFile dropIn = FakeDeployment.file("/etc/systemd/system/matriarch.service.d/s3.conf", "[Service]\nEnvironmentFile=-/etc/default/s3\n");
+        HostFile key = FakeDeployment.file("/etc/keys/gcs.json", "hidden");
+        HostFile own = FakeDeployment.file("/etc/default/s3", "MATRIARCH_NAME=d");
+        cluster.otherFiles.put("a", List.of(dropIn, key, FakeDeployment.file("/etc/default/s3", "MATRIARCH_NAME=a"),
+                FakeDeployment.file("/etc/matriarch/node.key", "of a"), FakeDeployment.file("/etc/matriarch/conf.d/tags.yml", "tags: {nosync: true}"),
+                FakeDeployment.file("/etc/matriarch/conf.d/gcs.yml",
+                        "name: a\nraft: {self_addr: '10.0.0.1:2380'}\nrestapi: {listen: '10.0.0.1:8009'}\nbackup: {gcs: {key_file: /etc/keys/gcs.json}}\n")));
+        assertTrue(assertThrows(CtlError.class, () -> cluster.run(true, addD())).getMessage().contains("sets MATRIARCH_NAME"));
+        cluster.otherFiles.put("d", List.of(own));
+
+        cluster.run(false, addD());
+
+        assertEquals(Optional.of("added later"), cluster.loaded.get("d").get("backup.passphrase"));
+        assertEquals(Optional.of("10.0.0.4:2379"), cluster.loaded.get("d").get("etcd_adapter.listen"));
+        assertEquals(List.of(own, dropIn, key), cluster.otherFiles.get("d"));
+        ClusterDirectory files = new ClusterDirectory(directory);
+        AgentConfig config = files.config(NodeRules.named(files.nodes(), "d"));
+        assertEquals("d 10.0.0.4:8009 [repo1-gcs-key]", config.name() + " " + config.restapi().listen() + " " + config.postgresql().backup().credentials().keySet());
+        assertEquals("", Files.readString(directory.resolve("d/conf.d/tags.yml")));
+        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("d/conf.d/gcs.yml"))));
+        assertTrue(cluster.out.toString().contains("d keeps its own /etc/default/s3"), cluster.out::toString);
+    }
+
+    @Test
+    void givesAReinstalledNodeTheConfigurationOfTodayWithItsOwnTags() throws Exception {
+        FakeDeployment cluster = cluster(0);
+        cluster.loaded.remove("c");
+        Files.writeString(directory.resolve("c/matriarch.yml"), cluster.files.get("c") + "tags: {nofailover: true}\n");
+        cluster.files.merge("a", "backup:\n  passphrase: added later\n", String::concat);
+        cluster.run(false, change(changes -> changes.add(FakeDeployment.node("c"), Kind.VOTER, true)));
+        assertEquals(Optional.of("added later"), cluster.loaded.get("c").get("backup.passphrase"));
+        assertEquals(Optional.of("true"), cluster.loaded.get("c").get("tags.nofailover"));
+    }
+
+    @Test
+    void refusesAMachineThatLacksWhatTheClusterUses() throws Exception {
+        ClusterCertificates.create(directory);
+        FakeDeployment cluster = cluster(1);
+        for (String setting : List.of("backup.repository.path=/mnt/backup", "postgresql.callbacks.on_start=/usr/local/bin/vip up")) {
+            cluster.config = ConfigEdits.set(cluster.config, setting);
+        }
+        Map<String, Object> before = cluster.config;
+        for (String lacking : List.of("pgbackrest", "pgbouncer", "/mnt/backup", "/usr/local/bin/vip", "pgtap.control", "setup --check")) {
+            assertFalse(cluster.changes > 0 || Files.exists(directory.resolve("d")));
+            cluster.failing.clear();
+            cluster.failing.add(lacking);
+            assertTrue(assertThrows(CtlError.class, () -> cluster.run(false, addD()), lacking).getMessage().contains(lacking));
+        }
+        assertEquals(before, cluster.config);
+        assertEquals(Set.of("a", "b", "c"), cluster.peers.keySet());
     }
 }

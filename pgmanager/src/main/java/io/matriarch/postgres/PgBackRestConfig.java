@@ -58,9 +58,23 @@ record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSetting
     /** Variables overrule the file, and a node may have some for another stanza. They may only supply access to the storage that the file lacks. */
     List<String> disturbing(Set<String> variables) {
         return variables.stream().filter(name -> name.startsWith(VARIABLE)).filter(name -> {
-            String option = name.substring(VARIABLE.length()).toLowerCase(Locale.ROOT).replace('_', '-');
+            String option = option(name);
             return !STORAGE_ACCESS.matcher(option).matches() || options().containsKey(option);
         }).sorted().toList();
+    }
+
+    private static String option(String variable) {
+        return variable.substring(VARIABLE.length()).toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Returns the configuration that is in effect for an agent with these variables. */
+    PgBackRestConfig with(Map<String, String> variables) {
+        Map<String, String> options = new TreeMap<>(access.options());
+        List<String> ignored = disturbing(variables.keySet());
+        variables.keySet().stream().filter(name -> name.startsWith(VARIABLE) && !ignored.contains(name))
+                .forEach(name -> options.put(option(name), variables.get(name)));
+        return new PgBackRestConfig(dataDirectory, scope, settings,
+                new BackupAccess(access.passphrase(), access.emptyPassphrase(), access.credentials(), access.program(), options));
     }
 
     String archiveCommand() {

@@ -1,10 +1,13 @@
 package io.matriarch.postgres;
 
+import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.BackupReport.Fault;
+import io.matriarch.cluster.ClusterView;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.Internal;
 import io.matriarch.config.ToolSettings;
+import io.matriarch.ha.BackupPlanner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,9 +23,10 @@ import java.util.Optional;
  *
  * @param user   the agent's user; empty if that is the present one
  * @param prefix the words that run a command as that user
+ * @param variables those that the agent gets from its service
  */
 @Internal
-public record RepositoryProbe(Optional<String> user, List<String> prefix) {
+public record RepositoryProbe(Optional<String> user, List<String> prefix, Map<String, String> variables) {
 
     private static final Duration FOR_A_MOUNT = Duration.ofSeconds(15);
     /** pgBackRest creates the directories that are missing. */
@@ -30,7 +34,7 @@ public record RepositoryProbe(Optional<String> user, List<String> prefix) {
             "d=$1; until test -e \"$d\"; do d=$(dirname \"$d\"); done; test -d \"$d\" && test -w \"$d\"";
 
     /** Returns why the repository cannot be used. A missing pgBackRest is left to the check of programs. */
-    public Optional<String> problem(AgentConfig node, BackupSettings settings) {
+    public Optional<String> problem(AgentConfig node, BackupSettings settings, Optional<ClusterView> cluster) {
         try {
             ToolSettings tools = node.postgresql().tools();
             Programs programs =
@@ -38,8 +42,9 @@ public record RepositoryProbe(Optional<String> user, List<String> prefix) {
             if (settings.isDirectory() && !isWritable(settings.storage().path(), programs)) {
                 return Optional.of("the agent's user cannot write there; mount it, and give it to that user");
             }
-            read(node, settings, programs);
-            return Optional.empty();
+            Optional<List<String>> labels = read(node, settings, programs);
+            return cluster.flatMap(view -> BackupPlanner.compare(view, settings, labels))
+                    .map(BackupReport.Problem::detail);
         } catch (Backups.Failure e) {
             return e.problem().fault() == Fault.NOT_INSTALLED ? Optional.empty() : Optional.of(e.getMessage());
         } catch (OperationFailedException e) {
@@ -60,12 +65,12 @@ public record RepositoryProbe(Optional<String> user, List<String> prefix) {
     }
 
     /** The user gets only the file, so that root never writes into a directory that another user can change. */
-    private void read(AgentConfig node, BackupSettings settings, Programs programs)
+    private Optional<List<String>> read(AgentConfig node, BackupSettings settings, Programs programs)
             throws IOException, Backups.Failure {
         Path home = Files.createTempDirectory("matriarch-check");
         try {
             PgBackRestConfig config = new PgBackRestConfig(new DataDirectory(home.resolve("data")), node.scope(),
-                    settings, node.postgresql().backup());
+                    settings, node.postgresql().backup()).with(variables);
             config.write();
             if (user.isPresent()) {
                 Files.setOwner(config.directory().resolve(PgBackRestConfig.FILE),
@@ -74,7 +79,7 @@ public record RepositoryProbe(Optional<String> user, List<String> prefix) {
                     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
                 }
             }
-            new PgBackRest(config, programs).labels();
+            return new PgBackRest(config, programs).labels();
         } finally {
             DataDirectory.removeTree(home);
         }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -94,6 +95,19 @@ final class ClusterDirectory {
             SetupFiles.put(file, text);
         } catch (IOException e) {
             throw new CtlError("cannot write " + file + ": " + e);
+        }
+    }
+
+    /** Writes files of a node's {@code conf.d}, which may contain secrets. */
+    void writeAdditions(ClusterNode node, Map<Path, String> files) {
+        Path additions = file(node, "conf.d");
+        try {
+            for (Map.Entry<Path, String> file : files.entrySet()) {
+                Files.createDirectories(additions);
+                Files.move(Files.writeString(Files.createTempFile(additions, ".new", ""), file.getValue()), file.getKey(), StandardCopyOption.ATOMIC_MOVE);
+            }
+        } catch (IOException e) {
+            throw new CtlError("cannot write " + additions + ": " + e);
         }
     }
 

@@ -14,6 +14,14 @@ interface Hosts {
     /** Runs a script that changes nothing, and returns its output; empty if the operator runs the commands for this machine. */
     Optional<String> query(ClusterNode node, String script);
 
+    /** Returns the files that match, as for {@link HostFile#reading}; none if the operator runs the commands for this machine. */
+    default List<HostFile> read(ClusterNode node, List<String> patterns) {
+        return patterns.isEmpty() ? List.of() : HostFile.parse(query(node, HostFile.reading(patterns)).orElse(""));
+    }
+
+    /** Creates a file that was read on another machine. */
+    void copy(HostFile file, ClusterNode from, ClusterNode to);
+
     /** Copies files from the node's subdirectory to its {@code /etc/matriarch}; all of them if none is named. */
     void send(Path directory, ClusterNode node, List<String> files);
 

@@ -112,21 +112,38 @@ final class NodeChanges {
         deployment.requireLogin(primary);
         Optional<ServerNeeds> needs = added.isWitness() ? Optional.empty()
                 : Optional.of(ServerNeeds.ask((database, sql) -> deployment.sql(primary, database, sql)));
+        Optional<ModelNode> live = added.isWitness() ? Optional.empty() : ModelNode.find(deployment, members);
+        Path data = path(live, "postgresql.data_dir", model.postgresql().dataDir());
         Path certificate = directory.file(added, "raft.crt");
         String requirements = ServerNeeds.unlessConfigured(certificate, Files.exists(certificate) ? ClusterDirectory.read(certificate) : "",
-                ServerNeeds.requireEmpty(model.raft().orElseThrow().dataDir()) + (added.isWitness() ? "" : ServerNeeds.requireEmpty(model.postgresql().dataDir())))
-                + needs.map(ServerNeeds::check).orElse("");
+                ServerNeeds.requireEmpty(path(live, "raft.data_dir", model.raft().orElseThrow().dataDir())) + (added.isWitness() ? "" : ServerNeeds.requireEmpty(data)))
+                + needs.map(ServerNeeds::check).orElse("") + (check && live.isPresent() ? live.get().check(needs.orElseThrow()) : "");
         if (deployment.hosts().query(added, requirements).isEmpty()) {
             procedure.step("Check the requirements on " + added.name(), () -> deployment.hosts().run(added, requirements));
         }
-        if (!Files.exists(directory.file(added))) {
-            procedure.step("Write the certificates and the configuration of " + added.name() + " to " + directory.path(), () -> write(added, replaced));
+        Optional<Inheritance> inheritance = live.map(found -> new Inheritance(deployment, found, added));
+        inheritance.ifPresent(files -> files.describe(procedure));
+        if (live.isEmpty() && !added.isWitness()) {
+            procedure.note("The members' files cannot be read from this machine, so " + added.name() + " gets only what " + directory.path()
+                    + " contains. To give it the configuration that they run with, run this command on a database node, or with ssh.");
         }
-        needs.ifPresent(found -> admit(added, found));
-        procedure.step("Copy the files to " + added.name() + (check ? ", check it with setup --check," : "") + " and start " + added.unit() + " there", () -> {
+        if (live.isPresent() || !Files.exists(directory.file(added))) {
+            procedure.step("Write the certificates and the configuration of " + added.name() + " to " + directory.path(), () -> {
+                if (!Files.exists(directory.file(added))) {
+                    directory.issue(added, directory.proxyNames(primary), SetupFiles.DAYS);
+                }
+                inheritance.ifPresent(Inheritance::write);
+                write(added, replaced, live);
+            });
+        }
+        procedure.step("Copy the files to " + added.name() + (check ? ", and check it with setup --check" : ""), () -> {
             deployment.hosts().send(directory.path(), added, List.of());
+            inheritance.ifPresent(Inheritance::copy);
             String checking = "systemctl -q is-active " + added.unit() + " || matriarch -c " + added.file() + " setup --check >&2\n";
-            deployment.hosts().run(added, needs.map(found -> found.prepare(model.postgresql().dataDir())).orElse("") + (check ? checking : ""));
+            deployment.hosts().run(added, needs.map(found -> found.prepare(data)).orElse("") + (check ? checking : ""));
+        });
+        needs.ifPresent(found -> admit(added, found));
+        procedure.step("Start " + added.unit() + " on " + added.name(), () -> {
             GroupStatus now = cluster.group();
             // An additional voter raises the quorum, so a failed voter is removed first, as in raft replace.
             replaced.filter(old -> !NodeRules.isRunning(now, old)).ifPresent(this::removePeer);
@@ -137,11 +154,21 @@ final class NodeChanges {
         });
     }
 
-    private void write(ClusterNode added, Optional<ClusterNode> replaced) {
+    private static Path path(Optional<ModelNode> live, String key, Path inDirectory) {
+        return live.isPresent() ? live.get().path(key, inDirectory) : inDirectory;
+    }
+
+    private String derive(ClusterNode added, List<String> partners, Optional<ModelNode> live) {
+        String text = live.isEmpty() ? ClusterDirectory.read(directory.file(primary))
+                : NodeFiles.withOptionalAddresses(live.get().configuration(), live.get().node(), added);
+        String derived = NodeFiles.derive(text, added, partners);
+        return Files.exists(directory.file(added)) ? NodeFiles.withTagsOf(ClusterDirectory.read(directory.file(added)), derived) : derived;
+    }
+
+    private void write(ClusterNode added, Optional<ClusterNode> replaced, Optional<ModelNode> live) {
         List<ClusterNode> voters = members.stream().filter(node -> NodeRules.isVoter(group, node) && !replaced.equals(Optional.of(node))).toList();
-        directory.issue(added, directory.proxyNames(primary), SetupFiles.DAYS);
         List<String> partners = Deployment.partners(added, voters.stream().map(ClusterNode::raft).toList());
-        ClusterDirectory.write(directory.file(added), !added.isWitness() ? NodeFiles.derive(ClusterDirectory.read(directory.file(primary)), added, partners)
+        ClusterDirectory.write(directory.file(added), !added.isWitness() ? derive(added, partners, live)
                 : new YamlEdit(new ClusterFiles(new ClusterPlan(model.scope(), List.of(), List.of(added.node()), List.of(), Optional.empty()),
                         Passwords.of(model).orElseThrow(), SetupFiles::addresses).ofWitness(added.node()))
                         .set("raft.self_addr", added.raft().toString()).set("raft.partner_addrs", partners).text());
@@ -158,12 +185,6 @@ final class NodeChanges {
         if (!needs.directories().isEmpty()) {
             procedure.note("These directories are created on " + added.name() + " if they are missing, so mount their volumes first: "
                     + String.join(", ", needs.directories()));
-        }
-        String copy = ClusterDirectory.read(directory.file(primary));
-        if (deployment.hosts().query(primary, "cat " + primary.file() + "; cat " + ClusterFiles.PLACE + "/conf.d/*.y*ml 2>/dev/null || true")
-                .filter(copy::equals).isEmpty()) {
-            procedure.note("The configuration of " + added.name() + " is derived from " + directory.file(primary) + ". It does not get changes that"
-                    + " were made only in " + ClusterFiles.PLACE + " on " + primary.name() + "; put them into its own " + ClusterFiles.PLACE + "/conf.d first.");
         }
     }
 

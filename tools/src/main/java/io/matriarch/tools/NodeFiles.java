@@ -26,6 +26,40 @@ final class NodeFiles {
                 .set("name", node.name()).set("raft.self_addr", node.raft().toString()).set("raft.partner_addrs", partners).remove("tags");
         file = isAddress(node.host()) ? file.remove("raft.bind_addr") : file.set("raft.bind_addr", "*:" + node.raft().port());
         file = node.kind() == Kind.LISTENER ? file.set("raft.role", "listener") : file.remove("raft.role");
+        return withAddresses(file, node);
+    }
+
+    /** Returns a file of the model's {@code conf.d} without the keys that {@link #derive} decides, and with the new node's addresses. */
+    static String deriveAddition(String text, ClusterNode model, ClusterNode node) {
+        YamlEdit file = new YamlEdit(withOptionalAddresses(text, model, node));
+        for (String key : List.of("name", "tags", "raft.self_addr", "raft.bind_addr", "raft.partner_addrs", "raft.role")) {
+            file = file.remove(key);
+        }
+        return withAddresses(file, node);
+    }
+
+    /** Replaces the model's address in the keys that may also name a loopback address or another machine. */
+    static String withOptionalAddresses(String text, ClusterNode model, ClusterNode node) {
+        YamlEdit file = new YamlEdit(text);
+        for (String key : List.of("etcd_adapter.listen", "etcd_adapter.connect_address", "postgresql.proxy_address")) {
+            for (String host : model.node().hosts()) {
+                String own = joined(List.of(host));
+                if (file.get(key).filter(value -> value.equals(own) || value.startsWith(own + ":")).isPresent()) {
+                    file = change(file, key, value -> joined(List.of(node.host())) + value.substring(own.length()));
+                }
+            }
+        }
+        return file.text();
+    }
+
+    /** Returns a derived file with the tags of the node's earlier file. */
+    static String withTagsOf(String earlier, String derived) {
+        return YamlText.parse(earlier) instanceof Map<?, ?> settings && settings.get("tags") != null
+                ? new YamlEdit(derived).set("tags", settings.get("tags")).text() : derived;
+    }
+
+    private static String withAddresses(YamlEdit model, ClusterNode node) {
+        YamlEdit file = model;
         for (String key : List.of("restapi.connect_address", "postgresql.connect_address")) {
             file = change(file, key, value -> new HostPort(node.host(), HostPort.parse(value, POSTGRES_PORT).port()).toString());
         }

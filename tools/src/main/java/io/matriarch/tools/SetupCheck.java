@@ -1,12 +1,13 @@
 package io.matriarch.tools;
 
-import io.matriarch.cluster.DynamicConfig;
+import io.matriarch.cluster.ClusterView;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.BackupAccess;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.CtlConfig;
+import io.matriarch.config.HostPort;
 import io.matriarch.config.LoadedConfig;
 import io.matriarch.config.WitnessConfig;
 import io.matriarch.postgres.RepositoryProbe;
@@ -15,6 +16,7 @@ import io.matriarch.tools.setup.NodeCheck;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,7 @@ import java.util.Optional;
 /** {@code setup --check}: what stands in the way of a node. */
 final class SetupCheck {
 
+    private static final Path OF_AGENT = Path.of("/etc/matriarch/matriarch.yml");
     private static final Path OF_WITNESS = Path.of("/etc/matriarch/witness.yml");
 
     private final MatriarchCommand root;
@@ -61,28 +64,45 @@ final class SetupCheck {
     }
 
     private List<String> agent(Path file) throws ConfigException {
-        LoadedConfig loaded = ConfigLoader.load(Optional.of(file), environment);
+        Map<String, String> ofService = file.equals(OF_AGENT) ? serviceEnvironment() : Map.of();
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.putAll(ofService);
+        LoadedConfig loaded = ConfigLoader.load(Optional.of(file), variables);
         loaded.warnings().forEach(terminal::warning);
         AgentConfig config = loaded.config();
-        NodeCheck check = new NodeCheck(new LocalMachine(config.ctl(), config.restapi().tls().isPresent()));
-        List<String> findings = new ArrayList<>(check.agent(config, file));
-        if (config.bootstrap().dcs().get(BackupSettings.KEY) != null || !config.postgresql().backup().equals(BackupAccess.NONE)) {
-            BackupSettings.of(dynamic(config)).ifPresent(settings -> {
-                ServerAccount account = ServerAccount.choose();
-                new RepositoryProbe(account.dropTo(), account.prefix()).problem(config, settings)
-                        .ifPresent(problem -> findings.add("backup.repository: " + settings.location() + " cannot be used: " + problem));
-            });
-        }
+        LocalMachine machine = new LocalMachine(config.ctl(), config.restapi().tls().isPresent());
+        boolean namesBackups = config.bootstrap().dcs().get(BackupSettings.KEY) != null || !config.postgresql().backup().equals(BackupAccess.NONE);
+        Optional<ClusterView> cluster = namesBackups || hasRunningPartner(config, machine) ? cluster() : Optional.empty();
+        Map<String, Object> dynamic = cluster.map(view -> view.config().document()).orElse(config.bootstrap().dcs());
+        List<String> findings = new ArrayList<>(new NodeCheck(machine).agent(config, file, dynamic));
+        BackupSettings.of(dynamic).ifPresent(settings -> {
+            ServerAccount account = ServerAccount.choose();
+            new RepositoryProbe(account.dropTo(), account.prefix(), ofService).problem(config, settings, cluster)
+                    .ifPresent(problem -> findings.add("backup.repository: " + settings.location() + " cannot be used: " + problem));
+        });
         return findings;
     }
 
-    /** Once the cluster runs, the repository in the node's file may be out of date. */
-    private Map<String, Object> dynamic(AgentConfig config) {
+    private Map<String, String> serviceEnvironment() {
+        try {
+            return ServiceFiles.read(patterns -> HostFile.parse(ShellHosts.local(HostFile.reading(patterns), ""))).environment();
+        } catch (CtlError e) {
+            terminal.warning("The variables of matriarch.service are not checked (" + e.getMessage() + "). Run this command as root");
+            return Map.of();
+        }
+    }
+
+    private static boolean hasRunningPartner(AgentConfig config, LocalMachine machine) {
+        return config.raft().stream().flatMap(raft -> raft.partnerAddrs().stream())
+                .anyMatch(partner -> machine.neighbour(new HostPort(partner.host(), config.restapi().connectAddress().port())).isPresent());
+    }
+
+    /** Once the cluster runs, {@code bootstrap.dcs} in the node's file may be out of date. */
+    private Optional<ClusterView> cluster() {
         try (CtlSession session = CtlSession.open(root, Optional.empty())) {
-            DynamicConfig stored = session.store().read().config();
-            return stored.isPresent() ? stored.document() : config.bootstrap().dcs();
+            return Optional.of(session.store().read()).filter(view -> view.config().isPresent());
         } catch (CtlError notRunning) {
-            return config.bootstrap().dcs();
+            return Optional.empty();
         }
     }
 }

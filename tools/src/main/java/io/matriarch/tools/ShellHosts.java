@@ -35,6 +35,16 @@ record ShellHosts(Terminal terminal, boolean ssh) implements Hosts {
     }
 
     @Override
+    public void copy(HostFile file, ClusterNode from, ClusterNode to) {
+        if (isManual(to)) {
+            instruct("Unless " + to.name() + " (" + to.host() + ") has its own, copy " + file.path() + " from " + from.name()
+                    + " to it, with the mode " + file.mode() + " and the owner " + file.owner() + ".\n");
+        } else {
+            execute(to, file.creating(), file.base64());
+        }
+    }
+
+    @Override
     public void send(Path directory, ClusterNode node, List<String> files) {
         if (isManual(node)) {
             instruct("Copy " + (files.isEmpty() ? "all files" : String.join(", ", files)) + " from " + directory.resolve(node.name())

@@ -56,13 +56,16 @@ final class YamlEdit {
         return replace(key, last.getStartMark(), last.getStartMark(), name(key) + written + (isFlow(section) ? ", " : "\n" + indent));
     }
 
-    /** Removes a key, if it is present. It must not be the only key of its section. */
+    /** Removes a key, if it is present. A section that has no other key is removed with it. */
     YamlEdit remove(String key) {
         Optional<NodeTuple> present = section(key).flatMap(section -> entry(section, name(key)));
         if (present.isEmpty()) {
             return this;
         }
         List<NodeTuple> all = section(key).orElseThrow().getValue();
+        if (all.size() == 1) {
+            return key.contains(".") ? remove(key.substring(0, key.lastIndexOf('.'))) : new YamlEdit("");
+        }
         int index = all.indexOf(present.get());
         return index + 1 < all.size() ? replace(key, present.get().getKeyNode().getStartMark(), all.get(index + 1).getKeyNode().getStartMark(), "")
                 : replace(key, end(all.get(index - 1).getValueNode()), end(present.get().getValueNode()), "");

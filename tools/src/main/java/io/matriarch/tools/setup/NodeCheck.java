@@ -60,6 +60,11 @@ public final class NodeCheck {
      * @param file where its configuration is
      */
     public List<String> agent(AgentConfig config, Path file) {
+        return agent(config, file, config.bootstrap().dcs());
+    }
+
+    /** The same for a cluster that runs with this dynamic configuration. */
+    public List<String> agent(AgentConfig config, Path file, Map<String, Object> dynamic) {
         PostgresqlConfig postgresql = config.postgresql();
         boolean inService = machine.neighbour(config.restapi().connectAddress()).filter(own -> own.name().equals(config.name())).isPresent();
         readable(file);
@@ -77,7 +82,7 @@ public final class NodeCheck {
             }
         }
         OptionalInt version = programs(postgresql.tools().binDir());
-        pgBackRest(config);
+        pgBackRest(config, dynamic);
         data(postgresql.dataDir(), version, inService);
         room("postgresql.data_dir", postgresql.dataDir(), ROOM_FOR_DATA);
         config.raft().ifPresent(raft -> {
@@ -187,12 +192,12 @@ public final class NodeCheck {
         return binDir.isPresent() ? version : OptionalInt.empty();
     }
 
-    private void pgBackRest(AgentConfig config) {
+    private void pgBackRest(AgentConfig config, Map<String, Object> dynamic) {
         BackupAccess access = config.postgresql().backup();
         if (access.emptyPassphrase()) {
             findings.add(BackupAccess.EMPTY_PASSPHRASE);
         }
-        boolean needed = config.bootstrap().dcs().get(BackupSettings.KEY) != null || !access.equals(BackupAccess.NONE);
+        boolean needed = dynamic.get(BackupSettings.KEY) != null || !access.equals(BackupAccess.NONE);
         if (needed && machine.lacksProgram(access.program().orElse(Path.of("pgbackrest")))) {
             findings.add("backup: pgBackRest is not installed " + access.program().map(file -> "as " + file + " (backup.program)").orElse("on this machine")
                     + ", so WAL cannot be archived; run: apt-get install pgbackrest");

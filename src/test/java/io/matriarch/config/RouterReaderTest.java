@@ -21,6 +21,14 @@ class RouterReaderTest {
     }
 
     @Test
+    void aPeerThatWaitsForItsAgentLeavesTheRouterToIt() throws Exception {
+        LoadedRouter loaded = ConfigLoader.loadRouter(Optional.empty(),
+                Map.of("PATRONI_CONFIGURATION", "{postgresql: {data_dir: /data}, router: {listen: '127.0.0.1:5000'}}"), false);
+        assertEquals(Optional.empty(), loaded.router());
+        assertEquals(List.of(), loaded.warnings());
+    }
+
+    @Test
     void defaults() throws ConfigException {
         LoadedRouter loaded = load("{listen: 0.0.0.0:5000, replicas: 0.0.0.0:5001, members: [db_1, 'https://[fd00::1]:8443/patroni'], hodl: 3}");
         assertEquals(new RouterConfig(new HostPort("0.0.0.0", 5000), Optional.of(new HostPort("0.0.0.0", 5001)), Duration.ofSeconds(10),

@@ -98,7 +98,9 @@ public final class ConfigLoader {
     public static LoadedRouter loadRouter(Optional<Path> fileOrDirectory, Map<String, String> environment, boolean required) throws ConfigException {
         ConfigLoader loader = open(fileOrDirectory, environment);
         loader.refuseEmpty();
-        Optional<RouterConfig> router = RouterReader.read(loader.top, loader.top.text("scope"), Optional.empty());
+        // A peer that waits for its agent has the agent's file, whose router asks that agent.
+        boolean needsAgent = !required && loader.root.entries().containsKey("postgresql") && !RouterReader.namesMembers(loader.top);
+        Optional<RouterConfig> router = needsAgent ? Optional.empty() : RouterReader.read(loader.top, loader.top.text("scope"), Optional.empty());
         if (router.isEmpty() && required && loader.reading.findings().problems().isEmpty()) {
             loader.top.missing("router", "the section router with listen and members");
         }
@@ -106,7 +108,7 @@ public final class ConfigLoader {
                 : RestApiReader.ctl(loader.top.child("ctl", "CTL_"), loader.top.child("restapi", "RESTAPI_"));
         LogConfig log = LogReader.read(loader.top.child("log", "LOG_"));
         loader.throwIfBad();
-        Optional.ofNullable(loader.root.entries().get("router"))
+        Optional.ofNullable(loader.root.entries().get("router")).filter(section -> !needsAgent)
                 .ifPresent(section -> loader.reading.warnOfUnknown(new Setting.Block(Map.of("router", section), section.origin())));
         boolean verifies = ctl.strictMembers() || (ctl.tls().authority().isPresent() && !ctl.insecure());
         return new LoadedRouter(router, new CtlConfig(ctl.authentication(), ctl.insecure(), ctl.tls(), verifies), log, loader.reading.findings().warnings());

@@ -28,7 +28,7 @@ final class RouterReader {
      * @param ownApi that of the agent in the same process, which makes {@code members} needless
      */
     static Optional<RouterConfig> read(Section top, Optional<String> scope, Optional<String> ownApi) {
-        if (top.find("router").filter(value -> value instanceof Setting.Scalar word && PlainValue.flag(word).equals(Optional.of(false))).isPresent()) {
+        if (isOff(top)) {
             return Optional.empty();
         }
         Section section = top.child("router", "ROUTER_");
@@ -48,6 +48,14 @@ final class RouterReader {
                 (int) section.number("max_waiting", 1_000, 0, 20_000));
         List<String> members = members(section, ownApi);
         return listen.map(address -> new RouterConfig(address, replicas, hold, allow, filter, limits, members, scope));
+    }
+
+    static boolean namesMembers(Section top) {
+        return !isOff(top) && top.child("router", "ROUTER_").has("members");
+    }
+
+    private static boolean isOff(Section top) {
+        return top.find("router").filter(value -> value instanceof Setting.Scalar word && PlainValue.flag(word).equals(Optional.of(false))).isPresent();
     }
 
     private static List<Network> allow(Section section, List<HostPort> ports) {

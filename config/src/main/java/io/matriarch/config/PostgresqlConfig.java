@@ -31,13 +31,25 @@ public record PostgresqlConfig(String listenAddresses, int listenPort, HostPort 
                                boolean removeDataDirectoryOnRewindFailure,
                                boolean removeDataDirectoryOnDivergedTimelines, ServerHooks hooks,
                                ReplicaMethods replicaMethods, Optional<Path> customConf,
-                               Optional<String> configBaseName, ServerAccess access, RoleVariants variants, BackupAccess backup) {
+                               Optional<String> configBaseName, ServerAccess access, RoleVariants variants, BackupAccess backup,
+                               PrivateSettings privateSettings) {
 
     public PostgresqlConfig {
         parameters = Map.copyOf(parameters);
         pgHba = List.copyOf(pgHba);
         pgIdent = List.copyOf(pgIdent);
         recoveryConf = Map.copyOf(recoveryConf);
+    }
+
+    /** Without private settings. */
+    public PostgresqlConfig(String listenAddresses, int listenPort, HostPort connectAddress, Optional<HostPort> proxyAddress, Path dataDir, Path configDir,
+                            Optional<Path> pgpass, Authentication authentication, Map<String, String> parameters, List<String> pgHba, List<String> pgIdent,
+                            Map<String, String> recoveryConf, ToolSettings tools, boolean removeDataDirectoryOnRewindFailure,
+                            boolean removeDataDirectoryOnDivergedTimelines, ServerHooks hooks, ReplicaMethods replicaMethods, Optional<Path> customConf,
+                            Optional<String> configBaseName, ServerAccess access, RoleVariants variants, BackupAccess backup) {
+        this(listenAddresses, listenPort, connectAddress, proxyAddress, dataDir, configDir, pgpass, authentication, parameters, pgHba, pgIdent,
+            recoveryConf, tools, removeDataDirectoryOnRewindFailure, removeDataDirectoryOnDivergedTimelines, hooks, replicaMethods, customConf,
+            configBaseName, access, variants, backup, PrivateSettings.NONE);
     }
 
     /** Without a section {@code backup}. */
@@ -62,7 +74,8 @@ public record PostgresqlConfig(String listenAddresses, int listenPort, HostPort 
     public PostgresqlConfig with(ServerHooks otherHooks, ReplicaMethods otherMethods) {
         return new PostgresqlConfig(listenAddresses, listenPort, connectAddress, proxyAddress, dataDir, configDir, pgpass,
             authentication, parameters, pgHba, pgIdent, recoveryConf, tools, removeDataDirectoryOnRewindFailure,
-            removeDataDirectoryOnDivergedTimelines, otherHooks, otherMethods, customConf, configBaseName, access, variants, backup);
+            removeDataDirectoryOnDivergedTimelines, otherHooks, otherMethods, customConf, configBaseName, access, variants, backup,
+            privateSettings);
     }
 
     /** Short, because settings of the server may hold passwords. */

@@ -43,7 +43,7 @@ final class PostgresqlReader {
             ToolSettings.read(section, section.child("pg_rewind").isPresent()), section.flag("remove_data_directory_on_rewind_failure", false),
             section.flag("remove_data_directory_on_diverged_timelines", false), hooks(),
             replicaMethods(), section.fileAsWritten("custom_conf"), configBaseName(section), ServerAccess.read(section),
-            RoleVariants.read(section), BackupAccess.read(top));
+            RoleVariants.read(section), BackupAccess.read(top), PrivateSettings.read(section));
     }
 
     /** Of either configuration. */

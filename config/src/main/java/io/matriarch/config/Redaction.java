@@ -13,7 +13,7 @@ final class Redaction {
 
     private static final List<String> SECRET_WORDS = List.of("password", "passwd", "secret", "token", "passphrase", "cipher-pass", "s3-key", "azure-key");
     /** {@code password=x} in a connection string, also quoted, and {@code --password x} in a command. */
-    private static final Pattern IN_TEXT = Pattern.compile("(?i)((?:password|passwd|secret|token|passphrase)\\s*[=:]\\s*"
+    private static final Pattern IN_TEXT = Pattern.compile("(?i)((?:password|passwd|secrets?|token|passphrase)\\s*[=:]\\s*"
         + "|--[a-z-]*(?:password|passwd|secret|token|passphrase)\\s+)('(?:[^'\\\\]++|\\\\.)*+'|\"[^\"]*\"|[^\\s'\"&]+)");
     /** {@code scheme://user:password@host}. */
     private static final Pattern IN_URL = Pattern.compile("(://[^/\\s:@]*:)[^/\\s@]+@");

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
@@ -334,6 +335,26 @@ final class Section {
                 showInside(key, k, PlainValue.parameterText(scalar), v.origin());
             }
         });
+        return values;
+    }
+
+    /** A mapping from free keys to strings that are never shown. */
+    Map<String, Secret> secretMap(String key, BiPredicate<String, String> isValid, String allowed) {
+        reading.knowFree(full(key));
+        Map<String, Secret> values = new LinkedHashMap<>();
+        Optional<Setting> found = written(key);
+        if (found.isPresent() && found.get() instanceof Setting.Block map) {
+            map.entries().forEach((name, value) -> {
+                if (value instanceof Setting.Scalar scalar && isValid.test(name, scalar.text())) {
+                    values.put(name, new Secret(scalar.text()));
+                    showInside(key, name, Redaction.MASK, value.origin());
+                } else {
+                    reading.findings().bad(value.origin(), full(key) + "." + name, Redaction.MASK, allowed);
+                }
+            });
+        } else if (found.isPresent()) {
+            reading.findings().bad(found.get().origin(), full(key), Redaction.MASK, "a mapping (keys with single values)");
+        }
         return values;
     }
 

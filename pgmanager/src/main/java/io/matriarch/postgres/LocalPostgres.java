@@ -47,6 +47,7 @@ public final class LocalPostgres implements Postgres {
     private final ConfigCache cache;
     private final ConfigurationFiles files;
     private final ControlFile control;
+    private final Programs programs;
     private final ExitWatch exits = new ExitWatch();
     private final ServerLog log;
     private final Guard guard;
@@ -76,6 +77,8 @@ public final class LocalPostgres implements Postgres {
     private long looks;
 
     private LocalPostgres(ServerSettings initial, BootstrapConfig bootstrap, Programs programs, GuardSetup guarding) {
+        this.programs = programs;
+        programs.configure(initial.local().privateSettings().environment());
         settings = new AtomicReference<>(initial);
         PostgresqlConfig local = initial.local();
         dataDirectory = new DataDirectory(local.dataDir());
@@ -327,6 +330,7 @@ public final class LocalPostgres implements Postgres {
      */
     public boolean reconfigure(PostgresqlConfig config) {
         reloadWanted = true;
+        programs.configure(config.privateSettings().environment());
         return apply(settings.get().withLocal(config));
     }
 
@@ -337,7 +341,7 @@ public final class LocalPostgres implements Postgres {
         }
         settings.set(wanted);
         applied = true;
-        wanted.parameters().warnings().forEach(LOG::warn);
+        wanted.warnings().forEach(LOG::warn);
         if (runner.running().isPresent() || dataDirectory.kind() != PostgresStatus.DataDirectory.PRESENT) {
             return true; // the next start writes the files
         }

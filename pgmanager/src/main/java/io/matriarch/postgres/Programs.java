@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.Secret;
 import io.matriarch.ha.TaskProgress;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Runs server programs to their end, with a clean environment. */
 final class Programs {
@@ -30,6 +32,7 @@ final class Programs {
     private final PostgresBinaries binaries;
     private final CommandPrefix prefix;
     private final Map<String, String> exported;
+    private volatile Map<String, Secret> configured = Map.of();
 
     Programs(PostgresBinaries binaries, CommandPrefix prefix) {
         this(binaries, prefix, Map.of());
@@ -190,6 +193,7 @@ final class Programs {
 
     /** Makes the environment of a program of the server or of the user, which may have services of his own. */
     void prepare(Map<String, String> environment) {
+        configured.forEach((name, value) -> environment.put(name, value.reveal()));
         cleanEnvironment(environment);
         environment.putAll(exported);
         environment.remove(ServiceFile.VARIABLE);
@@ -200,9 +204,21 @@ final class Programs {
      * server is lost, too, that would take ten seconds and more.
      */
     void prepareServer(Map<String, String> environment) {
-        cleanEnvironment(environment);
+        prepare(environment);
+        environment.putAll(serverVariables());
         environment.putAll(exported);
         environment.putIfAbsent("RES_OPTIONS", "timeout:1 attempts:2");
+    }
+
+    /** Sets {@code postgresql.environment} for the programs that start from now on. */
+    void configure(Map<String, Secret> variables) {
+        configured = variables;
+    }
+
+    /** Returns the configured variables that only the server and its commands get, since they would redirect the agent's programs. */
+    Map<String, String> serverVariables() {
+        return configured.entrySet().stream().filter(variable -> POSTGRES_VARIABLE.matcher(variable.getKey()).matches())
+                .collect(Collectors.toMap(Map.Entry::getKey, variable -> variable.getValue().reveal()));
     }
 
     /** Removes what would change the behaviour of server programs or tell them things that are not theirs. */

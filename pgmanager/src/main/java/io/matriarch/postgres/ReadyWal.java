@@ -194,7 +194,8 @@ final class ReadyWal {
 
     /** The command begins on a line of its own, as it may have several. */
     private Programs.Result run(String command) throws OperationFailedException {
-        return programs.run(List.of("/bin/sh", "-c", "cd \"$1\" || exit 126\n" + command, "sh", dataDirectory.toString()), Map.of(), TO_ARCHIVE);
+        return programs.run(List.of("/bin/sh", "-c", "cd \"$1\" || exit 126\n" + command, "sh", dataDirectory.toString()),
+                programs.serverVariables(), TO_ARCHIVE);
     }
 
     /** The command that archives, with the placeholders that PostgreSQL knows filled in. */

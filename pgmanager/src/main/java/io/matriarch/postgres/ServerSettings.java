@@ -106,7 +106,15 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
 
     /** Lines of {@code pg_hba.conf}; empty to leave the file alone. */
     List<String> hba(PostgresRole role) {
-        return lines("pg_hba", role, local.pgHba());
+        return lines("pg_hba", role, local.pgHba()).stream().map(local.privateSettings()::withSecrets).toList();
+    }
+
+    /** Returns what was left out or corrected, for the log. */
+    List<String> warnings() {
+        Stream<String> secrets = lines("pg_hba", PostgresRole.PRIMARY, local.pgHba()).stream().flatMap(line -> local.privateSettings().missingFor(line).stream())
+                .map(name -> "postgresql.pg_hba_secrets." + name + " is missing, so the pg_hba line that uses it rejects its clients; add it to this"
+                        + " node's configuration, and reload");
+        return Stream.concat(parameters().warnings().stream(), secrets).toList();
     }
 
     /** Lines of {@code pg_ident.conf}; empty to leave the file alone. */

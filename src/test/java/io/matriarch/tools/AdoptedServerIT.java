@@ -21,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,12 @@ class AdoptedServerIT {
         return new AdoptedServer(RunningServer.json(sql("postgres", AdoptedServer.QUERY)));
     }
 
+    private static AdoptedConfiguration configuration(AdoptedServer server) {
+        ServerSurroundings none = new ServerSurroundings(List.of(), new TreeMap<>(), new TreeMap<>());
+        return new AdoptedConfiguration(server, none, new AdoptedSettings(server, none, 3),
+                new AdoptedRules(server.lines("pg_hba"), server.hasTls(), address -> List.of()), List.of("hostssl all matriarch 10.0.0.1/32 scram-sha-256"));
+    }
+
     @Test
     void keepsSettingsSlotsAndRules() throws Exception {
         Path data = directory.resolve("data");
@@ -66,9 +73,9 @@ class AdoptedServerIT {
             checkBaseConfiguration(server, data);
             checkNodeFile(server, data);
 
-            assertTrue(server.dynamicConfiguration(3, List.of(), List.of()).toString().contains("tcp_keepalives_idle=60"));
+            assertTrue(configuration(server).dynamic().toString().contains("tcp_keepalives_idle=60"));
             sql("postgres", "ALTER SYSTEM SET tcp_keepalives_count = 7");
-            assertFalse(read().dynamicConfiguration(3, List.of(), List.of()).toString().contains("tcp_keepalives"));
+            assertFalse(configuration(read()).dynamic().toString().contains("tcp_keepalives"));
 
             ServerNeeds needs = ServerNeeds.ask(this::sql);
             assertEquals(List.of(space.toString()), List.copyOf(needs.directories()));
@@ -78,10 +85,10 @@ class AdoptedServerIT {
             assertTrue(assertThrows(CtlError.class, () -> ShellHosts.local(needs.check(), "")).getMessage().contains("the locale xx_XX.UTF-8 is missing"));
             assertThrows(CtlError.class, () -> ShellHosts.local(ServerNeeds.requireEmpty(data), ""));
 
-            sql("postgres", "COMMENT ON ROLE matriarch IS NULL; ALTER SYSTEM SET ssl = off; ALTER SYSTEM SET shared_buffers = '17MB'");
+            sql("postgres", "COMMENT ON ROLE matriarch IS NULL; ALTER SYSTEM SET shared_buffers = '17MB'");
             Files.writeString(data.resolve("pg_hba.conf"), "local all @admins peer\n", StandardOpenOption.APPEND);
             String refusals = read().refusals().toString();
-            for (String expected : List.of("the role matriarch exists", "RESET ssl", "postgresql.auto.conf:", "@admins")) {
+            for (String expected : List.of("the role matriarch exists", "postgresql.auto.conf:", "@admins")) {
                 assertTrue(refusals.contains(expected), refusals);
             }
         } finally {
@@ -90,9 +97,10 @@ class AdoptedServerIT {
     }
 
     private void checkBaseConfiguration(AdoptedServer server, Path data) throws Exception {
-        Path base = Files.writeString(directory.resolve("base.conf"), server.baseConfiguration());
+        String text = configuration(server).settings().baseConfiguration();
+        Path base = Files.writeString(directory.resolve("base.conf"), text);
         ServerAccount.choose().give(base);
-        assertFalse(server.baseConfiguration().matches("(?s).*\n(include|port|data_directory|config_file).*"), server::baseConfiguration);
+        assertFalse(text.matches("(?s).*\n(include|port|data_directory|config_file).*"), text);
         assertEquals("7168", run("postgres", "-C work_mem -D " + data + " --config-file=" + base, ""));
         assertEquals("it's \\ ours", run("postgres", "-C shop.motto -D " + data + " --config-file=" + base, ""));
     }
@@ -100,9 +108,8 @@ class AdoptedServerIT {
     private void checkNodeFile(AdoptedServer server, Path data) throws Exception {
         ClusterPlan plan = new ClusterPlan("main", List.of(FakeDeployment.node("a")), List.of(), List.of(), Optional.empty());
         String file = new ClusterFiles(plan, Passwords.generated(() -> "secret"), host -> List.of()).ofNode(plan.nodes().get(0));
-        Map<String, Object> dynamic = server.dynamicConfiguration(3, List.of("hostssl all matriarch 10.0.0.1/32 scram-sha-256"), List.of());
         AgentConfig config = ConfigLoader.load(Optional.empty(),
-                Map.of("PATRONI_CONFIGURATION", server.configure(file, data.toString(), "10.0.0.1", true, dynamic))).config();
+                Map.of("PATRONI_CONFIGURATION", configuration(server).ofNode(file, data, "10.0.0.1", true))).config();
         assertEquals("10.0.0.1,127.0.0.1 " + port + " " + data + " matriarch", config.postgresql().listenAddresses() + " " + config.postgresql().listenPort()
                 + " " + config.postgresql().dataDir() + " " + config.postgresql().authentication().superuser().username());
         Map<String, Object> stored = config.bootstrap().dcs();

@@ -24,6 +24,7 @@ import io.matriarch.store.RangeRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -152,6 +153,15 @@ final class ClusterWrites {
                         put(keys.timeline(), Versioned.text(TimelineGrants.of(floor.systemIdentifier(), floor.timeline(), operation.order().member()))),
                         commit.sync().map(sync -> put(keys.sync(), ClusterDocuments.sync(sync))).orElseGet(() -> delete(Bytes.of(keys.sync())))),
                 List.of(read(leader())));
+    }
+
+    /** The keys that an undone adoption may have left go, since they describe another state of the server. */
+    Txn register(TimelineGrants timeline, ClusterStatus status, Map<String, Object> config) {
+        return new Txn(List.of(Compare.absent(leader())),
+                List.of(put(keys.initialize(), timeline.systemIdentifier()), put(keys.config(), ClusterDocuments.config(config)),
+                        put(keys.status(), ClusterDocuments.status(status)), put(keys.timeline(), Versioned.text(timeline)),
+                        delete(Bytes.of(keys.history())), delete(Bytes.of(keys.sync())), clearFailoverIfAsked()),
+                List.of());
     }
 
     /** Everything below the prefix of the cluster goes. */

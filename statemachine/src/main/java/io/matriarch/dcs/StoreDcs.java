@@ -238,6 +238,10 @@ public final class StoreDcs implements Dcs {
                 found -> found.value().utf8().equals(systemIdentifier), "the initialize key exists");
     }
 
+    WriteResult register(TimelineGrants timeline, ClusterStatus status, Map<String, Object> config, Duration timeout) {
+        return write(writes.register(timeline, status, config), timeout);
+    }
+
     @Override
     public WriteResult withdrawInitialize(Duration timeout) {
         return write(writes.withdrawInitialize(claim), timeout, found -> false, "there is no such claim");

@@ -1,19 +1,20 @@
 package io.matriarch.tools;
 
-import io.matriarch.config.HostPort;
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Timeline;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a running server reports of itself, and the configuration with which a cluster continues it. Pure.
+ * What a running server reports of itself. Pure.
  *
  * @param facts the result of {@link #QUERY}
  */
@@ -23,18 +24,33 @@ record AdoptedServer(Map<?, ?> facts) {
     static final String SUPERUSER = "matriarch";
     static final String REPLICATOR = "matriarch_replicator";
     static final String REWINDER = "matriarch_rewinder";
-    static final String BASE_HEADER = "# The settings that this server had when Matriarch adopted it. Override them with: matriarch edit-config\n";
     private static final String ROLE_COMMENT = "Used by Matriarch";
 
+    /** Configuration files have no encoding, so their content is read as bytes. Only the last entry for a setting counts. */
     static final String QUERY = """
+            SET client_encoding = SQL_ASCII;
+            WITH files AS (SELECT * FROM pg_file_settings),
+              entries AS (SELECT DISTINCT ON (lower(name)) lower(name) AS key, * FROM files WHERE name IS NOT NULL ORDER BY lower(name), seqno DESC),
+              arguments AS (SELECT lower(name) AS key, current_setting(name) AS setting FROM pg_settings WHERE source = 'command line')
             SELECT json_build_object('standby', pg_is_in_recovery(), 'bindir', (SELECT setting FROM pg_config WHERE name = 'BINDIR'),
               'settings', (SELECT json_object_agg(name, setting) FROM pg_settings),
-              'configured', (SELECT json_object_agg(lower(name), setting ORDER BY seqno) FROM pg_file_settings WHERE sourcefile !~ '/postgresql.auto.conf$'),
-              'arguments', (SELECT json_object_agg(lower(name), current_setting(name)) FROM pg_settings WHERE source = 'command line'),
-              'altered', ARRAY(SELECT lower(name) FROM pg_file_settings WHERE sourcefile ~ '/postgresql.auto.conf$'),
-              'errors', ARRAY(SELECT concat(sourcefile, ':', sourceline, ': ', error) FROM pg_file_settings WHERE error IS NOT NULL
-                UNION ALL SELECT concat('pg_hba.conf:', line_number, ': ', error) FROM pg_hba_file_rules WHERE error IS NOT NULL),
-              'pg_hba', pg_read_file(current_setting('hba_file')), 'pg_ident', pg_read_file(current_setting('ident_file'), 0, 1000000, true),
+              'configured', (SELECT json_object_agg(key, encode(textsend(coalesce(a.setting, e.setting)), 'hex'))
+                FROM entries e FULL JOIN arguments a USING (key)),
+              'altered', ARRAY(SELECT key FROM entries WHERE sourcefile ~ '/postgresql.auto.conf$'),
+              'unapplied', (SELECT json_object_agg(key, concat(sourcefile, ':', sourceline, ': ', error)) FROM entries
+                WHERE error IS NOT NULL AND key NOT IN (SELECT key FROM arguments)),
+              'errors', ARRAY(SELECT concat(sourcefile || ':' || sourceline || ': ', error) FROM files WHERE name IS NULL
+                UNION ALL SELECT concat('pg_hba.conf:', line_number, ': the rule is invalid, as pg_hba_file_rules shows') FROM pg_hba_file_rules
+                WHERE type IS NULL),
+              'edited', ARRAY(SELECT f FROM (SELECT sourcefile FROM files UNION SELECT sourcefile FROM pg_settings
+                UNION SELECT setting FROM pg_settings WHERE name IN ('hba_file', 'ident_file')) AS used (f)
+                WHERE (pg_stat_file(f, true)).modification > pg_conf_load_time() ORDER BY f),
+              'pg_hba', encode(pg_read_binary_file(current_setting('hba_file')), 'hex'),
+              'pg_ident', encode(pg_read_binary_file(current_setting('ident_file'), 0, 100000000, true), 'hex'),
+              'timeline', CASE WHEN NOT pg_is_in_recovery() THEN substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) END,
+              'checkpoint', (SELECT checkpoint_lsn FROM pg_control_checkpoint()),
+              'databases', ARRAY(SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1),
+              'slot_names', ARRAY(SELECT slot_name FROM pg_replication_slots WHERE NOT temporary ORDER BY 1),
               'roles', ARRAY(SELECT rolname FROM pg_roles WHERE rolname IN ('%s', '%s', '%s') AND shobj_description(oid, 'pg_authid') IS DISTINCT FROM '%s'),
               'standbys', ARRAY(SELECT application_name FROM pg_stat_replication),
               'slots', (SELECT json_object_agg(slot_name, json_strip_nulls(json_build_object('type', slot_type, 'database', database, 'plugin', plugin)))
@@ -49,17 +65,16 @@ record AdoptedServer(Map<?, ?> facts) {
             + " pg_read_binary_file(text, bigint, bigint, boolean) TO " + REWINDER + ";\n"
             + "GRANT CONNECT ON DATABASE postgres TO " + REWINDER + ";\n";
 
-    /** The agent sets these, or they name files of the former service. */
-    private static final Set<String> DROPPED = Set.of("data_directory", "config_file", "hba_file", "ident_file", "external_pid_file", "stats_temp_directory",
-            "cluster_name", "listen_addresses", "port", "primary_conninfo", "primary_slot_name", "promote_trigger_file");
-    /** Limits that only the dynamic configuration can set, with the lowest values that the agent accepts. */
-    private static final Map<String, Integer> LIMITS = Map.of("max_connections", 25, "max_prepared_transactions", 0, "max_locks_per_transaction", 32,
-            "max_worker_processes", 2);
-    /** With the kernel's defaults, the session of a client whose host has failed keeps its locks for two hours. */
-    private static final Map<String, Integer> KEEPALIVES = Map.of("tcp_keepalives_idle", 60, "tcp_keepalives_interval", 10, "tcp_keepalives_count", 3);
-    private static final int DEFAULT_SENDERS = 10;
-    /** For a base backup, the drain flag and further nodes. */
-    private static final int SPARE_SENDERS = 5;
+    static final String DROP_ROLES = "DROP OWNED BY " + REWINDER + "; DROP ROLE " + String.join(", ", SUPERUSER, REPLICATOR, REWINDER);
+
+    /** Returns the first unlogged tables of a database, or nothing. */
+    static final String UNLOGGED = """
+            SELECT array_to_string((array_agg(oid::regclass::text ORDER BY relkind DESC, relname))[1:10], ', ')
+              || CASE WHEN count(*) > 10 THEN ' and ' || count(*) - 10 || ' more' ELSE '' END
+            FROM pg_class WHERE relpersistence = 'u' AND relkind IN ('r', 'S')""";
+
+    /** What a byte that is not UTF-8 is decoded to. */
+    private static final char INVALID = 0xfffd;
 
     String setting(String name) {
         return Objects.toString(map("settings").get(name), "");
@@ -79,18 +94,29 @@ record AdoptedServer(Map<?, ?> facts) {
         if (Boolean.TRUE.equals(facts.get("standby"))) {
             refusals.add("the server is a standby; adopt its primary");
         }
-        list("errors").forEach(error -> refusals.add(error + "; correct or revert that line, or restart the server if it waits for a restart"));
+        List<String> errors = new ArrayList<>(list("errors"));
+        ConfigEdits.map(map("unapplied")).forEach((name, error) -> {
+            if (!AdoptedSettings.isReplaced(name)) {
+                errors.add(error + " (" + name + ")");
+            }
+        });
+        errors.forEach(error -> refusals.add(error + "; correct or revert that line, or restart the server if it waits for a restart"));
         list("roles").forEach(role -> refusals.add("the role " + role + " exists, and Matriarch needs its name; rename it"));
         if (!setting("synchronous_standby_names").isEmpty()) {
             refusals.add("synchronous_standby_names is set, so commits would wait for those standbys after a failover; clear it, and set"
                     + " synchronous_mode after the adoption");
         }
-        if (!setting("ssl").equals("on") && list("altered").contains("ssl")) {
-            refusals.add("ALTER SYSTEM has turned ssl off, and the members connect with TLS; run: ALTER SYSTEM RESET ssl");
-        }
         for (String file : List.of("pg_hba", "pg_ident")) {
-            lines(file).stream().filter(line -> line.matches("include\\w*\\s.*|[^#]*[\\s,]@.*")).forEach(line ->
-                    refusals.add(file + ".conf refers to a file that the other nodes lack; write its content in place of: " + line));
+            for (String line : lines(file)) {
+                String shown = AccessRule.parse(line).map(AccessRule::toString).orElse(line);
+                if (line.replaceAll("\"[^\"]*\"", "x").matches("include(_dir|_if_exists)? \\S+|.*[\\s,]@.*")) {
+                    refusals.add(file + ".conf refers to a file that the other nodes lack; write its content in place of: " + shown);
+                }
+                if (line.indexOf(INVALID) >= 0) {
+                    refusals.add(file + ".conf has a rule that is not UTF-8, which the dynamic configuration cannot hold; use other names or"
+                            + " secrets in: " + shown);
+                }
+            }
         }
         return refusals;
     }
@@ -100,7 +126,7 @@ record AdoptedServer(Map<?, ?> facts) {
         List<String> notes = new ArrayList<>();
         if (!setting("archive_mode").equals("off")) {
             notes.add("Archiving is kept, and runs on whichever node is the primary. Make sure that archive_command works on every node and writes to"
-                    + " the same archive. It cannot use sudo without the drop-in sudo.conf.");
+                    + " the same archive.");
         }
         notes.add((map("slots").isEmpty() ? "" : "These replication slots are kept, and maintained on all members: "
                 + String.join(", ", ConfigEdits.map(map("slots")).keySet()) + ". ")
@@ -108,91 +134,85 @@ record AdoptedServer(Map<?, ?> facts) {
         if (!list("standbys").isEmpty()) {
             notes.add("These replication clients do not follow a failover unless they connect through HAProxy or a router: " + String.join(", ", list("standbys")));
         }
-        if (lacksKeepalives()) {
-            notes.add("The tcp_keepalives settings, which the server does not set, are set so that a failed client host is detected within 90 s.");
+        List<String> failoverSlots = slotNames().stream().filter(name -> !slots().containsKey(name)).toList();
+        if (!failoverSlots.isEmpty()) {
+            notes.add("These failover slots reach the replicas only with sync_replication_slots and hot_standby_feedback on: " + String.join(", ", failoverSlots));
         }
-        notes.add(hasOwnCertificate() ? "PostgreSQL keeps its certificate, which must be valid for clients on every node."
-                : "PostgreSQL gets a certificate from the cluster's CA.");
+        if (!list("edited").isEmpty()) {
+            notes.add("These files were changed after the last reload, and the restart applies the changes: " + String.join(", ", list("edited")));
+        }
         return notes;
     }
 
-    private boolean lacksKeepalives() {
-        return KEEPALIVES.keySet().stream()
-                .noneMatch(name -> map("configured").containsKey(name) || map("arguments").containsKey(name) || list("altered").contains(name));
+    boolean hasTls() {
+        return setting("ssl").equals("on");
     }
 
-    private boolean hasOwnCertificate() {
-        return setting("ssl").equals("on") && !setting("ssl_cert_file").contains("snakeoil");
+    boolean hasOwnCertificate() {
+        return hasTls() && !setting("ssl_cert_file").contains("snakeoil");
     }
 
-    /** Returns {@code postgresql.base.conf}: the settings of all configuration files, without includes. Those of ALTER SYSTEM stay in their file. */
-    String baseConfiguration() {
-        Map<String, Object> settings = new TreeMap<>(ConfigEdits.map(map("configured")));
-        settings.putAll(ConfigEdits.map(map("arguments")));
-        settings.keySet().removeIf(name -> DROPPED.contains(name) || name.startsWith("recovery_target"));
-        StringBuilder text = new StringBuilder(BASE_HEADER);
-        settings.forEach((name, value) -> text.append(name).append(" = '")
-                .append(String.valueOf(value).replace("\\", "\\\\").replace("'", "''").replace("\n", "\\n")).append("'\n"));
-        return text.toString();
-    }
-
-    /**
-     * Returns the initial dynamic configuration.
-     *
-     * @param memberLines precede the server's own {@code pg_hba.conf} lines
-     * @param clientLines follow them
-     */
-    Map<String, Object> dynamicConfiguration(int nodes, List<String> memberLines, List<String> clientLines) {
-        Map<String, Object> parameters = new TreeMap<>();
-        LIMITS.forEach((name, least) -> parameters.put(name, Math.max(least, number(name))));
-        parameters.put("max_wal_senders", Math.max(Math.max(DEFAULT_SENDERS, number("max_wal_senders")), list("standbys").size() + nodes + SPARE_SENDERS));
-        parameters.put("max_replication_slots", Math.max(Math.max(DEFAULT_SENDERS, number("max_replication_slots")), map("slots").size() + nodes + SPARE_SENDERS));
-        parameters.put("wal_level", setting("wal_level").equals("logical") ? "logical" : "replica");
-        parameters.put("track_commit_timestamp", setting("track_commit_timestamp"));
-        parameters.put("wal_keep_size", Math.max(128, number("wal_keep_size")) + "MB");
-        if (lacksKeepalives()) {
-            parameters.putAll(KEEPALIVES);
+    /** Returns the settings in use that name a file or a directory, possibly relative to the data directory. */
+    List<String> pathSettings() {
+        List<String> names = new ArrayList<>();
+        if (setting("logging_collector").equals("on")) {
+            names.add("log_directory");
         }
-        Stream<String> loopback = Stream.of("127.0.0.1/32", "::1/128").map(address -> "host all " + SUPERUSER + " " + address + " scram-sha-256");
-        Map<String, Object> postgresql = new TreeMap<>(Map.of("use_pg_rewind", true, "parameters", parameters,
-                "pg_hba", Stream.of(loopback, memberLines.stream(), lines("pg_hba").stream(), clientLines.stream()).flatMap(lines -> lines).toList()));
-        if (!lines("pg_ident").isEmpty()) {
-            postgresql.put("pg_ident", lines("pg_ident"));
+        if (hasTls()) {
+            names.addAll(List.of("ssl_cert_file", "ssl_key_file", "ssl_ca_file", "ssl_crl_file", "ssl_crl_dir", "ssl_dh_params_file"));
         }
-        Map<String, Object> config = new LinkedHashMap<>(Map.of("ttl", 30, "synchronous_mode", false, "postgresql", postgresql));
-        if (!map("slots").isEmpty()) {
-            config.put("slots", map("slots"));
-        }
-        return config;
+        return names;
     }
 
-    /**
-     * Adapts the file that {@code setup} writes for a new cluster.
-     *
-     * @param source whether this is the node of the running server, which keeps all its listen addresses
-     */
-    String configure(String file, String dataDirectory, String host, boolean source, Map<String, Object> dynamic) {
-        List<String> addresses = Stream.concat(Stream.of(host), Arrays.stream(setting("listen_addresses").split(",")).map(String::strip))
-                .filter(address -> !address.isEmpty()).distinct().toList();
-        String listen = source && NodeFiles.isAddress(host) && !NodeFiles.isWildcard(addresses) ? NodeFiles.joined(addresses)
-                : NodeFiles.listen(String.join(",", addresses), host);
-        YamlEdit edited = new YamlEdit(file).set("postgresql.listen", listen + ":" + setting("port"))
-                .set("postgresql.connect_address", new HostPort(host, number("port")).toString())
-                .set("postgresql.data_dir", dataDirectory).set("postgresql.authentication.superuser.username", SUPERUSER)
-                .set("postgresql.authentication.replication.username", REPLICATOR).set("postgresql.authentication.rewind.username", REWINDER)
-                .set("bootstrap.dcs", dynamic);
-        if (hasOwnCertificate()) {
-            edited = edited.set("postgresql.parameters.ssl_cert_file", setting("ssl_cert_file")).set("postgresql.parameters.ssl_key_file", setting("ssl_key_file"));
-        }
-        return edited.text();
+    /** Returns the values of the configuration files, ALTER SYSTEM and the command line. */
+    SortedMap<String, byte[]> configured() {
+        SortedMap<String, byte[]> values = new TreeMap<>();
+        map("configured").forEach((name, hex) -> values.put(name.toString(), HexFormat.of().parseHex(hex.toString())));
+        return values;
     }
 
-    private int number(String name) {
+    /** Returns the settings of ALTER SYSTEM. */
+    List<String> altered() {
+        return list("altered");
+    }
+
+    List<String> standbys() {
+        return list("standbys");
+    }
+
+    List<String> databases() {
+        return list("databases");
+    }
+
+    List<String> slotNames() {
+        return list("slot_names");
+    }
+
+    /** Returns the section {@code slots} of the dynamic configuration. PostgreSQL itself maintains failover slots. */
+    Map<?, ?> slots() {
+        return map("slots");
+    }
+
+    boolean hasLogicalSlot() {
+        return slots().values().stream().anyMatch(slot -> ((Map<?, ?>) slot).containsKey("plugin"));
+    }
+
+    Timeline timeline() {
+        return new Timeline(HexFormat.fromHexDigits(String.valueOf(facts.get("timeline"))));
+    }
+
+    Lsn checkpoint() {
+        return Lsn.parse(String.valueOf(facts.get("checkpoint")));
+    }
+
+    int number(String name) {
         return Integer.parseInt(setting(name));
     }
 
-    private List<String> lines(String file) {
-        return ConfigDraft.lines(Objects.toString(facts.get(file), "").replaceAll("\\\\\\r?\\n", ""));
+    /** Returns the rules of {@code pg_hba} or {@code pg_ident}. Comments are dropped: they may have any encoding, and former passwords. */
+    List<String> lines(String file) {
+        String text = new String(HexFormat.of().parseHex(Objects.toString(facts.get(file), "")), StandardCharsets.UTF_8);
+        return text.replaceAll("\\\\\\r?\\n", "").lines().map(line -> String.join(" ", AccessRule.fields(line))).filter(line -> !line.isEmpty()).toList();
     }
 
     private Map<?, ?> map(String key) {

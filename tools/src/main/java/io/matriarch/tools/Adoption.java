@@ -1,12 +1,14 @@
 package io.matriarch.tools;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.MemberSlots;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.PostgresqlConfig.Authentication;
+import io.matriarch.dcs.ExistingPrimary;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.tools.ClusterNode.Kind;
@@ -18,6 +20,7 @@ import io.matriarch.tools.setup.Passwords;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,95 +98,159 @@ final class Adoption {
             throw new CtlError("PostgreSQL is not running in " + server.dataDirectory() + "; start it first, so that its settings can be read");
         }
         AdoptedServer facts = new AdoptedServer(RunningServer.json(server.sql("postgres", AdoptedServer.QUERY)));
-        if (!facts.refusals().isEmpty()) {
-            throw new CtlError("the server cannot be adopted:\n  - " + String.join("\n  - ", facts.refusals()));
+        AdoptedConfiguration configuration = configuration(facts);
+        List<String> refusals = Stream.concat(facts.refusals().stream(), configuration.rules().refusals().stream()).toList();
+        if (!refusals.isEmpty()) {
+            throw new CtlError("the server cannot be adopted:\n  - " + String.join("\n  - ", refusals));
         }
         files.requireUsable(server.dataDirectory());
         if (new LocalMachine(new CtlConfig(Optional.empty(), false), false).listen(new HostPort("*", SetupSteps.REST_PORT)) == Listening.TAKEN) {
             throw new CtlError("port " + SetupSteps.REST_PORT + " is in use on this machine, and the agent needs it. Find the process with: ss -ltnp");
         }
-        ServerNeeds needs = ServerNeeds.ask(server::sql);
-        nodes.forEach(node -> requirements(node, needs));
-        facts.notes().forEach(procedure::note);
+        ServerNeeds needs = needs(configuration);
+        nodes.forEach(node -> requirements(node, needs, configuration.surroundings().walDirectory()));
+        noteUnloggedTables(facts);
+        configuration.notes(plan.scope(), source.host()).forEach(procedure::note);
+        ServiceDropIn dropIn = server.dropIn(facts, needs.directories());
+        procedure.note(dropIn.note());
+        server.immovableDirectories().forEach(directory -> procedure.note("The agent cannot rename " + directory + ", which is a mount point or has a"
+                + " parent that postgres cannot write. A new clone or a restore on this node then needs manual steps. Avoid that on the other nodes."));
         if (!needs.directories().isEmpty()) {
             procedure.note("These directories are created on the other nodes if they are missing, so mount their volumes first: "
                     + String.join(", ", needs.directories()));
         }
-        Map<String, Object> dynamic = dynamicConfiguration(facts);
-        procedure.step("Write the certificates and the configuration of all nodes to " + files.directory(), () -> write(facts, dynamic));
-        procedure.step("Copy the files to " + Deployment.names(nodes) + ", and start their Raft peers", () -> startPeers(needs, check));
+        procedure.step("Write the certificates and the configuration of all nodes to " + files.directory(), () -> write(configuration));
+        procedure.step("Copy the files to " + Deployment.names(nodes) + ", and start their Raft peers", () -> startPeers(needs, dropIn, check));
         procedure.step("Create the roles " + AdoptedServer.SUPERUSER + ", " + AdoptedServer.REPLICATOR + " and " + AdoptedServer.REWINDER, () -> {
             AgentConfig config = deployment().directory().config(source);
             server.sql("postgres", AdoptedServer.CREATE_ROLES + RoleSql.setPasswords(config.postgresql().authentication(), Passwords.of(config).orElseThrow()));
         });
         procedure.step("Register the server in the store, so that no other node bootstraps a cluster, and start the other agents", () -> {
-            register(facts.systemIdentifier(), dynamic);
+            register(facts, configuration.dynamic());
             others.forEach(node -> hosts.run(node, "systemctl enable --now " + node.unit()));
         });
         FormerStartup service = server.service(facts);
         procedure.step("Restart PostgreSQL under the agent; this is the only interruption", () -> {
-            server.writeBaseConfiguration(facts.baseConfiguration());
+            server.writeBaseConfiguration(configuration.settings().baseConfiguration());
             // The first checkpoint does the bulk of the work; the second one shortens the shutdown checkpoint further.
             server.sql("postgres", "CHECKPOINT; CHECKPOINT;");
             ShellHosts.local(service.handOver(), "");
         });
-        if (service.unit().isEmpty() && service.startConf().isEmpty()) {
-            procedure.note("No systemd unit runs the server. Disable whatever starts it at boot.");
+        service.notes().forEach(procedure::note);
+        List<String> memberSlots = nodes.stream().filter(node -> !node.isWitness()).map(node -> MemberSlots.name(node.name()))
+                .filter(slot -> !facts.slotNames().contains(slot)).toList();
+        String wayBack = service.wayBack(source.name(), memberSlots, !plan.witnesses().isEmpty(), server.psql() + " -d postgres");
+        procedure.note(wayBack);
+        return wayBack;
+    }
+
+    private void noteUnloggedTables(AdoptedServer facts) {
+        StringBuilder tables = new StringBuilder();
+        for (String database : facts.databases()) {
+            String names = server.sql(database, AdoptedServer.UNLOGGED);
+            tables.append(names.isEmpty() ? "" : "\n  in " + database + ": " + names);
         }
-        procedure.note(service.wayBack(source.name()));
-        return service.wayBack(source.name());
+        if (!tables.isEmpty()) {
+            procedure.note("Unlogged tables keep their rows now, but every failover or switchover empties them, and resets unlogged sequences. To prevent"
+                    + " that, use ALTER TABLE ... SET LOGGED:" + tables);
+        }
+    }
+
+    /** Adds what the server reaches through links, which the clones do not get. */
+    private ServerNeeds needs(AdoptedConfiguration configuration) {
+        ServerNeeds needs = ServerNeeds.ask(server::sql);
+        configuration.surroundings().walDirectory().ifPresent(wal -> needs.directories().add(wal.toString()));
+        for (String name : configuration.server().pathSettings()) {
+            configuration.surroundings().behindLink(configuration.server().setting(name))
+                    .ifPresent(target -> (name.equals("log_directory") ? needs.directories() : needs.files()).add(target.toString()));
+        }
+        return needs;
     }
 
     /** Another node must not have data: its agent could become the primary while the adopted server still accepts writes. */
-    private void requirements(ClusterNode node, ServerNeeds needs) {
+    private void requirements(ClusterNode node, ServerNeeds needs, Optional<Path> wal) {
         Path ca = files.directory().resolve("raft-ca.crt");
         String script = ServerNeeds.unlessConfigured(ca, Files.exists(ca) ? ClusterDirectory.read(ca) : "", ServerNeeds.requireEmpty(Path.of("/var/lib/matriarch/raft")))
-                + (node.isWitness() || node.equals(source) ? "" : needs.check() + ServerNeeds.requireEmpty(server.dataDirectory()));
+                + (node.isWitness() || node.equals(source) ? "" : needs.check() + ServerNeeds.requireEmpty(server.dataDirectory())
+                        + wal.map(ServerNeeds::requireEmpty).orElse(""));
         if (hosts.query(node, script).isEmpty()) {
             procedure.step("Check the requirements on " + node.name(), () -> hosts.run(node, script));
         }
     }
 
-    private Map<String, Object> dynamicConfiguration(AdoptedServer facts) {
+    private AdoptedConfiguration configuration(AdoptedServer facts) {
         LoginRules rules = new LoginRules(SetupFiles::addresses);
         List<Credentials> roles = Stream.of(AdoptedServer.SUPERUSER, AdoptedServer.REPLICATOR).map(name -> new Credentials(name, Optional.empty(), Map.of())).toList();
         List<String> memberLines = nodes.stream()
                 .flatMap(node -> NodeFiles.hbaLines(rules, node, new Authentication(roles.get(0), roles.get(1), Optional.empty())).stream()).toList();
-        return facts.dynamicConfiguration(plan.nodes().size(), memberLines, rules.ofClients(plan.clients()));
+        AdoptedRules access = new AdoptedRules(facts.lines("pg_hba"), facts.hasTls(), new HbaAddresses()::networks);
+        List<String> clients = List.copyOf(rules.from(plan.clients()));
+        access.admitClients(clients);
+        if (files.hasRouters()) {
+            access.admitRouters(clients, plan.nodes().stream().flatMap(node -> rules.from(node.hosts()).stream()).toList());
+        }
+        ServerSurroundings surroundings = server.surroundings();
+        return new AdoptedConfiguration(facts, surroundings, new AdoptedSettings(facts, surroundings, plan.nodes().size()), access, memberLines);
     }
 
-    private void write(AdoptedServer facts, Map<String, Object> dynamic) {
+    private void write(AdoptedConfiguration configuration) {
+        AdoptedServer facts = configuration.server();
         ClusterPlan withPrograms = new ClusterPlan(plan.scope(), plan.nodes(), plan.witnesses(), plan.clients(),
                 Optional.of(new ClusterPlan.Programs(facts.binDir(), facts.setting("server_version"))));
         files.writeAdopted(withPrograms, server.dataDirectory(),
-                (node, text) -> facts.configure(text, server.dataDirectory().toString(), node.hosts().get(0), node.equals(source.node()), dynamic));
+                (node, text) -> configuration.ofNode(text, server.dataDirectory(), node.hosts().get(0), node.equals(source.node())));
         deployment().directory().writeHaproxy(nodes);
     }
 
     /** A waiting peer forms the group without touching PostgreSQL, as in a migration. */
-    private void startPeers(ServerNeeds needs, boolean check) {
+    private void startPeers(ServerNeeds needs, ServiceDropIn dropIn, boolean check) {
         for (ClusterNode node : nodes) {
             hosts.send(files.directory(), node, List.of());
-            String peer = node.isWitness() ? node.unit() : "matriarch-waiting";
+            String peer = peerUnit(node);
             String checking = node.equals(source) ? "runuser -u postgres -- matriarch agent --validate-config --ignore-listen-port " + node.file() + " >&2\n"
                     : check ? "matriarch -c " + node.file() + " setup --check >&2\n" : "";
-            hosts.run(node, (node.isWitness() || node.equals(source) ? "" : needs.prepare(server.dataDirectory()))
+            hosts.run(node, (node.isWitness() || node.equals(source) ? "" : needs.prepare(server.dataDirectory())) + (node.isWitness() ? "" : dropIn.install())
                     + "if ! systemctl -q is-active " + node.unit() + " " + peer + "; then\n" + (checking + "systemctl start " + peer).indent(2) + "fi");
         }
     }
 
-    private void register(String systemIdentifier, Map<String, Object> dynamic) {
-        waiting.until("See matriarch raft status", () -> {
-            cluster.view();
+    private static String peerUnit(ClusterNode node) {
+        return node.isWitness() ? node.unit() : "matriarch-waiting";
+    }
+
+    /** A peer that exits has logged why, which says more than a store that does not answer. */
+    private ClusterView awaitStore() {
+        List<String> exits = new ArrayList<>();
+        waiting.until("See matriarch raft status, and on each node: journalctl -u matriarch-waiting", () -> {
+            try {
+                cluster.view();
+            } catch (CtlError e) {
+                nodes.forEach(node -> logOfFailedPeer(node).ifPresent(log -> exits.add(peerUnit(node) + " has exited on " + node.name() + ":\n" + log)));
+                return exits.isEmpty() ? Waiting.pending(e.getMessage()) : Optional.empty();
+            }
             return Optional.empty();
         });
-        ClusterView view = cluster.view();
+        if (!exits.isEmpty()) {
+            throw new CtlError(String.join("", exits).strip());
+        }
+        return cluster.view();
+    }
+
+    private Optional<String> logOfFailedPeer(ClusterNode node) {
+        String unit = peerUnit(node);
+        return hosts.query(node, "systemctl -q is-active " + node.unit() + " " + unit + " && test \"$(systemctl show --property NRestarts --value " + unit
+                + ")\" = 0 || journalctl -q -n 10 -o cat -u " + unit).filter(log -> !log.isBlank());
+    }
+
+    private void register(AdoptedServer facts, Map<String, Object> dynamic) {
+        String systemIdentifier = facts.systemIdentifier();
+        ClusterView view = awaitStore();
         if (!view.isUnlocked() || view.initialize().filter(other -> !other.equals(systemIdentifier)).isPresent()) {
             throw new CtlError("the store already contains a running or different cluster " + plan.scope() + "; see matriarch list");
         }
         try (StoreDcs store = new StoreDcs(cluster.session().store().replicated(), cluster.session().keys())) {
-            if (!(store.writeConfig(dynamic, Optional.empty(), STORE_TIMEOUT) instanceof WriteResult.Applied)
-                    || (view.initialize().isEmpty() && !(store.writeInitialize(systemIdentifier, true, STORE_TIMEOUT) instanceof WriteResult.Applied))) {
+            ExistingPrimary primary = new ExistingPrimary(source.member(), systemIdentifier, facts.timeline(), facts.checkpoint());
+            if (!(primary.register(store, dynamic, STORE_TIMEOUT) instanceof WriteResult.Applied)) {
                 throw new CtlError("the store has not confirmed the registration");
             }
         }

@@ -23,7 +23,8 @@ record ServerNeeds(SortedSet<String> files, SortedSet<String> locales, SortedSet
               'libdir', (SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'),
               'databases', ARRAY(SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2),
               'files', ARRAY(SELECT setting || '/postgres' FROM pg_config WHERE name = 'BINDIR' UNION SELECT setting FROM pg_settings
-                WHERE name ~ '^ssl_(cert|key|ca|crl|dh_params)_file$' AND setting ~ '^/' AND setting !~ '^/etc/matriarch/|snakeoil'),
+                WHERE name ~ '^ssl_(cert|key|ca|crl|dh_params)_file$' AND setting ~ '^/' AND setting !~ '^/etc/matriarch/|snakeoil'
+                AND current_setting('ssl')::bool),
               'libraries', ARRAY(SELECT btrim(unnest(string_to_array(setting, ',')), ' "') FROM pg_settings
                 WHERE name IN ('shared_preload_libraries', 'session_preload_libraries', 'archive_library')
                 UNION SELECT plugin::text FROM pg_replication_slots WHERE plugin IS NOT NULL),

@@ -54,6 +54,10 @@ final class SetupFiles {
         this.proxies = List.copyOf(proxies);
     }
 
+    boolean hasRouters() {
+        return pgbouncer;
+    }
+
     Path directory() {
         return directory;
     }

@@ -31,7 +31,8 @@ public record LoginRules(Function<String, List<String>> addresses) {
         return from(clients).stream().map(from -> "hostssl all all " + from + " scram-sha-256").toList();
     }
 
-    private Set<String> from(List<String> hosts) {
+    /** Returns the address fields for hosts or networks. */
+    public Set<String> from(List<String> hosts) {
         Set<String> from = new LinkedHashSet<>();
         for (String host : hosts) {
             if (host.indexOf('/') < 0 && !ClusterPlan.isAddress(host)) {

@@ -1,0 +1,2 @@
+/** Adopts generated servers with the real command, on machines that are made of namespaces. */
+package io.matriarch.adoption;

@@ -451,4 +451,12 @@ class ExplainFaultsTest {
                 , "disks": {"volumes": [{"holds": "data", "path": "/data", "free": 3800000000, "total": 4800000000, "seconds_to_full": 7200}]}""");
         assertExplains(1, List.of("accepts writes", "full in about 2 h"), "WRITES MAY FAIL");
     }
+
+    @Test
+    void aDelayedReplicaIsNamedAndIsNoFault() {
+        answer("c", "\"state\": \"running\", \"role\": \"replica\", \"xlog\": {\"replayed_location\": " + (END - (40 << 20)) + "}");
+        facts("c", peer("c", false, true) + """
+                , "server": {"running": true, "replica": true, "settings": {"recovery_min_apply_delay": "14400000"}}""");
+        assertExplains(0, List.of("40 MB behind, delayed by 4 h (recovery_min_apply_delay)"), "What is wrong");
+    }
 }

@@ -46,6 +46,14 @@ public record ClusterFacts(String cluster, ClusterView view, Map<MemberName, Pee
         return server(name).filter(server -> value.equals(server.settings().get(setting))).isPresent();
     }
 
+    /**
+     * Returns whether a replica has an apply delay, and is not known to wait for WAL. After a restart it connects to the primary only when it has
+     * replayed the WAL on its disk, which its position omits.
+     */
+    boolean isDelayed(MemberName name) {
+        return server(name).flatMap(ServerFacts::applyDelay).isPresent() && !has(name, "awaits_wal", "on");
+    }
+
     /** Returns the error that a member's server or, failing that, its agent has reported. */
     Optional<String> problem(MemberName name) {
         return server(name).flatMap(ServerFacts::startFailure)

@@ -92,7 +92,7 @@ final class FailoverChecks {
             PeerReport report = cluster.reports().get(name);
             boolean candidate = report != null && report.running() && !cluster.leader().equals(Optional.of(name)) && !Tags.nofailover(report.tags());
             long behind = candidate ? end - report.position().value() : 0;
-            if (behind > limit && !WalChecks.isStranded(cluster, name) && !cluster.isShutOut(name)) {
+            if (behind > limit && !ReplicationChecks.isExplained(cluster, name)) {
                 found.add(Check.FAILOVER_LAG, Severity.WARNING, name, "This replica cannot take over: it is " + Words.bytes(behind)
                         + " behind, more than maximum_lag_on_failover (" + Words.bytes(limit) + ").",
                         Remedy.run("If that much data loss is acceptable", "matriarch edit-config -s maximum_lag_on_failover=" + 2 * behind));
@@ -103,12 +103,15 @@ final class FailoverChecks {
     private static void replay(ClusterFacts cluster, Findings found) {
         cluster.servers((name, server) -> {
             Duration takes = Duration.ofMillis((long) (1000 * REPLAY_SECONDS_PER_GIB * server.unreplayed() / Words.GIB));
-            boolean delayed = server.number("recovery_min_apply_delay").orElse(0L) > 0;
             if (server.replica() && server.isOn("replay_paused")) {
                 found.add(Check.REPLAY_PAUSED, Severity.WARNING, name, "WAL replay is paused, with " + Words.bytes(server.unreplayed())
                         + " received and not replayed: queries return old data, and WAL accumulates.",
                         Remedy.query("", cluster.cluster(), name, "SELECT pg_wal_replay_resume()"));
-            } else if (server.replica() && !delayed && takes.compareTo(LONG_REPLAY) > 0) {
+            } else if (server.applyDelay().isPresent()) {
+                found.add(Check.FAILOVER_REPLAY, Severity.HINT, name, "recovery_min_apply_delay is " + Words.time(server.applyDelay().get())
+                        + ", so this replica lags by that time. After a restart it receives no WAL until it has replayed what it has.",
+                        "If that is intended, make sure that it has the tags nofailover, nosync and noloadbalance");
+            } else if (server.replica() && takes.compareTo(LONG_REPLAY) > 0) {
                 found.add(Check.FAILOVER_REPLAY, Severity.WARNING, name, "This replica has " + Words.bytes(server.unreplayed())
                         + " of WAL to replay before it can be promoted, which takes about " + Words.time(takes) + ".",
                         Remedy.query("Find out what delays the replay", cluster.cluster(), name,

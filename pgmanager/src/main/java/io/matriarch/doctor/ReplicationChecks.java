@@ -71,8 +71,8 @@ final class ReplicationChecks {
     }
 
     /** Returns whether another finding says why a replica does not follow the primary. */
-    private static boolean isExplained(ClusterFacts cluster, MemberName name) {
-        return cluster.isShutOut(name) || WalChecks.isStranded(cluster, name);
+    static boolean isExplained(ClusterFacts cluster, MemberName name) {
+        return cluster.isShutOut(name) || cluster.isDelayed(name) || WalChecks.isStranded(cluster, name);
     }
 
     private static void timelines(ClusterFacts cluster, Findings found) {

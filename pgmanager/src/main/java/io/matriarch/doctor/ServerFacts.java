@@ -2,6 +2,7 @@ package io.matriarch.doctor;
 
 import io.matriarch.cluster.OpenTransaction;
 import io.matriarch.config.Internal;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,11 @@ public record ServerFacts(boolean running, String silence, long version, String 
     /** Returns the error that keeps the server from starting, if it is known. */
     public Optional<String> startFailure() {
         return Optional.of(silence).filter(why -> !running && !why.isEmpty());
+    }
+
+    /** Returns the {@code recovery_min_apply_delay} of a replica that has one. */
+    public Optional<Duration> applyDelay() {
+        return number("recovery_min_apply_delay").filter(millis -> replica && millis > 0).map(Duration::ofMillis);
     }
 
     /** Returns these facts with further settings. */

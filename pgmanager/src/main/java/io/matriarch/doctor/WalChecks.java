@@ -209,7 +209,7 @@ final class WalChecks {
                 + Long.parseLong(oldest.substring(NUMBER), HEX) * segment;
         PeerReport report = cluster.reports().get(name);
         boolean streams = cluster.view().member(name).flatMap(member -> member.record().replicationState()).filter("streaming"::equals).isPresent();
-        boolean holdsBack = cluster.has(name, "replay_paused", "on"); // after a restart, its position omits the WAL on its disk
+        boolean holdsBack = cluster.isDelayed(name) || cluster.has(name, "replay_paused", "on"); // after a restart, its position omits the WAL on its disk
         return report != null && report.running() && !streams && !holdsBack && !report.hasMore() && report.position().value() < first;
     }
 }

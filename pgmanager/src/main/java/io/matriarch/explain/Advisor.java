@@ -155,6 +155,7 @@ final class Advisor {
         }
         removeTags();
         blockedBy(Obstacle.Kind.LAG).stream().filter(name -> seen.view().sync().filter(key -> !key.standbys().contains(name)).isEmpty())
+                .filter(name -> !isDelayed(name))
                 .forEach(name -> steps.add(Advice.about(Kind.RAISE_LAG_LIMIT, name, "matriarch edit-config " + cluster, Optional.empty())));
         if (steps.isEmpty() && faults.isEmpty() && !seen.view().isPaused()) {
             boolean tooFew = seen.view().members().size() == 1 || outlook.majority() == Truth.NO;
@@ -189,8 +190,13 @@ final class Advisor {
     private void removeTags() {
         // after a failed pre_promote the tag is the agent's own
         blockedBy(Obstacle.Kind.NOFAILOVER).stream().filter(name -> seen.view().member(name).flatMap(PromotionTrouble::publishedBy).isEmpty())
+                .filter(name -> !isDelayed(name) || seen.holder().isEmpty())
                 .forEach(name -> steps.add(Advice.about(Kind.REMOVE_NOFAILOVER, name,
                         "matriarch reload " + cluster + " " + Words.shell(name.value()), Optional.empty())));
+    }
+
+    private boolean isDelayed(MemberName name) {
+        return seen.status(name).flatMap(MemberStatus::delay).isPresent();
     }
 
     private List<MemberName> blockedBy(Obstacle.Kind kind) {

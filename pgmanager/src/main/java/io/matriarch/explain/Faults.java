@@ -84,6 +84,10 @@ final class Faults {
         if (status.replayPaused()) {
             return Optional.of(Fault.of(Kind.REPLAY_PAUSED, name, ""));
         }
+        boolean isDown = seen.findings().stream().anyMatch(found -> found.check() == Check.REPLICA_DOWN && found.member().equals(Optional.of(name)));
+        if (member.running() && status.delay().isPresent() && status.problem().isEmpty() && !isDown) {
+            return Optional.empty();
+        }
         if (work.isPresent()) {
             return Optional.of(Fault.of(work.get(), name, ""));
         }

@@ -3,6 +3,7 @@ package io.matriarch.explain;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.config.Internal;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,10 +18,11 @@ import java.util.stream.Stream;
  * @param failsafe    whether it knows of a primary that runs in failsafe mode
  * @param expired     whether the leader lock that it holds has not been renewed in time
  * @param orphans     whether backends that may acknowledge commits have outlived its postmaster
+ * @param delay       the {@code recovery_min_apply_delay} of a replica, if it is known to have one
  */
 @Internal
 public record MemberStatus(String state, Optional<String> replication, Optional<String> problem, boolean replayPaused, boolean unlocked,
-                           boolean failsafe, boolean expired, boolean orphans, Optional<Work> work) {
+                           boolean failsafe, boolean expired, boolean orphans, Optional<Work> work, Optional<Duration> delay) {
 
     /** A long operation on a replica. */
     public enum Work { CLONE, REWIND, REPLAY }
@@ -30,21 +32,25 @@ public record MemberStatus(String state, Optional<String> replication, Optional<
         return text(document, "state").map(state -> new MemberStatus(state, text(document, "replication_state"), text(document, "problem"),
                 document.get("xlog") instanceof Map<?, ?> wal && Boolean.TRUE.equals(wal.get("paused")),
                 Boolean.TRUE.equals(document.get("cluster_unlocked")), Boolean.TRUE.equals(document.get("failsafe_mode_is_active")),
-                isSet(document, "lock_expired"), isSet(document, "orphaned_backends"), work(state)));
+                isSet(document, "lock_expired"), isSet(document, "orphaned_backends"), work(state), Optional.empty()));
     }
 
     /** Returns what the member last published in the store. */
     static MemberStatus published(Member member) {
         return new MemberStatus(member.record().state(), member.record().replicationState(), text(member.record().extra(), "problem"), false, false,
-                false, false, false, work(member.record().state()));
+                false, false, false, work(member.record().state()), Optional.empty());
     }
 
     public MemberStatus busyWith(Work operation) {
-        return new MemberStatus(state, replication, problem, replayPaused, unlocked, failsafe, expired, orphans, Optional.of(operation));
+        return new MemberStatus(state, replication, problem, replayPaused, unlocked, failsafe, expired, orphans, Optional.of(operation), delay);
     }
 
     MemberStatus withProblem(String error) {
-        return new MemberStatus(state, replication, Optional.of(error), replayPaused, unlocked, failsafe, expired, orphans, work);
+        return new MemberStatus(state, replication, Optional.of(error), replayPaused, unlocked, failsafe, expired, orphans, work, delay);
+    }
+
+    MemberStatus delayedBy(Duration time) {
+        return new MemberStatus(state, replication, problem, replayPaused, unlocked, failsafe, expired, orphans, work, Optional.of(time));
     }
 
     boolean is(PostgresState... states) {

@@ -210,7 +210,8 @@ public final class Messages {
         }
         MemberStatus status = member.status().orElseThrow();
         return !member.running() ? status.state() : status.replication().orElse("not streaming") + (status.replayPaused() ? ", replay paused" : "")
-                + member.lag().map(bytes -> ", " + Words.bytes(bytes) + " behind").orElse("") + (member.synchronous() ? ", synchronous" : "");
+                + member.lag().map(bytes -> ", " + Words.bytes(bytes) + " behind").orElse("") + (member.synchronous() ? ", synchronous" : "")
+                + status.delay().map(delay -> ", delayed by " + HumanUnits.duration(delay) + " (recovery_min_apply_delay)").orElse("");
     }
 
     public static String cause(LeaderChange change) {

@@ -52,6 +52,7 @@ public record Survey(Optional<MemberName> observer, Map<MemberName, MemberStatus
         Map<MemberName, MemberStatus> detailed = new TreeMap<>(statuses);
         facts.forEach((name, known) -> {
             known.server().flatMap(ServerFacts::startFailure).ifPresent(error -> detailed.computeIfPresent(name, (key, status) -> status.withProblem(error)));
+            known.server().flatMap(ServerFacts::applyDelay).ifPresent(delay -> detailed.computeIfPresent(name, (key, status) -> status.delayedBy(delay)));
             known.mesh().ifPresent(mesh -> mesh.links().stream().filter(link -> link.answers() || !link.rest().isEmpty()).forEach(link ->
                     links.computeIfAbsent(name, key -> new TreeMap<>()).put(new MemberName(link.member()), link.answers())));
             known.peer().ifPresent(peer -> views.put(name, new RaftGroup.PeerView(peer.self(), peer.leads(),

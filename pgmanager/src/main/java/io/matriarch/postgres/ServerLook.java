@@ -31,6 +31,8 @@ final class ServerLook {
               || jsonb_build_object('restores', CASE current_setting('restore_command') WHEN '' THEN 'off' ELSE 'on' END,
                 'commits_wait', CASE WHEN EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep'
                   AND query_start < clock_timestamp() - interval '10 s') THEN 'on' ELSE 'off' END,
+                'awaits_wal', CASE WHEN EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
+                  AND wait_event IN ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')) THEN 'on' ELSE 'off' END,
                 'replay_paused', CASE WHEN NOT pg_is_in_recovery() THEN 'off' WHEN pg_is_wal_replay_paused() THEN 'on' ELSE 'off' END),
              'slots', (SELECT jsonb_agg(jsonb_build_object('name', slot_name, 'logical', slot_type = 'logical', 'active', active,
                'retained', greatest(0, coalesce(pg_wal_lsn_diff((SELECT lsn FROM here), restart_lsn), 0)), 'status', wal_status,

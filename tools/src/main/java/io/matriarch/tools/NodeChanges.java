@@ -14,7 +14,9 @@ import io.matriarch.tools.setup.Passwords;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** Plans the addition, replacement or removal of a node. Each step reads the cluster again, so no progress is stored. One instance builds one plan. */
@@ -180,12 +182,24 @@ final class NodeChanges {
                     + String.join("\n", hbaLines(added)));
         } else {
             procedure.step("Add " + added.name() + " to postgresql.pg_hba", () -> cluster.editConfig(config ->
-                    NodeFiles.admit(config, hbaLines(added), hbaLines(primary))));
+                    withRouterRules(NodeFiles.admit(config, hbaLines(added), hbaLines(primary)), added, true)));
         }
         if (!needs.directories().isEmpty()) {
             procedure.note("These directories are created on " + added.name() + " if they are missing, so mount their volumes first: "
                     + String.join(", ", needs.directories()));
         }
+    }
+
+    private Map<String, Object> withRouterRules(Map<String, Object> config, ClusterNode node, boolean joins) {
+        RouterRules rules = new RouterRules(members.stream().filter(other -> !other.isWitness() && !other.name().equals(node.name()))
+                .map(other -> LOGIN_RULES.from(other.node().hosts())).toList());
+        // The directory does not show routers that were added later, but a rule for each of several nodes does.
+        boolean mayHaveRouters = model.router().isPresent() || (joins && rules.nodes().size() > 1);
+        if (!mayHaveRouters) {
+            return config;
+        }
+        Set<String> addresses = LOGIN_RULES.from(node.node().hosts());
+        return NodeFiles.withHba(config, lines -> joins ? rules.with(lines, addresses) : rules.without(lines, addresses));
     }
 
     private List<String> hbaLines(ClusterNode node) {
@@ -211,7 +225,8 @@ final class NodeChanges {
             }
         });
         if (!removed.isWitness()) {
-            procedure.step("Remove " + removed.name() + " from postgresql.pg_hba", () -> cluster.editConfig(config -> NodeFiles.dismiss(config, hbaLines(removed))));
+            procedure.step("Remove " + removed.name() + " from postgresql.pg_hba", () -> cluster.editConfig(config ->
+                    withRouterRules(NodeFiles.dismiss(config, hbaLines(removed)), removed, false)));
             procedure.note("The replication slot of " + removed.name() + " retains WAL until member_slots_ttl has passed (30 minutes by default).");
             procedure.followUp("The files on " + removed.name() + " contain the cluster's passwords. Erase them, or run: matriarch rotate passwords");
         }

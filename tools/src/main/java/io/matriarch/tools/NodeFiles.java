@@ -130,7 +130,7 @@ final class NodeFiles {
         return withHba(config, lines -> lines.stream().filter(line -> !removed.contains(line)).toList());
     }
 
-    private static Map<String, Object> withHba(Map<String, Object> config, UnaryOperator<List<String>> change) {
+    static Map<String, Object> withHba(Map<String, Object> config, UnaryOperator<List<String>> change) {
         return hba(config).map(lines -> ConfigEdits.merge(config, Map.of("postgresql", Map.of("pg_hba", change.apply(lines))))).orElse(config);
     }
 }

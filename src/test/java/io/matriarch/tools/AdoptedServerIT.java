@@ -66,7 +66,8 @@ class AdoptedServerIT {
                 + "\nlisten_addresses = '127.0.0.1'\nunix_socket_directories = '" + directory + "'\n", StandardOpenOption.APPEND);
         run("pg_ctl", "-t 300 -l " + directory + "/log -D " + data + " start", "");
         try {
-            sql("postgres", "SELECT pg_create_logical_replication_slot('changes', 'pgoutput'), pg_create_physical_replication_slot('barman');"
+            sql("postgres", "SELECT pg_create_logical_replication_slot('changes', 'pgoutput'), pg_create_physical_replication_slot('barman', true),"
+                    + " pg_create_physical_replication_slot('unused');"
                     + " CREATE TABLESPACE fast LOCATION '" + space + "';" + AdoptedServer.CREATE_ROLES + AdoptedServer.CREATE_ROLES);
             AdoptedServer server = read();
             assertEquals(List.of(), server.refusals());
@@ -116,6 +117,7 @@ class AdoptedServerIT {
         assertEquals(List.of(), DynamicCheck.broken(Map.of(), stored));
         assertEquals(Map.of("barman", Map.of("type", "physical"), "changes", Map.of("type", "logical", "database", "postgres", "plugin", "pgoutput")),
                 stored.get("slots"));
+        assertEquals(List.of(Map.of("name", "unused")), stored.get("ignore_slots"));
         assertTrue(stored.toString().contains("wal_level=logical") && stored.toString().contains("max_connections=25"), stored::toString);
         assertTrue(NodeFiles.hba(stored).orElseThrow().get(3).matches("local +all +all +trust"), stored::toString);
     }

@@ -35,6 +35,9 @@ record AdoptedConfiguration(AdoptedServer server, ServerSurroundings surrounding
         if (!server.slots().isEmpty()) {
             config.put("slots", server.slots());
         }
+        if (!server.deadSlots().isEmpty()) {
+            config.put("ignore_slots", server.deadSlots().stream().map(name -> Map.of("name", name)).toList());
+        }
         return config;
     }
 

@@ -51,10 +51,11 @@ record AdoptedServer(Map<?, ?> facts) {
               'checkpoint', (SELECT checkpoint_lsn FROM pg_control_checkpoint()),
               'databases', ARRAY(SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1),
               'slot_names', ARRAY(SELECT slot_name FROM pg_replication_slots WHERE NOT temporary ORDER BY 1),
+              'dead_slots', ARRAY(SELECT slot_name FROM pg_replication_slots WHERE NOT temporary AND coalesce(wal_status, 'lost') = 'lost' ORDER BY 1),
               'roles', ARRAY(SELECT rolname FROM pg_roles WHERE rolname IN ('%s', '%s', '%s') AND shobj_description(oid, 'pg_authid') IS DISTINCT FROM '%s'),
               'standbys', ARRAY(SELECT application_name FROM pg_stat_replication),
               'slots', (SELECT json_object_agg(slot_name, json_strip_nulls(json_build_object('type', slot_type, 'database', database, 'plugin', plugin)))
-                FROM pg_replication_slots s WHERE NOT temporary AND NOT coalesce((to_jsonb(s) ->> 'failover')::bool, false)),
+                FROM pg_replication_slots s WHERE NOT temporary AND wal_status <> 'lost' AND NOT coalesce((to_jsonb(s) ->> 'failover')::bool, false)),
               'system', (SELECT system_identifier::text FROM pg_control_system()))""".formatted(SUPERUSER, REPLICATOR, REWINDER, ROLE_COMMENT);
 
     /** Creates the missing roles, with the privileges that a bootstrap gives them. */
@@ -134,7 +135,10 @@ record AdoptedServer(Map<?, ?> facts) {
         if (!list("standbys").isEmpty()) {
             notes.add("These replication clients do not follow a failover unless they connect through HAProxy or a router: " + String.join(", ", list("standbys")));
         }
-        List<String> failoverSlots = slotNames().stream().filter(name -> !slots().containsKey(name)).toList();
+        if (!deadSlots().isEmpty()) {
+            notes.add("These slots are invalidated or have never been used. They stay on this node only, in ignore_slots: " + String.join(", ", deadSlots()));
+        }
+        List<String> failoverSlots = slotNames().stream().filter(name -> !slots().containsKey(name) && !deadSlots().contains(name)).toList();
         if (!failoverSlots.isEmpty()) {
             notes.add("These failover slots reach the replicas only with sync_replication_slots and hot_standby_feedback on: " + String.join(", ", failoverSlots));
         }
@@ -191,6 +195,11 @@ record AdoptedServer(Map<?, ?> facts) {
     /** Returns the section {@code slots} of the dynamic configuration. PostgreSQL itself maintains failover slots. */
     Map<?, ?> slots() {
         return map("slots");
+    }
+
+    /** Returns the slots that retain no WAL. As permanent slots, they would be created anew, and retain it without a consumer. */
+    List<String> deadSlots() {
+        return list("dead_slots");
     }
 
     boolean hasLogicalSlot() {

@@ -9,6 +9,7 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.PostgresStatus.DataDirectory;
 import io.matriarch.ha.PostgresStatus.Receiver;
 import io.matriarch.ha.PostgresStatus.Replica;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,7 @@ public final class PostgresFacts {
     public boolean replaysOwnLog;
     public boolean awaitsCheckpoint;
     public boolean outgrown;
+    public Duration applyDelay = Duration.ZERO;
 
     public Optional<Receiver> receiver = Optional.empty();
     public Optional<String> following = Optional.empty();
@@ -87,6 +89,7 @@ public final class PostgresFacts {
         replaysOwnLog = known.replaysOwnLog();
         awaitsCheckpoint = known.awaitsCheckpoint();
         outgrown = known.outgrown();
+        applyDelay = known.wal().applyDelay();
         receiver = known.receiver();
         following = known.following();
         applicationName = known.applicationName();
@@ -103,7 +106,8 @@ public final class PostgresFacts {
     PostgresStatus done() {
         return new PostgresStatus(new PostgresStatus.Data(dataDirectory, systemIdentifier, control, walEnd, lineage),
                 new PostgresStatus.Server(state, role, mayWrite, alive, connectable, refusesAgent, startTime, serverVersion, pendingRestart, closed),
-                new PostgresStatus.Wal(timeline, flushed, received, replayed, replayedTimestamp, replayPaused, restores, replaysOwnLog, awaitsCheckpoint, outgrown),
+                new PostgresStatus.Wal(timeline, flushed, received, replayed, replayedTimestamp, replayPaused, restores, replaysOwnLog,
+                        awaitsCheckpoint, outgrown, applyDelay),
                 new PostgresStatus.Replication(receiver, following, applicationName, replicas, slots, slotStates),
                 new PostgresStatus.Protection(guard, standbyNames, cutEpoch), vitals, handover);
     }

@@ -6,6 +6,7 @@ import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -135,9 +136,18 @@ public record PostgresStatus(Data data, Server server, Wal wal, Replication repl
      *                         it
      * @param outgrown         PostgreSQL itself has paused the replay: the primary was given more connections or the like than it
      *                         has
+     * @param applyDelay       {@code recovery_min_apply_delay} of a replica, zero on a primary
      */
     public record Wal(Timeline timeline, Lsn flushed, Lsn received, Lsn replayed, Optional<String> replayedTimestamp,
-                      boolean replayPaused, boolean restores, boolean replaysOwnLog, boolean awaitsCheckpoint, boolean outgrown) {
+                      boolean replayPaused, boolean restores, boolean replaysOwnLog, boolean awaitsCheckpoint, boolean outgrown,
+                      Duration applyDelay) {
+
+        /** Creates the state of a server that replays without a delay. */
+        public Wal(Timeline timeline, Lsn flushed, Lsn received, Lsn replayed, Optional<String> replayedTimestamp,
+                   boolean replayPaused, boolean restores, boolean replaysOwnLog, boolean awaitsCheckpoint, boolean outgrown) {
+            this(timeline, flushed, received, replayed, replayedTimestamp, replayPaused, restores, replaysOwnLog,
+                    awaitsCheckpoint, outgrown, Duration.ZERO);
+        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.matriarch.loop;
 
+import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
@@ -151,6 +152,9 @@ final class MemberSession {
         if (postgres.dataDirectory() == PostgresStatus.DataDirectory.EMPTY
                 && seen.restore().kept().stream().anyMatch(kept -> kept.measured() && kept.blocksClone())) {
             extra.put(RestoreOperation.BLOCKED_FIELD, true);
+        }
+        if (!postgres.wal().applyDelay().isZero()) {
+            extra.put(ApplyDelay.FIELD, postgres.wal().applyDelay().toMillis());
         }
         if (postgres.awaitsCheckpoint()) {
             extra.put("checkpoint_after_promote", false);

@@ -151,6 +151,7 @@ final class Monitor {
             facts.restores = f.restores();
             facts.replaysOwnLog = f.replaysOwnLog();
             facts.awaitsCheckpoint = f.awaitsCheckpoint();
+            facts.applyDelay = f.applyDelay();
             facts.outgrown = f.replayPaused() && PausedReplay.isForSettings(control, heartbeat);
             facts.receiver = f.receiver();
             facts.following = following(f.primaryConninfo());

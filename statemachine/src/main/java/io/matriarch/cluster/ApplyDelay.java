@@ -1,0 +1,21 @@
+package io.matriarch.cluster;
+
+import io.matriarch.config.Internal;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The {@code recovery_min_apply_delay} of a running replica, as its member key has it. */
+@Internal
+public record ApplyDelay(MemberName member, Duration time) {
+
+    /** The field of the member key, in milliseconds. It is absent if there is no delay. */
+    public static final String FIELD = "apply_delay_ms";
+
+    /** Returns the delay, or empty if the member has none or its agent is too old to publish it. */
+    public static Optional<ApplyDelay> of(Member member) {
+        if (member.record().extra().get(FIELD) instanceof Number millis && millis.longValue() > 0) {
+            return Optional.of(new ApplyDelay(member.name(), Duration.ofMillis(millis.longValue())));
+        }
+        return Optional.empty();
+    }
+}

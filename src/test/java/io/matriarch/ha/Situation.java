@@ -157,10 +157,13 @@ public final class Situation {
 
     /** A member says that it has not got the watchdog that it requires. */
     public Situation withoutWatchdog(MemberName name) {
+        return publishing(name, Map.of("watchdog_failed", true));
+    }
+
+    Situation publishing(MemberName name, Map<String, Object> fields) {
         MemberRecord r = members.get(name).record();
         members.put(name, new Member(name, new Revision(4), new MemberRecord(r.connUrl(), r.apiUrl(), r.state(), r.role(), r.version(),
-                r.xlogLocation(), r.receiveLsn(), r.replayLsn(), r.replicationState(), r.timeline(), r.pause(), r.tags(),
-                Map.of("watchdog_failed", true))));
+                r.xlogLocation(), r.receiveLsn(), r.replayLsn(), r.replicationState(), r.timeline(), r.pause(), r.tags(), fields)));
         return this;
     }
 

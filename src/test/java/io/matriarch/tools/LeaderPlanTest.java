@@ -1,8 +1,10 @@
 package io.matriarch.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
@@ -188,5 +190,17 @@ class LeaderPlanTest {
                 List.of("matriarch", "-c", "/etc/my file.yml", "restart", "main", "b", "--plan", "--format", "json"), List.of(List.of("--force"))));
         assertEquals("matriarch failover --candidate=c --force", TypedCommand.of(
                 List.of("matriarch", "failover", "--candidate=c", "--force", "--plan"), List.of(List.of("--candidate", "b"), List.of("--force"))));
+    }
+
+    @Test
+    void warnsOfACandidateThatCannotArchiveAndPrefersAnother() {
+        world.published.put("b", new BackupReport(List.of(), Optional.of(new BackupReport.Problem(BackupReport.Fault.UNREADABLE, "quoted output")), true, false,
+                Optional.empty()).fields());
+        assertTrue(plan("switchover", "--plan").startsWith("Would be done: c takes over") && !world.out().contains("Warning"), world::out);
+        plan("switchover", "--plan", "--candidate", "b");
+        world.leader = Optional.empty();
+        String both = plan("failover", "--plan", "--candidate", "b");
+        assertEquals(2, both.lines().filter(line -> line.contains("Warning: b could not archive WAL") && line.contains("backup.passphrase")).count(), both);
+        assertFalse(both.contains("quoted output"));
     }
 }

@@ -9,9 +9,11 @@ import io.matriarch.doctor.Words;
 import io.matriarch.explain.Assessment;
 import io.matriarch.explain.Messages;
 import io.matriarch.explain.Truth;
+import io.matriarch.ha.Fitness;
 import io.matriarch.ha.Forecast;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Succession;
+import io.matriarch.ha.VolumeState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -89,7 +91,7 @@ public final class LeaderPlan {
         List<String> steps = List.of(from + " writes a checkpoint, " + DrainField.told(order.drain()) + ", and stops PostgreSQL",
                 to + " receives the remaining WAL (it is " + Words.bytes(ground.behind(to)) + " behind now) and the leader lock",
                 to + " is promoted, and accepts writes; " + from + " starts again as its replica");
-        List<String> remarks = new ArrayList<>();
+        List<String> remarks = warnings(to);
         remarks.add("If " + to + " cannot receive all WAL within 3 s, another replica that has it is promoted, or " + from + " remains the primary.");
         remarks.add(switch (past.times().size()) {
             case 0 -> "The estimate comes from benchmarks: this cluster has no recorded switchover.";
@@ -117,7 +119,7 @@ public final class LeaderPlan {
         Assessment state = ground.assessment();
         Assessment.Outlook outlook = state.outlook();
         boolean lossless = outlook.successors().contains(to) && outlook.cost().filter(Succession.Cost::lossless).isPresent();
-        List<String> remarks = new ArrayList<>();
+        List<String> remarks = warnings(to);
         remarks.add(state.writes().value() == Truth.NO ? "There is no primary, so writes already fail." : new Messages(state,
                 Instant::toString).headline(false));
         replay(to).ifPresent(remarks::add);
@@ -131,6 +133,17 @@ public final class LeaderPlan {
         return new Plan(Optional.empty(), to + " takes the free leader lock",
                 new Plan.Outcome(Optional.of(to), Optional.of(gap(ground, to)), atRisk),
                 List.of(to + " takes the leader lock", to + " is promoted, and accepts writes", "the other members follow " + to), remarks);
+    }
+
+    /** Returns what would keep a member from a primary's work. */
+    private List<String> warnings(MemberName to) {
+        List<String> warnings = new ArrayList<>();
+        ground.view().member(to).flatMap(Fitness::warning).ifPresent(text -> warnings.add("Warning: " + text));
+        VolumeState volume = ground.reports().get(to).stalls().volume();
+        if (volume == VolumeState.FULL || volume == VolumeState.HANGING) {
+            warnings.add("Warning: the data volume of " + to + (volume == VolumeState.FULL ? " is full" : " hangs") + ", so writes may fail there.");
+        }
+        return warnings;
     }
 
     /** How long it takes until a standby takes writes instead of another server. */

@@ -185,12 +185,13 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
      * @param crash             the hand-over after a crash
      * @param haltedSince       since when the store has shown a free lock together with a restore that lets no member become primary
      * @param primaryStoppingAt when this agent, which is going down, last saw the primary stopping
+     * @param yieldedAt         when this member first let another one go ahead in the present race
      */
     public record Upkeep(Optional<Tick> statusAt, Lsn statusWritten, Applied applied,
                          Map<String, Object> config, Optional<Tick> historyAt, Optional<Tick> notStreamingSince,
                          Optional<Tick> nudgedAt, Optional<Tick> refollowAt, long restartTried,
                          long reinitializeTried, Optional<Gap> leftBehind, Optional<Ahead> ahead, Optional<ReplayWait> replayWait, CrashMemory crash,
-                         Optional<Tick> haltedSince, Optional<Tick> primaryStoppingAt) {
+                         Optional<Tick> haltedSince, Optional<Tick> primaryStoppingAt, Optional<Tick> yieldedAt) {
 
         public static final Upkeep NONE = new Draft().done();
 
@@ -199,7 +200,7 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
                       Optional<Tick> notStreamingSince, Optional<Tick> nudgedAt, Optional<Tick> refollowAt, long restartTried, long reinitializeTried,
                       Optional<Gap> leftBehind, Optional<Ahead> ahead, Optional<ReplayWait> replayWait, CrashMemory crash, Optional<Tick> haltedSince) {
             this(statusAt, statusWritten, applied, config, historyAt, notStreamingSince, nudgedAt, refollowAt, restartTried, reinitializeTried, leftBehind,
-                    ahead, replayWait, crash, haltedSince, Optional.empty());
+                    ahead, replayWait, crash, haltedSince, Optional.empty(), Optional.empty());
         }
 
         /** The upkeep of a member that waits for no candidate. */
@@ -234,6 +235,7 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
             CrashMemory crash = CrashMemory.NONE;
             Optional<Tick> haltedSince = Optional.empty();
             Optional<Tick> primaryStoppingAt = Optional.empty();
+            Optional<Tick> yieldedAt = Optional.empty();
 
             private Draft() {
             }
@@ -255,11 +257,12 @@ public record HaMemory(boolean started, Optional<Tick> graceUntil, Optional<Tick
                 crash = known.crash;
                 haltedSince = known.haltedSince;
                 primaryStoppingAt = known.primaryStoppingAt;
+                yieldedAt = known.yieldedAt;
             }
 
             private Upkeep done() {
                 return new Upkeep(statusAt, statusWritten, applied, config, historyAt, notStreamingSince, nudgedAt, refollowAt,
-                        restartTried, reinitializeTried, leftBehind, ahead, replayWait, crash, haltedSince, primaryStoppingAt);
+                        restartTried, reinitializeTried, leftBehind, ahead, replayWait, crash, haltedSince, primaryStoppingAt, yieldedAt);
             }
         }
     }

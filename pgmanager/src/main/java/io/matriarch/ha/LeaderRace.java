@@ -110,6 +110,10 @@ final class LeaderRace {
             return Liveness.awaiting(f).decide(Rule.RACE_AWAITS_RESUME, "waiting for (" + paused.get()
                     + "), which led last and may not know that the pause is over", Facts.SOON);
         }
+        Optional<Decision> yielding = wins ? Fitness.yielding(f, answers.get()) : Optional.empty();
+        if (yielding.isPresent()) {
+            return yielding.get();
+        }
         Decision decision = wins
                 ? Founding.acquire(used, Rule.ACQUIRE, "trying to acquire the leader lock")
                 : used.decide(Rule.RACE_NOT_HEALTHIEST, "following a different leader because i am not the healthiest node",
@@ -329,7 +333,7 @@ final class LeaderRace {
         return alive;
     }
 
-    private static int order(Facts f, PeerReport report) {
+    static int order(Facts f, PeerReport report) {
         int timelines = report.timeline().compareTo(f.postgres().timeline());
         return timelines != 0 ? timelines : report.position().compareTo(f.postgres().position());
     }

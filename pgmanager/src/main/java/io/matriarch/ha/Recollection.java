@@ -80,6 +80,7 @@ final class Recollection {
         });
         if (view.leader().isPresent() == memory.unlockedSince.isPresent()) {
             memory.unlockedSince = view.leader().isPresent() ? Optional.empty() : Optional.of(facts.now());
+            memory.upkeep.yieldedAt = Optional.empty();
         }
         RestoreRules.remember(facts, view, memory.upkeep);
         if (view.config().isPresent()) {

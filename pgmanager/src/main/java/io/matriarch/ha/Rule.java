@@ -80,6 +80,8 @@ public enum Rule {
     RACE_AWAITS_PRIMARY,
     /** The store was away for so long that it has forgotten members, one of which may be ahead. */
     RACE_AWAITS_MEMBERS,
+    /** This member cannot archive, and gives an equally advanced one a head start. */
+    RACE_YIELDS,
     /** Members that are alive have not answered yet, and one of them may be ahead. */
     RACE_AWAITS_ANSWERS,
     ACQUIRE,

@@ -132,6 +132,7 @@ public final class Succession {
                 obstacle(member).ifPresentOrElse(why -> obstacles.put(member.name(), why), () -> successors.add(member.name()));
             }
         }
+        successors.sort(Comparator.comparing(name -> Fitness.isImpaired(view.members().get(name))));
         Map<MemberName, String> texts = new LinkedHashMap<>();
         obstacles.forEach((name, obstacle) -> texts.put(name, obstacle.text()));
         return new Prediction(new Outlook(successors, texts, successors.stream().findFirst().map(first -> cost(view.members().get(first), last))), obstacles);
@@ -216,6 +217,7 @@ public final class Succession {
             m.started = true;
             m.formerLeader = lost;
             m.unlockedSince = Optional.of(now.plus(LATER.negated()));
+            m.upkeep.yieldedAt = m.unlockedSince;
             m.asked = Optional.of(new Asked(Purpose.RACE, now));
         });
         return new Observation(now, wall, Optional.of(unlocked), LockHold.NONE, server(answer), others, Optional.empty(), OperatorIntent.NONE,

@@ -124,7 +124,7 @@ final class Switchover {
         }
         List<Note> notes = new ArrayList<>();
         Election.mismatch(f, request).ifPresent(notes::add);
-        List<MemberName> candidates = Candidates.of(f, request.candidate(), Optional.empty(), answers.get(), notes).stream()
+        List<MemberName> candidates = Fitness.ableFirst(f, Candidates.of(f, request.candidate(), Optional.empty(), answers.get(), notes), answers.get()).stream()
                 .filter(name -> !request.isSwitchover() || hasSlots(f, name, answers.get().get(name), notes)).toList();
         if (candidates.isEmpty() && brief.isPresent()) {
             return f.ask(Rule.SWITCHOVER_ASKS, asking, Purpose.SWITCHOVER, Optional.empty(), CALM_PATIENCE);
@@ -136,6 +136,7 @@ final class Switchover {
         boolean writable = f.postgres().isRunningPrimary(); // otherwise nothing is gained by waiting for replay
         Optional<MemberName> ready = candidates.stream().filter(name -> !writable || CandidateReplay.isReady(answers.get().get(name))).findFirst();
         ready.ifPresent(name -> notes.addAll(SlotCopies.warnings(f, name, answers.get().get(name))));
+        ready.flatMap(f::member).flatMap(Fitness::warning).map(Note::warning).ifPresent(notes::add);
         return Facts.noting(ready.map(name -> stop(f, request, action, name))
                 .orElseGet(() -> awaitReplay(f, request, action, CandidateReplay.checked(f, request, candidates, answers.get()))), notes);
     }

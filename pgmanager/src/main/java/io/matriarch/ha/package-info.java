@@ -19,7 +19,7 @@
  * <li>Safety (the rules that come before all others): {@link LockSafety}, {@link GuardDuty}, {@link WrongCluster},
  * {@link StoreAway}, {@link FailsafeSlots}, {@link Stalls}
  * <li>Nobody holds the lock (who takes it, and when): {@link LeaderRace}, {@link Liveness}, {@link RaceBackoff},
- * {@link Candidates}, {@link Succession}
+ * {@link Candidates}, {@link Fitness}, {@link Succession}
  * <li>Elections (no acknowledged commit is lost where replication is synchronous): {@link Election}, {@link CutRules},
  * {@link CutVote}, {@link Grants}, {@link Ungranted}, {@link MissedTimeline}
  * <li>The holder of the lock (is the primary, or leads a standby cluster): {@link Holder}, {@link PrimaryDuties},

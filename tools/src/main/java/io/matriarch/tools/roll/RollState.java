@@ -3,6 +3,7 @@ package io.matriarch.tools.roll;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.Tags;
+import io.matriarch.ha.Fitness;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.rest.ClusterMode;
 import io.matriarch.rest.LeaderPlan;
@@ -57,7 +58,8 @@ public record RollState(PlanGround ground, Optional<GroupStatus> group) {
     /** The plan of a switchover now, to the replica of the highest {@code failover_priority} that the rules accept. */
     Plan switchover(List<JournalEvent> events) {
         String from = leader().orElseThrow().name();
-        return replicas().stream().sorted(Comparator.comparingInt(member -> -Tags.failoverPriority(member.tags())))
+        return replicas().stream().sorted(Comparator.comparingInt((RollMember member) -> -Tags.failoverPriority(member.tags()))
+                        .thenComparing(member -> Fitness.isImpaired(member.key())))
                 .map(member -> LeaderPlan.of(ground, "switchover", Map.of("leader", from, "candidate", member.name()), events))
                 .filter(plan -> !plan.isRefused()).findFirst().orElseGet(() -> LeaderPlan.of(ground, "switchover", Map.of("leader", from), events));
     }

@@ -1,0 +1,59 @@
+package io.matriarch.ha;
+
+import static io.matriarch.ha.Situation.A;
+import static io.matriarch.ha.Situation.B;
+import static io.matriarch.ha.Situation.C;
+import static io.matriarch.ha.Situation.replicaAt;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.matriarch.cluster.BackupReport;
+import io.matriarch.cluster.PostgresRole;
+import io.matriarch.ha.HaMemory.Purpose;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A member that cannot archive loses ties, and nothing else. */
+class FitnessTest {
+
+    private static final Map<String, Object> NO_PROGRAM = new BackupReport(List.of(),
+            Optional.of(new BackupReport.Problem(BackupReport.Fault.NOT_INSTALLED, "")), true, false, Optional.empty())
+            .fields();
+
+    private static Situation race(long rivalBehind, Map<String, Object> rivalTags) {
+        Situation race = Situation.racing().publishing(A, NO_PROGRAM);
+        PeerReport rival = replicaAt(race.seen().postgres().position().value() - rivalBehind);
+        return race.answer(C, new PeerReport(rival.receivedAt(), true, PostgresRole.REPLICA, rival.position(),
+                rival.timeline(), false, rivalTags));
+    }
+
+    @Test
+    void yieldsOnlyToAnEqualThatCanArchive() {
+        assertEquals(Rule.RACE_YIELDS, race(0, Map.of()).decision().rule());
+        for (Situation wins : List.of(race(1, Map.of()), race(0, Map.of("nofailover", true)),
+                race(0, Map.of()).publishing(C, NO_PROGRAM), race(0, Map.of()).publishing(A, Map.of()),
+                race(0, Map.of()).failover(null, A))) {
+            assertEquals(Rule.ACQUIRE, wins.decision().rule());
+        }
+    }
+
+    @Test
+    void doesNotYieldToAMemberThatYieldsToItsPriority() {
+        Situation race = race(0, Map.of());
+        race.settings = race.settings.with(settings -> settings.failoverPriority = 2);
+        assertEquals(Rule.ACQUIRE, race.decision().rule());
+    }
+
+    @Test
+    void aSwitchoverPrefersAMemberThatCanArchiveUnlessAnotherIsNamed() {
+        Map<String, Object> modeOff =
+                Map.of("pending_restart_reason", Map.of("archive_mode", Map.of("old_value", "off", "new_value", "on")));
+        for (Map<String, Object> fields : List.of(NO_PROGRAM, modeOff)) {
+            Situation primary = Situation.leading().publishing(B, fields).asked(Purpose.SWITCHOVER)
+                    .answer(B, replicaAt(5000)).answer(C, replicaAt(4990));
+            assertEquals(C, primary.failover(A, null).decision().memory().switchover().orElseThrow().candidate());
+            assertEquals(B, primary.failover(A, B).decision().memory().switchover().orElseThrow().candidate());
+        }
+    }
+}

@@ -5,8 +5,10 @@ import static io.matriarch.ha.Situation.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Revision;
 import io.matriarch.ha.Decision.Note;
 import io.matriarch.ha.HaMemory.Purpose;
 import java.util.List;
@@ -43,6 +45,18 @@ class SlotCopiesTest {
         for (Decision decision : List.of(move(null, true, Optional.of(Map.of())), move(A, true, Optional.of(Map.of("cdc", false))))) {
             assertEquals(Rule.SWITCHOVER_STOPS, decision.rule());
             assertEquals(List.of(Note.warning(B + " has no copy of logical slot cdc that is known to be usable")), decision.notes());
+        }
+    }
+
+    @Test
+    void everyRefusalReachesTheJournalWithItsReason() {
+        Chronicle chronicle = new Chronicle();
+        Situation refusing = Situation.leading().failover(A, B).asked(Purpose.SWITCHOVER);
+        Revision request = refusing.seen().cluster().orElseThrow().failover().orElseThrow().modified();
+        for (int attempt = 0; attempt < 2; attempt++) {
+            List<JournalEvent> told = chronicle.tell(refusing.seen(), refusing.decision(), Optional.empty(), Optional.empty()).stream().toList();
+            assertEquals(List.of("Member b is not reachable", "switchover: no healthy members found, switchover is not possible"), DroppedRequest.reasons(told, request));
+            assertEquals(List.of(), DroppedRequest.reasons(told, new Revision(request.value() + 1)));
         }
     }
 }

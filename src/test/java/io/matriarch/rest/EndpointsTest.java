@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.FailoverRequest;
+import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.Member.MemberRecord;
@@ -23,6 +24,7 @@ import io.matriarch.rest.Situations.Node;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -183,6 +185,11 @@ class EndpointsTest {
                 of("failover to one that is not synchronous", SYNC.andThen(movesTo("c")), FAILOVER, "{'candidate':'c'}",
                         "200 Successfully failed over to \"c\""),
                 of("request cleared", CLEARED, SWITCHOVER, "{'leader':'a'}", "503 Switchover failed"),
+                of("request refused with a reason", CLEARED.andThen(f -> {
+                    f.node.cluster.leader = Optional.of("c");
+                    f.events.put(new MemberName("c"), JournalEvent.newest(List.of(new JournalEvent(Instant.EPOCH, new MemberName("c"), "SWITCHOVER_CLEARED", "",
+                            Map.of("request", 101, "reasons", List.of("b lacks a slot")))), 1000));
+                }), SWITCHOVER, "{'leader':'c'}", "503 Switchover failed: b lacks a slot"),
                 of("failover to the leader", CLEARED.andThen(f -> f.answers.put(Situations.A, FakePorts.healthy())), FAILOVER,
                         "{'candidate':'a'}", "503 Failover failed"),
                 of("nothing happens", TIME_PASSES, SWITCHOVER, "{'leader':'a'}",

@@ -203,4 +203,19 @@ class LeaderPlanTest {
         assertEquals(2, both.lines().filter(line -> line.contains("Warning: b could not archive WAL") && line.contains("backup.passphrase")).count(), both);
         assertFalse(both.contains("quoted output"));
     }
+
+    private void reports(String member, String fields) {
+        world.replies.put(member, new MemberApi.Reply(200, world.replies.get(member).text().replace("\"leader_lease\"", fields.replace('\'', '"') + ", \"leader_lease\"")));
+    }
+
+    @Test
+    void namesWhatKeepsASlotFromBeingCopied() {
+        reports("a", "'required_slots': {'cdc': true}");
+        reports("b", "'logical_slots': {}, 'slot_sync_unset': ['sync_replication_slots']");
+        reports("c", "'logical_slots': {}");
+        String refused = refusal("switchover", "--plan");
+        assertTrue(refused.contains("matriarch edit-config -p sync_replication_slots=on") && !refused.contains("Wait"), refused);
+        assertTrue(refused.contains("Member c has no copy of logical slot cdc. PostgreSQL copies it only if"), refused);
+        assertTrue(plan("failover", "--plan", "--candidate", "b").contains("Warning: b has no copy of logical slot cdc"), world::out);
+    }
 }

@@ -2,11 +2,14 @@ package io.matriarch.rest;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.FailoverRequest;
+import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
 import io.matriarch.dcs.WriteResult;
+import io.matriarch.ha.DroppedRequest;
 import io.matriarch.ha.Tick;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -18,6 +21,9 @@ final class FailoverEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(FailoverEndpoints.class);
     private static final Duration POLL = Duration.ofMillis(50);
     private static final Duration FRESH_ENOUGH = Duration.ofSeconds(1);
+    /** An event follows its decision at once, and reaches the other members two seconds later. */
+    private static final Duration OWN_EVENT = Duration.ofMillis(500);
+    private static final Duration SHARED_EVENT = Duration.ofSeconds(3);
     private static final Duration SHORTEST_LOOP_WAIT = Duration.ofSeconds(10);
 
     private final RestPorts ports;
@@ -89,7 +95,8 @@ final class FailoverEndpoints {
                 isWritten |= view.get().failover().isPresent();
                 Optional<Reply> fate = order.fate(view.get(), holder, isWritten);
                 if (fate.isPresent()) {
-                    return fate.get();
+                    boolean dropped = written.isApplied() && view.get().leader().map(l -> l.holder().value()).equals(holder);
+                    return dropped ? withReasons(fate.get(), view.get().leader().orElseThrow().holder(), since) : fate.get();
                 }
             }
             try {
@@ -101,5 +108,25 @@ final class FailoverEndpoints {
         }
         return Reply.text(503, order.title() + " status unknown after " + seconds
                 + " seconds; operation may still be in progress");
+    }
+
+    /** Adds why the leader has dropped the request. One of an earlier release does not say. */
+    private Reply withReasons(Reply failure, MemberName leader, Revision request) {
+        boolean here = leader.value().equals(ports.name());
+        Duration patience = here ? OWN_EVENT : SHARED_EVENT;
+        Tick end = ports.ticker().now().plus(patience);
+        try {
+            for (long poll = 0; poll < patience.dividedBy(POLL) && ports.ticker().now().isBefore(end); poll++) {
+                List<String> reasons = DroppedRequest.reasons(here ? ports.journal().events()
+                        : JournalEvent.parseAll(ports.dcs().sharedEvents(FRESH_ENOUGH).getOrDefault(leader, "[]")), request);
+                if (!reasons.isEmpty()) {
+                    return Reply.text(503, failure.body() + ": " + String.join("; ", reasons));
+                }
+                Thread.sleep(POLL.toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return failure;
     }
 }

@@ -139,6 +139,7 @@ public final class LeaderPlan {
     private List<String> warnings(MemberName to) {
         List<String> warnings = new ArrayList<>();
         ground.view().member(to).flatMap(Fitness::warning).ifPresent(text -> warnings.add("Warning: " + text));
+        ground.forecast().slotWarnings(to).forEach(text -> warnings.add("Warning: " + text + ", so its consumer may miss changes."));
         VolumeState volume = ground.reports().get(to).stalls().volume();
         if (volume == VolumeState.FULL || volume == VolumeState.HANGING) {
             warnings.add("Warning: the data volume of " + to + (volume == VolumeState.FULL ? " is full" : " hangs") + ", so writes may fail there.");

@@ -8,6 +8,7 @@ import io.matriarch.ha.Closed;
 import io.matriarch.ha.Decision;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.ScheduledRestart;
+import io.matriarch.ha.SlotReport;
 import io.matriarch.ha.StallReport;
 import io.matriarch.ha.Tick;
 import io.matriarch.ha.VolumeState;
@@ -95,6 +96,11 @@ public final class StatusDocument {
         }
         status.map(NodeStatus::postgres).filter(PostgresStatus::isRunningReplica)
                 .ifPresent(replica -> own.put("logical_slots", replica.handover().slotCopies()));
+        SlotReport slots = status.map(known -> SlotReport.of(known.postgres(), known.settings())).orElse(SlotReport.UNKNOWN);
+        if (!slots.required().isEmpty()) {
+            own.put("required_slots", slots.required());
+        }
+        slots.unset().ifPresent(names -> own.put("slot_sync_unset", names));
         return own;
     }
 

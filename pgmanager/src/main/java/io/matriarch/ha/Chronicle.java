@@ -18,7 +18,7 @@ import java.util.TreeMap;
 
 /**
  * Picks the decisions of one member that belong into its journal: those that change something, or begin or end its leadership. What is
- * done again and again is told once in ten minutes for each holder of the lock; a fence or a stop of a primary is told every time.
+ * done again and again is told once in ten minutes for each holder of the lock; a fence, a stop of a primary or a dropped request is told every time.
  * One thread.
  */
 public final class Chronicle {
@@ -67,7 +67,8 @@ public final class Chronicle {
         leads &= failed.isPresent() || decision.effects().stream().noneMatch(Chronicle::restarts); // no tick may see the server stopped
         before = rule;
         demotedBefore = demotes;
-        if (!begins && !demotesAnew && !(changes && isNew(rule, decision.reason(), seen.now()))) {
+        boolean dropsRequest = failed.isEmpty() && !DroppedRequest.facts(decision).isEmpty();
+        if (!begins && !dropsRequest && !demotesAnew && !(changes && isNew(rule, decision.reason(), seen.now()))) {
             return Optional.empty();
         }
         String text = begins ? rule == Rule.LEADING ? "is the primary: writes are accepted" : "leads the standby cluster" : decision.reason();
@@ -152,6 +153,7 @@ public final class Chronicle {
         if (!decision.notes().isEmpty()) {
             facts.put("notes", decision.notes().stream().map(Decision.Note::text).toList());
         }
+        facts.putAll(new TreeMap<>(DroppedRequest.facts(decision)));
         demotion(seen, decision).ifPresent(how -> facts.put("demotion", how));
         failed.ifPresent(effect -> facts.put("failed", effect.getClass().getSimpleName()));
         return facts;

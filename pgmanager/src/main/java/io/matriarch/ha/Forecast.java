@@ -71,6 +71,12 @@ public final class Forecast {
         return new Move(limit.isPresent() ? Optional.empty() : candidate, limit, List.of());
     }
 
+    /** Returns the warnings about logical slots of the primary that may be unusable on this candidate, which has answered. */
+    public List<String> slotWarnings(MemberName candidate) {
+        return view.leader().stream().flatMap(lock -> SlotCopies.warnings(facts(view, lock.holder(), PostgresRole.PRIMARY), candidate, answers.get(candidate)).stream())
+                .map(Decision.Note::text).toList();
+    }
+
     /** Checks whether a running primary would wait for this candidate's replay before it stops. */
     public boolean awaitsReplayOf(MemberName candidate) {
         return answers.containsKey(candidate) && !CandidateReplay.isReady(answers.get(candidate));
@@ -90,6 +96,7 @@ public final class Forecast {
         HaSettings settings = HaSettings.of(me, s -> {
             s.maximumLagOnFailover = DynamicNumber.MAXIMUM_LAG_ON_FAILOVER.in(dynamic);
             s.sync = SettingsMerge.sync(dynamic);
+            s.slots = SlotSettings.of(dynamic);
             s.standby = StandbyCluster.of(dynamic);
         });
         HaMemory memory = HaMemory.EMPTY.with(m -> {
@@ -103,6 +110,7 @@ public final class Forecast {
             facts.role = role;
             facts.alive = true;
             facts.connectable = true;
+            facts.slotStates = answers.containsKey(me) ? answers.get(me).slots().asStates(settings.options().slots()) : List.of();
             facts.timeline = Optional.ofNullable(answers.get(me)).map(PeerReport::timeline).orElse(Timeline.UNKNOWN);
         });
         return new Facts(new Observation(now, wall, Optional.of(seen), LockHold.NONE, server, others, Optional.empty(), OperatorIntent.NONE,

@@ -23,11 +23,19 @@ import java.util.Optional;
  */
 public record PeerReport(Tick receivedAt, boolean running, PostgresRole role, Lsn position, Timeline timeline,
                          boolean watchdogFailed, Map<String, Object> tags, boolean hasMore, Tick askedAt, Optional<Tick> silentSince,
-                         long unreplayed, Optional<Duration> leaderLease, StallReport stalls, Optional<Map<String, Boolean>> slotCopies) {
+                         long unreplayed, Optional<Duration> leaderLease, StallReport stalls, Optional<Map<String, Boolean>> slotCopies, SlotReport slots) {
 
     public PeerReport {
         tags = Map.copyOf(tags);
         slotCopies = slotCopies.map(Map::copyOf);
+    }
+
+    /** Of a member that does not report what the copying of slots needs. */
+    public PeerReport(Tick receivedAt, boolean running, PostgresRole role, Lsn position, Timeline timeline, boolean watchdogFailed,
+                      Map<String, Object> tags, boolean hasMore, Tick askedAt, Optional<Tick> silentSince, long unreplayed, Optional<Duration> leaderLease,
+                      StallReport stalls, Optional<Map<String, Boolean>> slotCopies) {
+        this(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, stalls, slotCopies,
+                SlotReport.UNKNOWN);
     }
 
     /** Of a member that does not report stalls. */
@@ -58,29 +66,35 @@ public record PeerReport(Tick receivedAt, boolean running, PostgresRole role, Ls
     /** The same answer to a question that was put at {@code asked}, and whether there was none to a later one. */
     public PeerReport to(Tick asked, Optional<Tick> silent) {
         return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, asked, silent, unreplayed, leaderLease, stalls,
-                slotCopies);
+                slotCopies, slots);
     }
 
     /** The same of a server that has got further. */
     PeerReport at(Lsn other) {
         return new PeerReport(receivedAt, running, role, other, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, stalls,
-                slotCopies);
+                slotCopies, slots);
     }
 
     /** The same with what a failover would have to wait for. */
     public PeerReport waitingFor(long bytes, Optional<Duration> lease) {
-        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, bytes, lease, stalls, slotCopies);
+        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, bytes, lease, stalls, slotCopies, slots);
     }
 
     /** Returns the same answer with what the member reports about stalls. */
     public PeerReport with(StallReport reported) {
         return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, reported,
-                slotCopies);
+                slotCopies, slots);
     }
 
     /** Returns the same answer with the member's logical slots. */
     public PeerReport withSlotCopies(Optional<Map<String, Boolean>> copies) {
         return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, stalls,
-                copies);
+                copies, slots);
+    }
+
+    /** Returns the same answer with what the copying of slots needs. */
+    public PeerReport withSlots(SlotReport reported) {
+        return new PeerReport(receivedAt, running, role, position, timeline, watchdogFailed, tags, hasMore, askedAt, silentSince, unreplayed, leaderLease, stalls,
+                slotCopies, reported);
     }
 }

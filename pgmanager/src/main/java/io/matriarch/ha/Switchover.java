@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 /** An operator wants the lock to move: the side of the primary that holds it. */
 final class Switchover {
 
+    static final Note CLEANING = Note.info("Cleaning up failover key");
+
     private static final Duration CATCH_UP = Duration.ofSeconds(3);
     /** The primary still works: a candidate on a busy machine is given the time to answer, and is not refused for it. */
     private static final Duration CALM_PATIENCE = Duration.ofSeconds(2);
@@ -144,7 +146,7 @@ final class Switchover {
     private static boolean hasSlots(Facts f, MemberName name, PeerReport report, List<Note> notes) {
         List<String> missing = SlotCopies.missingOn(f, report);
         missing.forEach(slot -> notes.add(Note.warning("Member " + name + " has no copy of logical slot " + slot
-                + ". Wait until it has one, or use a failover, after which the consumer of the slot may miss changes")));
+                + ". " + SlotCopies.cure(f, slot, report) + ". After a failover without a copy, the consumer of the slot may miss changes")));
         return missing.isEmpty();
     }
 
@@ -260,14 +262,17 @@ final class Switchover {
             m.switchover = Optional.empty();
             m.asked = Optional.empty();
         });
+        List<Note> reasons = new ArrayList<>(notes);
+        reasons.add(Note.warning(move.label() + ": " + f.me() + " remains the primary, because " + (f.shutdownPosition().isEmpty()
+                ? "it did not shut down cleanly; see its PostgreSQL log" : "no candidate received all WAL within " + CATCH_UP.toSeconds() + " s; see matriarch doctor")));
         return Facts.noting(Recovery.startPrimary(settled, Rule.SWITCHOVER_ABANDONED, move.label()
                 + ": no healthy members found, " + plain(move.label()) + " is not possible",
-                new Effect.ClearFailover(move.requested())), notes);
+                new Effect.ClearFailover(move.requested())), reasons);
     }
 
     private static Decision clear(Facts f, FailoverRequest request, Note... why) {
         List<Note> notes = new ArrayList<>(List.of(why));
-        notes.add(Note.info("Cleaning up failover key"));
+        notes.add(CLEANING);
         return Facts.noting(f.decide(Rule.SWITCHOVER_CLEARED, "no action. I am (" + f.me()
                 + "), the leader with the lock", Facts.SOON, f.memory().with(m -> m.asked = Optional.empty()),
                 new Effect.ClearFailover(request.modified())), notes);

@@ -30,10 +30,10 @@
  * <li>Synchronous replication (the sync key and {@code synchronous_standby_names}, one safe step at a time):
  * {@link SyncReplication}, {@link SyncCandidates}, {@link SyncStep}, {@link PrioritySteps}, {@link QuorumSteps},
  * {@link SyncRelease}, {@link StandbyNames}, {@link StandbyRule}, {@link ApplicationNames}, {@link PrivateName}
- * <li>Replication slots: {@link SlotDuty}, {@link SlotCopies}, {@link WantedSlots}, {@link SlotStep}, {@link SlotName}, {@link SlotState},
+ * <li>Replication slots: {@link SlotDuty}, {@link SlotCopies}, {@link SlotReport}, {@link WantedSlots}, {@link SlotStep}, {@link SlotName}, {@link SlotState},
  * {@link LogicalSlot}
  * <li>Long operations (begun by an effect, observed on later ticks): {@link Operation}, {@link RunningTask}, {@link Founding}
- * <li>Operators (and the end of the agent): {@link OperatorIntent}, {@link OperatorRequests}, {@link DrainProgress}, {@link Drained}, {@link Switchover},
+ * <li>Operators (and the end of the agent): {@link OperatorIntent}, {@link OperatorRequests}, {@link DrainProgress}, {@link Drained}, {@link Switchover}, {@link DroppedRequest},
  * {@link Paused}, {@link Appointment}, {@link RestartSchedule}, {@link ScheduledRestart}, {@link RestartConditions},
  * {@link Shutdown}, {@link LeaveRunning}, {@link RestartGrace}, {@link Forecast}, {@link CandidateReplay}, {@link ReplayWait}
  * <li>Backups, and restore of the whole cluster: {@link BackupPlanner},

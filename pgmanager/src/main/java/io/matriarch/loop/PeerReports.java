@@ -10,6 +10,7 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.PeerReport;
+import io.matriarch.ha.SlotReport;
 import io.matriarch.ha.StallReport;
 import io.matriarch.ha.Tick;
 import io.matriarch.ha.VolumeState;
@@ -48,7 +49,13 @@ public final class PeerReports {
                 new Timeline(root.path("timeline").asInt(0)), root.path("watchdog_failed").asBoolean(false),
                 tags(root.path("tags")), wal.path("replays_own_log").asBoolean(false))
                 .waitingFor(replayed == 0 ? 0 : Math.max(0, received - replayed), leaderLease(root)).with(stalls(root.path("matriarch")))
-                .withSlotCopies(slotCopies(root.path("matriarch").path("logical_slots"))));
+                .withSlotCopies(slotCopies(root.path("matriarch").path("logical_slots"))).withSlots(slots(root.path("matriarch"))));
+    }
+
+    private static SlotReport slots(JsonNode own) {
+        JsonNode unset = own.path("slot_sync_unset");
+        return new SlotReport(slotCopies(own.path("required_slots")).orElse(Map.of()),
+                unset.isArray() ? Optional.of(unset.valueStream().map(JsonNode::asText).toList()) : Optional.empty());
     }
 
     private static Optional<Map<String, Boolean>> slotCopies(JsonNode slots) {

@@ -6,10 +6,10 @@ import io.matriarch.ha.PostgresStatus;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,9 +18,11 @@ final class HandoverProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(HandoverProbe.class);
     private static final int SYNCHRONIZES_SLOTS = 170_000;
-    /** A copy that PostgreSQL synchronizes is temporary until it is usable. */
-    private static final String SYNCED_SLOTS = "SELECT string_agg(slot_name, ' ') FROM pg_replication_slots"
-            + " WHERE synced AND NOT temporary AND invalidation_reason IS NULL";
+    /** The synchronized slots, and after a semicolon the settings that prevent synchronization. A copy is temporary until it is usable. */
+    private static final String SYNCHRONIZATION = """
+            SELECT concat((SELECT string_agg(slot_name, ' ') FROM pg_replication_slots WHERE synced AND NOT temporary AND invalidation_reason IS NULL), ';',
+              (SELECT string_agg(name, ' ' ORDER BY name) FROM unnest('{sync_replication_slots,hot_standby_feedback,wal_level,primary_slot_name}'::text[]) name
+                WHERE current_setting(name) = CASE name WHEN 'wal_level' THEN 'replica' WHEN 'primary_slot_name' THEN '' ELSE 'off' END))""";
 
     private final Heartbeat heartbeat;
     private final Path dataDir;
@@ -35,23 +37,28 @@ final class HandoverProbe {
     /** @param end of the WAL of a primary of which no process is left */
     HandoverFacts of(PostgresStatus status, Optional<WalOnDisk.End> end, Duration timeout) {
         Optional<CrashedWal> crash = crashes.of(status, end);
-        return status.isRunningReplica() ? new HandoverFacts(slotCopies(status, timeout), WalTailFile.isComplete(dataDir), Optional.empty())
-                : HandoverFacts.ofPrimary(crash);
+        return status.isRunningReplica() ? ofReplica(status, timeout) : HandoverFacts.ofPrimary(crash);
     }
 
-    private Map<String, Boolean> slotCopies(PostgresStatus status, Duration timeout) {
+    private HandoverFacts ofReplica(PostgresStatus status, Duration timeout) {
         Map<String, Boolean> copies = new TreeMap<>();
         // A failover slot that is not synchronized is left from this member's time as the primary.
         status.slotStates().stream().filter(slot -> slot.logical().isPresent() && !slot.lost() && !slot.failover())
                 .forEach(slot -> copies.put(slot.name(), slot.proven()));
+        Optional<List<String>> unset = Optional.empty();
         if (status.serverVersion() >= SYNCHRONIZES_SLOTS) {
             try {
-                heartbeat.ask(connection -> LocalSql.ask(connection, SYNCED_SLOTS), timeout).stream()
-                        .flatMap(names -> Stream.of(names.split(" "))).forEach(name -> copies.put(name, true));
+                Optional<String[]> answer = heartbeat.ask(connection -> LocalSql.ask(connection, SYNCHRONIZATION), timeout).map(text -> text.split(";", -1));
+                answer.ifPresent(parts -> names(parts[0]).forEach(name -> copies.put(name, true)));
+                unset = answer.map(parts -> names(parts[1]));
             } catch (SQLException e) {
                 LOG.debug("cannot list the synchronized slots", e);
             }
         }
-        return copies;
+        return new HandoverFacts(copies, WalTailFile.isComplete(dataDir), Optional.empty(), unset);
+    }
+
+    private static List<String> names(String words) {
+        return words.isEmpty() ? List.of() : List.of(words.split(" "));
     }
 }

@@ -32,6 +32,14 @@ class PgBackRestConfigTest {
     }
 
     @Test
+    void theVariablesOfAnAdoptedServerDoNotRedirectManagedBackups() {
+        PgBackRestConfig config = new PgBackRestConfig(new DataDirectory(Path.of("/data")), "main",
+                config("path: /backups", Map.of()).settings(),
+                BackupAccess.NONE, Set.of("PGBACKREST_REPO1_PATH", "LANG"));
+        assertEquals(List.of("env", "-u", "PGBACKREST_REPO1_PATH", "pgbackrest"), config.words().subList(0, 4));
+    }
+
+    @Test
     void s3WithARoleOrAWebIdentity() {
         assertEquals("path=/ s3-bucket=b s3-endpoint=s3.r.amazonaws.com s3-key-type=auto s3-region=r"
                 + " s3-uri-style=host type=s3", storage(AWS + "bucket: b, credentials: role}", Map.of()));

@@ -16,8 +16,12 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The private configuration of pgBackRest, in a directory next to the data directory, and the command lines that name it. */
-record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSettings settings, BackupAccess access) {
+/**
+ * The private configuration of pgBackRest, in a directory next to the data directory, and the command lines that name it.
+ *
+ * @param ofServer the names in {@code postgresql.environment}, which are for the user's own commands
+ */
+record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSettings settings, BackupAccess access, Set<String> ofServer) {
 
     static final String DIRECTORY = "pgbackrest";
     static final String FILE = "pgbackrest.conf";
@@ -26,10 +30,15 @@ record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSetting
     private static final Pattern STORAGE_ACCESS = Pattern.compile("repo1-(cipher|s3|azure|gcs|sftp|storage)-.*");
     private static final Pattern SECRET = Pattern.compile("(?!repo1-gcs-key$).*-(pass|passphrase|key|secret|token)");
 
+    PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSettings settings, BackupAccess access) {
+        this(dataDirectory, scope, settings, access, Set.of());
+    }
+
     /** Returns empty unless the agents manage backups. A standby cluster takes none. */
     static Optional<PgBackRestConfig> of(ServerSettings server) {
         return BackupSettings.of(server.dynamic()).filter(settings -> server.standbyCluster().isEmpty())
-                .map(settings -> new PgBackRestConfig(new DataDirectory(server.local().dataDir()), server.scope(), settings, server.local().backup()));
+                .map(settings -> new PgBackRestConfig(new DataDirectory(server.local().dataDir()), server.scope(), settings, server.local().backup(),
+                        server.local().privateSettings().environment().keySet()));
     }
 
     Path directory() {
@@ -44,6 +53,7 @@ record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSetting
     List<String> words() {
         List<String> words = new ArrayList<>();
         disturbing(System.getenv().keySet()).forEach(name -> words.addAll(List.of("-u", name)));
+        ofServer.stream().filter(name -> name.startsWith(VARIABLE)).sorted().forEach(name -> words.addAll(List.of("-u", name)));
         if (!words.isEmpty()) {
             words.add(0, "env");
         }
@@ -74,7 +84,7 @@ record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSetting
         variables.keySet().stream().filter(name -> name.startsWith(VARIABLE) && !ignored.contains(name))
                 .forEach(name -> options.put(option(name), variables.get(name)));
         return new PgBackRestConfig(dataDirectory, scope, settings,
-                new BackupAccess(access.passphrase(), access.emptyPassphrase(), access.credentials(), access.program(), options));
+                new BackupAccess(access.passphrase(), access.emptyPassphrase(), access.credentials(), access.program(), options), ofServer);
     }
 
     String archiveCommand() {

@@ -157,4 +157,25 @@ class RollIT {
         roll.end(0);
         assertSwitchovers(1, before);
     }
+
+    /** The delay is set in the base file, so only the server knows of it. */
+    @Test
+    void aDelayedReplicaDoesNotHoldUpARoll() throws Exception {
+        LocalAgent delayed = running.replica();
+        Path base = delayed.site().dataDir().resolve("postgresql.base.conf");
+        String before = Files.readString(base);
+        Files.writeString(base, before + "recovery_min_apply_delay = '4h'\n");
+        try {
+            PatientSql.run(delayed.sql(), "SELECT pg_reload_conf()");
+            String output = matriarch("roll", "restart", "--all", "--force", "--timeout", "60").end(0);
+            assertNotEquals(delayed, running.primary(), output);
+            assertTrue(matriarch("roll", "restart", "--all", "--plan").end(0).contains("a delay of 4 h"));
+            running.assertNothingLost();
+        } finally {
+            Files.writeString(base, before);
+            PatientSql.run(delayed.sql(), "SELECT pg_reload_conf()");
+        }
+        matriarch("restart", LocalCluster.SCOPE, delayed.name(), "--force").end(0);
+        running.awaitWhole();
+    }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
@@ -401,5 +402,15 @@ class MemberCommandsTest {
         fresh.config.putAll(world.config);
         assertEquals(1, fresh.run("", arguments));
         return fresh.err();
+    }
+
+    @Test
+    void aSwitchoverToADelayedReplicaNamesTheDelay() {
+        FakeWorld delayed = new FakeWorld();
+        delayed.published.put("c", Map.of(ApplyDelay.FIELD, 14_400_000));
+        delayed.run("", "switchover", "--candidate", "b", "--force");
+        assertEquals("", delayed.err());
+        delayed.run("", "switchover", "--candidate", "c", "--force");
+        assertTrue(delayed.err().startsWith("c applies WAL with a delay of 4 h"), delayed.err());
     }
 }

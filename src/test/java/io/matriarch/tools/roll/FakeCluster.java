@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.ClusterDocuments;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ClusterView;
@@ -44,6 +45,7 @@ final class FakeCluster implements RollPorts {
         long installed = version;
         long awayUntil;
         int starts;
+        long delayMillis;
     }
 
     final Map<String, Node> nodes = new TreeMap<>();
@@ -94,7 +96,8 @@ final class FakeCluster implements RollPorts {
         nodes.forEach((name, node) -> {
             if (node.awayUntil <= now) {
                 stored.put("members/" + name, JsonText.write(Map.of("conn_url", "postgres://" + name + ":5432/postgres",
-                        "api_url", "http://" + name + ":8008/patroni", "state", "running", "role", role(name), "tags", node.tags)));
+                        "api_url", "http://" + name + ":8008/patroni", "state", "running", "role", role(name), "tags", node.tags,
+                        ApplyDelay.FIELD, node.delayMillis)));
                 answers.put(new MemberName(name), status(name, node));
             }
         });

@@ -257,4 +257,43 @@ class RollTest {
         assertStops(ALL, "has lost its lock");
         assertEquals(List.of("restart b"), cluster.steps);
     }
+
+    /** Makes a member a delayed replica that has been restarted: it replays its own WAL, and receives none. */
+    private static void delay(FakeCluster cluster, String name) {
+        cluster.nodes.get(name).delayMillis = Duration.ofHours(4).toMillis();
+        cluster.nodes.get(name).status.putAll(Map.of("replication_state", "in archive recovery", "timeline", 1,
+                "xlog", Map.of("received_location", 1, "replayed_location", 1)));
+    }
+
+    @Test
+    void aDelayedReplicaNeedNotStream() {
+        cluster.config.put("synchronous_mode", "quorum");
+        delay(cluster, "c");
+        cluster.afterStep = () -> cluster.synchronous = cluster.leader.equals("a") ? "b" : "a";
+        assertEquals("restart c, restart b, a to b", run(ALL));
+        assertHas("c applies WAL with a delay of 4 h (recovery_min_apply_delay)", plan(ALL));
+    }
+
+    @Test
+    void aDelayedReplicaIsTheLastChoiceAsSuccessor() {
+        cluster.nodes.get("b").delayMillis = 1000;
+        assertEquals("restart b, restart c, a to c", run(ALL));
+    }
+
+    @Test
+    void aLoweredLimitIsLeftForLaterOnADelayedReplica() {
+        delay(cluster, "c");
+        cluster.pending("max_connections", "100", "50", "a");
+        assertHas("c keeps the higher limits", plan(RESTART));
+        assertEquals("restart a, restart b", run(RESTART));
+        assertHas("c keeps the higher limits", String.join("\n", cluster.said));
+    }
+
+    @Test
+    void theDelayIsNamedIfEverySuccessorHasOne() {
+        assertRefused(ALL, "b is not streaming WAL from a; b applies WAL with a delay of 4 h", fake -> {
+            delay(fake, "b");
+            delay(fake, "c");
+        });
+    }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,5 +18,14 @@ public record ApplyDelay(MemberName member, Duration time) {
             return Optional.of(new ApplyDelay(member.name(), Duration.ofMillis(millis.longValue())));
         }
         return Optional.empty();
+    }
+
+    /** Returns a clause to append to the reason for a wait; empty if the member has no delay. */
+    public static String suffix(Member member) {
+        return of(member).map(delay -> "; " + delay.text()).orElse("");
+    }
+
+    public String text() {
+        return member + " applies WAL with a delay of " + HumanUnits.duration(time) + " (recovery_min_apply_delay)";
     }
 }

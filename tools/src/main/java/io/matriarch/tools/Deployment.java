@@ -1,5 +1,6 @@
 package io.matriarch.tools;
 
+import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
 import io.matriarch.config.AgentConfig;
@@ -64,7 +65,8 @@ record Deployment(ClusterDirectory directory, Hosts hosts, ClusterControl cluste
             }
             String state = member.map(Member.MemberRecord::state).orElse("not started");
             boolean cloning = state.equals("creating replica");
-            return Optional.of(new Pending(node.name() + ": " + state + (cloning ? cloneProgress() : ""), cloning || state.equals("starting")));
+            String delay = view.member(node.member()).map(ApplyDelay::suffix).orElse("");
+            return Optional.of(new Pending(node.name() + ": " + state + (cloning ? cloneProgress() : delay), cloning || state.equals("starting")));
         });
     }
 

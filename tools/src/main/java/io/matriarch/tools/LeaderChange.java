@@ -1,5 +1,6 @@
 package io.matriarch.tools;
 
+import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.Member;
@@ -145,6 +146,10 @@ final class LeaderChange {
             throw new CtlError("Member " + n + " does not exist in cluster " + session.cluster()
                     + " or is tagged as nofailover");
         });
+        for (String name : chosen.map(List::of).orElse(names)) {
+            view.member(new MemberName(name)).flatMap(ApplyDelay::of).ifPresent(delay -> session.terminal().warning(delay.text()
+                    + ". It may be too far behind to take over, and its promotion would apply all delayed changes."));
+        }
         return chosen;
     }
 

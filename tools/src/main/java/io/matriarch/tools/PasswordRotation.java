@@ -1,5 +1,6 @@
 package io.matriarch.tools;
 
+import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.Credentials;
@@ -73,6 +74,9 @@ final class PasswordRotation {
                         + " just removed, wait until matriarch list no longer shows it");
             }
         }
+        view.members().values().forEach(member -> ApplyDelay.of(member).ifPresent(delay -> procedure.note(delay.text()
+                + ", and accepts the new passwords only after that time. If the command stops waiting, repeat it then."
+                + " Both passwords stay in the agents' files meanwhile.")));
         deployment.requireLogin(deployment.primary());
         for (ClusterNode node : nodes) {
             if (deployment.hosts().query(node, REQUIRE_FILE_ONLY).isEmpty()) {
@@ -112,8 +116,12 @@ final class PasswordRotation {
             }
             for (ClusterNode node : nodes) {
                 AgentConfig config = directory.config(node);
-                deployment.cluster().sql(config.postgresql().connectAddress(), config.postgresql().authentication().superuser().withOnly(fresh.superuser()),
-                        "postgres", "SELECT 1");
+                Credentials login = config.postgresql().authentication().superuser().withOnly(fresh.superuser());
+                try {
+                    deployment.cluster().sql(config.postgresql().connectAddress(), login, "postgres", "SELECT 1");
+                } catch (CtlError e) {
+                    return Waiting.pending(e.getMessage() + deployment.cluster().view().member(node.member()).map(ApplyDelay::suffix).orElse(""));
+                }
             }
             return Optional.empty();
         });

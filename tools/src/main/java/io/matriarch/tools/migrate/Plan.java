@@ -142,9 +142,15 @@ final class Plan {
                 continue;
             }
             add(movers.streams(old, name, leader.get()), "member " + name, "streams", "does not stream from " + leader.get());
-            long lag = Math.max(0, position - number(at(answers.get(name), "replayed_location")));
+            long replayed = number(at(answers.get(name), "replayed_location"));
+            long received = Math.max(replayed, number(at(answers.get(name), "received_location")));
+            // Patroni does not publish a delay. A replica that cannot be promoted may have one on purpose.
+            boolean nofailover = old.view().members().get(name).record().nofailover();
+            long lag = Math.max(0, position - (nofailover ? received : replayed));
+            String hint = position - received > most ? ""
+                    : ". It has received that WAL; if recovery_min_apply_delay holds back the replay, set its tag nofailover";
             add(lag <= most, "member " + name, "lags by " + HumanUnits.size(lag), "lags by " + HumanUnits.size(lag) + ", more than maximum_lag_on_failover ("
-                    + HumanUnits.size(most) + ")");
+                    + HumanUnits.size(most) + ")" + hint);
         }
     }
 

@@ -151,7 +151,9 @@ public final class Roll {
 
     private void finish(RollState state) {
         store.forget();
-        String pending = state.members().stream().filter(RollMember::isPending)
+        List<RollMember> deferred = state.replicas().stream().filter(planner(state)::keepsLimits).toList();
+        deferred.forEach(member -> ports.say(RollPlanner.keptLimits(member)));
+        String pending = state.members().stream().filter(member -> member.isPending() && !deferred.contains(member))
                 .map(member -> member.name() + " (" + String.join(", ", member.pendingParameters()) + ")").collect(Collectors.joining(", "));
         if (order.kind() == RollOrder.Kind.RESTART && !pending.isEmpty()) {
             throw new RollException("all steps are complete, but a restart is pending again on " + pending + ". See: matriarch list");

@@ -1,5 +1,6 @@
 package io.matriarch.tools.roll;
 
+import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
@@ -11,6 +12,7 @@ import io.matriarch.raft.GroupStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds what forbids taking a member out of service. The same checks refuse a roll and hold it between its steps. Pure. */
@@ -45,7 +47,7 @@ final class RollChecks {
         return progress.members().stream().filter(name -> state.member(name).isEmpty()).findFirst().map(name -> "the agent of " + name + " is unreachable")
                 .or(() -> first(state.members(), RollChecks::notRunning))
                 .or(() -> when(!state.mode().standby() && !"primary".equals(leader.status().get("role")), leader.name() + " is not promoted yet"))
-                .or(() -> first(state.replicas(), replica -> notFollowing(replica, leader)))
+                .or(() -> first(state.replicas(), replica -> notFollowing(replica, leader).map(why -> why + delayOf(replica))))
                 .or(() -> missingStandbys(leader)).or(() -> state.group().flatMap(this::quorum));
     }
 
@@ -65,7 +67,7 @@ final class RollChecks {
     }
 
     private Optional<String> notFollowing(RollMember replica, RollMember leader) {
-        if (Tags.nostream(replica.tags())) {
+        if (Tags.nostream(replica.tags()) || state.mayStayBehind(replica)) {
             return Optional.empty();
         }
         if (!replica.streams(leader) || replica.timeline() < leader.timeline()) {
@@ -75,6 +77,12 @@ final class RollChecks {
         long lag = leader.position() - (replica.key().record().nofailover() ? replica.position() : replica.replayed());
         return when(lag > Math.max(SEGMENT, setting(DynamicNumber.MAXIMUM_LAG_ON_FAILOVER)),
                 replica.name() + " is " + Words.bytes(Math.max(0, lag)) + " behind " + leader.name());
+    }
+
+    /** Names the delay of a replica, and that of the member from which it cascades. */
+    private String delayOf(RollMember replica) {
+        Optional<RollMember> source = state.member(String.valueOf(replica.tags().get("replicatefrom")));
+        return ApplyDelay.suffix(replica.key()) + source.map(member -> ApplyDelay.suffix(member.key())).orElse("");
     }
 
     private Optional<String> missingStandbys(RollMember leader) {
@@ -133,7 +141,8 @@ final class RollChecks {
         if (state.mode().synchronous()) {
             return onlyStandby(steps).filter(name -> DynamicConfig.isOn(state.view().config().document().get("synchronous_mode_strict")))
                     .map(name -> "commits would hang while " + name + " is down: synchronous_mode_strict is on, and no other member can be synchronous. Add a"
-                            + " replica, or turn that setting off for the roll");
+                            + " replica, or turn that setting off for the roll"
+                            + state.replicas().stream().map(replica -> ApplyDelay.suffix(replica.key())).collect(Collectors.joining()));
         }
         RollMember leader = state.leader().orElseThrow();
         List<String> needed = leader.standbys("quorum").size() == 1 ? leader.standbys("quorum")
@@ -157,13 +166,14 @@ final class RollChecks {
     }
 
     private List<String> possibleStandbys(String leader) {
-        return state.members().stream().filter(member -> state.maySync(member, leader)).map(RollMember::name).toList();
+        return state.members().stream().filter(member -> state.maySync(member, leader) && !state.mayStayBehind(member))
+                .map(RollMember::name).toList();
     }
 
     /** A replica starts with the old limit until it has replayed the primary's record of the new one. */
     private Optional<String> unreplayed(RollStep next) {
         return state.member(next.member()).filter(member -> next.action() == RollStep.Action.RESTART && member.replayed() < progress.loweredAt())
-                .map(member -> member.name() + " has not replayed the primary's restart yet");
+                .map(member -> member.name() + " has not replayed the primary's restart yet" + delayOf(member));
     }
 
     private long setting(DynamicNumber number) {

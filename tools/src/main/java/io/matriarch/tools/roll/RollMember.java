@@ -1,5 +1,6 @@
 package io.matriarch.tools.roll;
 
+import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.Member;
 import io.matriarch.rest.ClusterDocument;
 import java.util.ArrayList;
@@ -57,6 +58,10 @@ public record RollMember(Member key, Map<?, ?> status) {
 
     long replayed() {
         return location("replayed_location");
+    }
+
+    boolean isDelayed() {
+        return ApplyDelay.of(key).isPresent();
     }
 
     boolean isPending() {

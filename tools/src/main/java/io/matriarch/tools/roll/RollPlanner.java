@@ -1,5 +1,6 @@
 package io.matriarch.tools.roll;
 
+import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
@@ -53,7 +54,8 @@ final class RollPlanner {
         RollMember leader = state.leader().orElseThrow();
         List<RollMember> replicas = state.replicas().stream()
                 .sorted(Comparator.comparing((RollMember member) -> !progress.installed().contains(member.name()))
-                        .thenComparing(member -> member.key().record().mayLead()).thenComparing(state::isSynchronous)).toList();
+                        .thenComparing(member -> member.key().record().mayLead() && !member.isDelayed())
+                        .thenComparing(state::isSynchronous)).toList();
         List<RollStep> steps = new ArrayList<>();
         replicas.stream().filter(this::isDue).forEach(replica -> steps.addAll(work(replica)));
         if (!isDue(leader)) {
@@ -61,7 +63,7 @@ final class RollPlanner {
         }
         if (order.kind() == RollOrder.Kind.RESTART && !lowered().isEmpty()) {
             steps.add(new RollStep(RollStep.Action.RESTART_PRIMARY, leader.name()));
-            replicas.forEach(replica -> steps.addAll(work(replica)));
+            replicas.stream().filter(replica -> !state.mayStayBehind(replica)).forEach(replica -> steps.addAll(work(replica)));
         } else {
             steps.add(new RollStep(RollStep.Action.SWITCHOVER, leader.name()));
             if (order.kind() != RollOrder.Kind.RESTART || state.mode().standby()) { // a standby leader hands over without a stop
@@ -72,11 +74,21 @@ final class RollPlanner {
     }
 
     private boolean isDue(RollMember member) {
-        return !progress.done().contains(member.name()) && switch (order.kind()) {
+        return !progress.done().contains(member.name()) && !keepsLimits(member) && switch (order.kind()) {
             case RESTART -> order.all() || member.isPending() || progress.loweredAt() > 0;
             case POSTGRES -> order.version() == 0 || member.version() < order.version();
             case REBOOT -> true;
         };
+    }
+
+    /** Returns whether a member is a delayed replica that has yet to replay the lowering of a limit. */
+    boolean keepsLimits(RollMember member) {
+        return state.mayStayBehind(member) && member.replayed() < progress.loweredAt();
+    }
+
+    static String keptLimits(RollMember member) {
+        return member.name() + " keeps the higher limits until it has replayed the change" + ApplyDelay.suffix(member.key())
+                + ". After that time, repeat: matriarch roll restart";
     }
 
     private List<RollStep> work(RollMember member) {
@@ -157,7 +169,13 @@ final class RollPlanner {
             remarks.add(String.join(", ", lowered()) + " must be lowered on the primary first, so " + (order.kind() == RollOrder.Kind.RESTART
                     ? "it restarts in place and there is no switchover." : "that change stays pending. Apply it with: matriarch roll restart"));
         }
-        List<String> successors = state.replicas().stream().filter(member -> member.key().record().mayLead()).map(RollMember::name).toList();
+        boolean lowers = steps.stream().anyMatch(step -> step.action() == RollStep.Action.RESTART_PRIMARY);
+        for (RollMember delayed : state.replicas().stream().filter(state::mayStayBehind).toList()) {
+            remarks.add(lowers ? keptLimits(delayed) : ApplyDelay.of(delayed.key()).orElseThrow().text()
+                    + ". It may receive no WAL for that long after a restart or a switchover; the roll does not wait for it.");
+        }
+        List<String> successors = state.replicas().stream().filter(member -> member.key().record().mayLead() && !state.mayStayBehind(member))
+                .map(RollMember::name).toList();
         if (successors.size() == 1 && steps.stream().anyMatch(step -> successors.contains(step.member()))) {
             remarks.add("While " + successors.get(0) + " is down, no member could take over.");
         }

@@ -45,6 +45,18 @@ public record RollState(PlanGround ground, Optional<GroupStatus> group) {
         return members().stream().filter(member -> !view().isLockedBy(member.key().name())).toList();
     }
 
+    /**
+     * Returns whether a member is a delayed replica that is not needed as the successor. After a restart or a
+     * switchover, it does not stream until it has replayed the WAL that it has, which takes as long as its delay.
+     */
+    boolean mayStayBehind(RollMember member) {
+        if (!member.isDelayed() || view().isLockedBy(member.key().name())) {
+            return false;
+        }
+        return !member.key().record().mayLead()
+                || replicas().stream().anyMatch(other -> other.key().record().mayLead() && !other.isDelayed());
+    }
+
     boolean isSynchronous(RollMember member) {
         return mode().synchronous() && ClusterMode.isInSync(view(), member.key().name());
     }
@@ -55,10 +67,10 @@ public record RollState(PlanGround ground, Optional<GroupStatus> group) {
         return !member.name().equals(leader) && !cascades && !Tags.nosync(member.tags()) && !Tags.nostream(member.tags());
     }
 
-    /** The plan of a switchover now, to the replica of the highest {@code failover_priority} that the rules accept. */
+    /** The plan of a switchover now, to the replica of the highest {@code failover_priority} that the rules accept. Delayed ones come last. */
     Plan switchover(List<JournalEvent> events) {
         String from = leader().orElseThrow().name();
-        return replicas().stream().sorted(Comparator.comparingInt((RollMember member) -> -Tags.failoverPriority(member.tags()))
+        return replicas().stream().sorted(Comparator.comparing(RollMember::isDelayed).thenComparingInt(member -> -Tags.failoverPriority(member.tags()))
                         .thenComparing(member -> Fitness.isImpaired(member.key())))
                 .map(member -> LeaderPlan.of(ground, "switchover", Map.of("leader", from, "candidate", member.name()), events))
                 .filter(plan -> !plan.isRefused()).findFirst().orElseGet(() -> LeaderPlan.of(ground, "switchover", Map.of("leader", from), events));

@@ -26,7 +26,8 @@ class AbsentVotersTest {
     @Test
     void aMachineThatWasReplacedIsStillCounted() {
         assertEquals(Optional.of("The Raft group still has 10.0.0.14:2380 among its 4 voters, unreachable for more than a minute; no other may fail."
-                + " If another machine has replaced it: matriarch raft remove 10.0.0.14:2380"),
+                + " Check its agent and the network. Only if another machine has replaced it, remove it, which cannot be undone:"
+                + " matriarch raft remove 10.0.0.14:2380"),
                 AbsentVoters.sentence(group(4, Role.UNREACHABLE, Duration.ofHours(2))));
     }
 

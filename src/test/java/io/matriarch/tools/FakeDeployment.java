@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.PostgresState;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.HostPort;
 import io.matriarch.raft.ChangeReport;
@@ -55,6 +56,9 @@ final class FakeDeployment implements Hosts, ClusterControl {
     /** A script that contains one of these texts fails on a machine that is no peer. */
     final Set<String> failing = new HashSet<>();
     final Set<String> dead = new HashSet<>();
+    /** Replicas that do not replay a change of the passwords. */
+    final Set<String> behind = new HashSet<>();
+    final Map<String, PostgresState> states = new TreeMap<>();
     final StringWriter out = new StringWriter();
     final FakeWorld world = new FakeWorld();
     final Path directory;
@@ -197,7 +201,8 @@ final class FakeDeployment implements Hosts, ClusterControl {
         SortedMap<MemberName, Member> members = new TreeMap<>();
         for (String name : loaded.keySet().stream().filter(this::isRunning).toList()) {
             Member model = view.members().get(new MemberName(view.isLockedBy(new MemberName(name)) ? name : "c"));
-            members.put(new MemberName(name), new Member(new MemberName(name), model.modified(), model.record()));
+            members.put(new MemberName(name), new Member(new MemberName(name), model.modified(),
+                    model.record().withState(states.getOrDefault(name, PostgresState.RUNNING))));
         }
         return new ClusterView(view.revision(), view.initialize(), view.leader(), members, new DynamicConfig(config, view.revision()), view.failover(),
                 view.history(), view.status(), view.sync(), view.failsafe());
@@ -247,7 +252,9 @@ final class FakeDeployment implements Hosts, ClusterControl {
     public String sql(HostPort server, Credentials login, String database, String sql) {
         String name = name(server);
         if (Stream.concat(login.password().stream(), login.alternate().stream()).noneMatch(password -> password.reveal().equals(passwords.get(name)))) {
-            passwords.put(name, passwords.get(world.leader.orElseThrow()));
+            if (!behind.contains(name)) {
+                passwords.put(name, passwords.get(world.leader.orElseThrow()));
+            }
             throw new CtlError("password authentication failed");
         }
         if (sql.startsWith("ALTER ROLE")) {

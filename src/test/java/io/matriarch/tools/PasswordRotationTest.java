@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.ApplyDelay;
+import io.matriarch.cluster.PostgresState;
 import io.matriarch.tools.setup.Passwords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -68,11 +71,38 @@ class PasswordRotationTest {
         FakeDeployment cluster = cluster();
         cluster.run(true, rotation("new"));
         cluster.dead.add("c");
-        assertTrue(assertThrows(CtlError.class, () -> cluster.run(false, rotation("new"))).getMessage().startsWith("c is not running"));
+        assertTrue(assertThrows(CtlError.class, () -> cluster.run(false, rotation("new"))).getMessage().startsWith("c is not in the member list"));
         cluster.dead.clear();
         cluster.passwords.put("a", "changed manually");
         assertTrue(assertThrows(CtlError.class, () -> cluster.run(false, rotation("new"))).getMessage().contains("If the passwords were changed manually"));
         assertEquals(0, cluster.changes);
         assertEquals(cluster.files.get("a"), Files.readString(directory.resolve("a/matriarch.yml")));
+    }
+
+    private static String refusal(FakeDeployment cluster) {
+        return assertThrows(CtlError.class, () -> cluster.run(false, rotation("new"))).getMessage();
+    }
+
+    @Test
+    void advisesNoRemovalOfAMemberThatIsBeingRewoundOrIsAbsent() throws IOException {
+        FakeDeployment cluster = cluster();
+        cluster.states.put("c", PostgresState.STOPPED);
+        assertEquals("c reports the state 'stopped', and would miss the new passwords. Repeat the command when it is"
+                + " running. See: matriarch explain c", refusal(cluster));
+        cluster.dead.add("c");
+        assertFalse(refusal(cluster).contains("remove"));
+    }
+
+    @Test
+    void namesTheDelayOfAReplicaAndFinishesAfterIt() throws IOException {
+        FakeDeployment cluster = cluster();
+        cluster.world.published.put("c", Map.of(ApplyDelay.FIELD, 14_400_000));
+        cluster.behind.add("c");
+        String refusal = refusal(cluster);
+        assertTrue(refusal.contains("c applies WAL with a delay of 4 h (recovery_min_apply_delay)"), refusal);
+        assertTrue(cluster.out.toString().contains("Both passwords"), cluster.out::toString);
+        cluster.behind.clear();
+        cluster.run(false, rotation("unused"));
+        assertEquals(Set.of("new"), Set.copyOf(cluster.passwords.values()));
     }
 }

@@ -34,6 +34,6 @@ public final class AbsentVoters {
         String removal = absent.stream().map(address -> "matriarch raft remove " + address).collect(Collectors.joining("; "));
         return Optional.of("The Raft group still has " + String.join(", ", absent) + " among its " + voters.size()
                 + " voters, unreachable for more than a minute; " + (more > 0 ? more + " more may fail" : "no other may fail")
-                + ". If another machine has replaced it: " + removal);
+                + ". Check its agent and the network. Only if another machine has replaced it, remove it, which cannot be undone: " + removal);
     }
 }

@@ -64,12 +64,12 @@ final class NodeRules {
         for (ClusterNode known : nodes) {
             boolean same = known.name().equals(added.name()) && known.raft().equals(added.raft());
             if (!same && (known.name().equals(added.name()) || !Collections.disjoint(known.node().hosts(), added.node().hosts()))) {
-                throw new CtlError(known.name() + "=" + known.host() + " already has this name or address. Choose another, or first run: matriarch node"
-                        + " remove " + known.name());
+                throw new CtlError(known.name() + "=" + known.host() + " already has this name or address. Choose another; a name"
+                        + " and an address stay in use as long as their node belongs to the cluster");
             }
             if (same && known.kind() != added.kind()) {
-                throw new CtlError(known.name() + " was added with other options (--witness, --listener). Repeat those, or first run: matriarch node"
-                        + " remove " + known.name());
+                throw new CtlError(known.name() + " was added with other options (--witness, --listener). Repeat those; a node"
+                        + " keeps its kind as long as it belongs to the cluster");
             }
         }
         if (view.isPaused() && !added.isWitness()) {

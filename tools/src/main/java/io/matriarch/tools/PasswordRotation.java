@@ -64,8 +64,11 @@ final class PasswordRotation {
             throw new CtlError("this is a standby cluster, whose roles are replicated from another site and cannot be changed here");
         }
         for (ClusterNode node : nodes) {
-            if (view.member(node.member()).filter(member -> member.record().state().equals("running")).isEmpty()) {
-                throw new CtlError(node.name() + " is not running, and would be locked out. Start it, or run: matriarch node remove " + node.name());
+            Optional<String> state = view.member(node.member()).map(member -> member.record().state());
+            if (!state.equals(Optional.of("running"))) {
+                throw new CtlError(node.name() + state.map(said -> " reports the state '" + said + "'").orElse(" is not in the member list")
+                        + ", and would miss the new passwords. Repeat the command when it is running. See: matriarch explain"
+                        + (state.isPresent() ? " " + node.name() : ""));
             }
         }
         for (var name : view.members().keySet()) {

@@ -188,7 +188,8 @@ final class RestoreCommand implements Callable<Integer> {
 
     private static int attach(CtlSession session, RestoreOperation restore, boolean confirm) {
         session.terminal().line("Attached to restore " + restore.id() + ", started at " + BackupText.second(restore.begun()) + " by " + restore.by() + "."
-                + (restore.isUnderWay() ? "" : " It is committed already; to restore again with the same command, run 'matriarch restore finish' first."));
+                + (restore.isUnderWay() ? "" : " It is committed already; to restore again with the same command, run 'matriarch restore finish' first."
+                + " That deletes the data that is kept for an undo."));
         return new RestoreWatch(session, restore.id()).follow(confirm ? RestoreWatch.AtReady.CONFIRM : RestoreWatch.AtReady.ASK);
     }
 

@@ -87,7 +87,10 @@ record RestorePlace(MemberName member, boolean overOwnData, boolean hasData) {
         boolean keeper = isKeeper(cluster, place) && !cluster.hasLostAllData();
         // A keeper that has space and does not clone is held back by the tablespaces of its kept data.
         if (keeper && (tablespaces || !cluster.state().tablespaces().isEmpty() || (!place.hasData() && space))) {
-            return Optional.of("keeps the data from before the last restore, whose tablespaces could be overwritten (remove it: matriarch restore finish)");
+            boolean observed = tablespaces || !cluster.state().tablespaces().isEmpty();
+            return Optional.of("keeps the data from before the last restore, " + (observed
+                    ? "whose tablespaces could be overwritten ('matriarch restore finish' deletes it, and with it the undo)"
+                    : "and has not cloned the primary since (see: matriarch explain " + place.member() + ")"));
         }
         if (!place.hasData()) {
             return Optional.empty();

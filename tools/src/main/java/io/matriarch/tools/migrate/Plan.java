@@ -173,8 +173,8 @@ final class Plan {
             return;
         }
         add(seen.raw().isEmpty(), "new store", "has no keys of this cluster", "is not empty, it has "
-                + String.join(", ", seen.raw().keySet()) + ". Stop any agent that was started on it; if the store is not in use yet, stop its peers and"
-                + " remove every raft.data_dir");
+                + String.join(", ", seen.raw().keySet()) + ". Check that the new file names the right store and scope. Stop any agent"
+                + " that was started on it by mistake; if no cluster uses the store, stop its peers and move every raft.data_dir aside");
         Set<MemberName> names = new TreeSet<>(old.view().members().keySet());
         if (names.stream().anyMatch(name -> name.value().equals(Picture.GATE))) {
             found.add(Check.bad("members", "a member has the name " + Picture.GATE + ", which is reserved for the migration"));

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 final class NodeCommand implements Runnable {
 
     private static final String NODE = "NAME=ADDRESS";
-    private static final String SKIP_CHECK = "Start the new node even if setup --check would report a problem there.";
+    private static final String SKIP_CHECK = "Start the new node even if it lacks a program, mount or file, or fails setup --check.";
 
     private final MatriarchCommand root;
 

@@ -2,6 +2,7 @@ package io.matriarch.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.matriarch.cluster.ApplyDelay;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -29,5 +30,21 @@ class ReplayDelayTest {
         restartWithDelay();
         patient.plant("c", "server.settings.awaits_wal", "on");
         assertEquals(List.of("critical wal-gone c", "hint failover-replay c"), patient.summary());
+    }
+
+    @Test
+    void thePrimaryKnowsTheDelayFromTheMemberKey() {
+        restartWithDelay();
+        patient.publish("c", "", Map.of(), Map.of(ApplyDelay.FIELD, 14_400_000));
+        patient.forget("c");
+        assertEquals(List.of(), patient.toldBy("a"));
+    }
+
+    @Test
+    void theReplicaItselfReportsThatItGetsNoWal() {
+        restartWithDelay();
+        patient.plant("c", "server.settings.awaits_wal", "on");
+        patient.reports.clear();
+        assertEquals(List.of(Check.REPLICA_DOWN, Check.FAILOVER_REPLAY), patient.toldBy("c"));
     }
 }

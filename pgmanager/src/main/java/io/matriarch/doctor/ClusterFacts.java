@@ -1,5 +1,6 @@
 package io.matriarch.doctor;
 
+import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
@@ -51,7 +52,8 @@ public record ClusterFacts(String cluster, ClusterView view, Map<MemberName, Pee
      * replayed the WAL on its disk, which its position omits.
      */
     boolean isDelayed(MemberName name) {
-        return server(name).flatMap(ServerFacts::applyDelay).isPresent() && !has(name, "awaits_wal", "on");
+        boolean hasDelay = server(name).flatMap(ServerFacts::applyDelay).isPresent() || view.member(name).flatMap(ApplyDelay::of).isPresent();
+        return hasDelay && !has(name, "awaits_wal", "on");
     }
 
     /** Returns the error that a member's server or, failing that, its agent has reported. */

@@ -24,6 +24,7 @@ final class ReplicationChecks {
     private static final Set<PostgresState> COMING = Set.of(PostgresState.INITDB, PostgresState.CUSTOM_BOOTSTRAP,
             PostgresState.BOOTSTRAP_STARTING, PostgresState.CREATING_REPLICA, PostgresState.STARTING, PostgresState.RESTARTING);
 
+    private static final String NO_WAL = "This replica is running, but receives no WAL.";
     private static final Remedy READ_LOG = Remedy.run("journalctl -u matriarch -n 50");
 
     private ReplicationChecks() {
@@ -33,6 +34,8 @@ final class ReplicationChecks {
         if (!cluster.reports().isEmpty()) {
             cluster.view().members().values().forEach(member -> down(cluster, member, found));
             timelines(cluster, found);
+        } else {
+            cluster.servers((name, server) -> starved(cluster, name, server, found));
         }
         cluster.primary().ifPresent(primary -> {
             cluster.servers((name, server) -> less(name, server, primary, found));
@@ -66,7 +69,15 @@ final class ReplicationChecks {
         } else if (report.running() && !leads && problem.isPresent()) {
             found.add(Check.REPLICA_DOWN, Severity.WARNING, member.name(), "The agent reports: " + problem.get() + ".", READ_LOG.on(member.name()));
         } else if (report.running() && !leads && member.record().replicationState().isEmpty() && !isExplained(cluster, member.name())) {
-            found.add(Check.REPLICA_DOWN, Severity.WARNING, member.name(), "This replica is running, but receives no WAL.", READ_LOG.on(member.name()));
+            found.add(Check.REPLICA_DOWN, Severity.WARNING, member.name(), NO_WAL, READ_LOG.on(member.name()));
+        }
+    }
+
+    /** In the agents' rounds, only a delayed replica itself can tell whether it waits for its delay or for WAL. */
+    private static void starved(ClusterFacts cluster, MemberName name, ServerFacts server, Findings found) {
+        boolean receives = cluster.view().member(name).flatMap(member -> member.record().replicationState()).isPresent();
+        if (server.applyDelay().isPresent() && !cluster.isDelayed(name) && !receives) {
+            found.add(Check.REPLICA_DOWN, Severity.WARNING, name, NO_WAL, READ_LOG.on(name));
         }
     }
 

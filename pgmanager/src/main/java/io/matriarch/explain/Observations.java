@@ -1,5 +1,6 @@
 package io.matriarch.explain;
 
+import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
@@ -104,7 +105,8 @@ public record Observations(String cluster, ClusterView view, boolean current, Ma
     }
 
     Optional<MemberStatus> status(MemberName name) {
-        return Optional.ofNullable(survey.statuses().get(name)).or(() -> view.member(name).map(MemberStatus::published));
+        return Optional.ofNullable(survey.statuses().get(name)).or(() -> view.member(name).map(MemberStatus::published))
+                .map(status -> view.member(name).flatMap(ApplyDelay::of).map(delay -> status.delayedBy(delay.time())).orElse(status));
     }
 
     /** Returns the host of a member. If one member is unreachable and one voter is down, they are the same node. */

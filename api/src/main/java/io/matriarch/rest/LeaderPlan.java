@@ -1,5 +1,6 @@
 package io.matriarch.rest;
 
+import io.matriarch.cluster.Archiving;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.JournalEvent;
@@ -9,7 +10,6 @@ import io.matriarch.doctor.Words;
 import io.matriarch.explain.Assessment;
 import io.matriarch.explain.Messages;
 import io.matriarch.explain.Truth;
-import io.matriarch.ha.Fitness;
 import io.matriarch.ha.Forecast;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Succession;
@@ -138,7 +138,7 @@ public final class LeaderPlan {
     /** Returns what would keep a member from a primary's work. */
     private List<String> warnings(MemberName to) {
         List<String> warnings = new ArrayList<>();
-        ground.view().member(to).flatMap(Fitness::warning).ifPresent(text -> warnings.add("Warning: " + text));
+        ground.view().member(to).flatMap(Archiving::warning).ifPresent(text -> warnings.add("Warning: " + text));
         ground.forecast().slotWarnings(to).forEach(text -> warnings.add("Warning: " + text + ", so its consumer may miss changes."));
         VolumeState volume = ground.reports().get(to).stalls().volume();
         if (volume == VolumeState.FULL || volume == VolumeState.HANGING) {

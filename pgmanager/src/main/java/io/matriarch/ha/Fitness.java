@@ -1,12 +1,10 @@
 package io.matriarch.ha;
 
-import io.matriarch.cluster.BackupReport;
+import io.matriarch.cluster.Archiving;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.FailoverRequest;
-import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Tags;
-import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -15,11 +13,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Whether a replica could archive as the primary, according to its member key. That only breaks ties. It ranks below
+ * Prefers a replica that could archive as the primary. That only breaks ties. It ranks below
  * {@code failover_priority}, because agents of earlier releases yield to a higher priority whatever the key says.
  */
-@Internal
-public final class Fitness {
+final class Fitness {
 
     /** The longest that a member yields in one race. The other may have died, or have another view of the keys. */
     static final Duration HEAD_START = Duration.ofMillis(500);
@@ -27,35 +24,8 @@ public final class Fitness {
     private Fitness() {
     }
 
-    /** Checks whether a member is known to be unable to archive. */
-    public static boolean isImpaired(Member member) {
-        return impairment(member).isPresent();
-    }
-
-    /** Returns the warning for a change that makes this member the primary. */
-    public static Optional<String> warning(Member member) {
-        return impairment(member).map(cause -> member.name() + " could not archive WAL as the primary,"
-                + " so backups would stop: " + cause + ".");
-    }
-
-    /** The detail of a problem is left out, since it may quote a program. */
-    private static Optional<String> impairment(Member member) {
-        Optional<BackupReport.Problem> problem = BackupReport.of(member).flatMap(BackupReport::problem);
-        if (problem.isPresent()) {
-            return Optional.of(switch (problem.get().fault()) {
-                case NOT_INSTALLED -> "pgBackRest cannot be run there. Install it first";
-                case UNREADABLE -> "it cannot read the repository. Check its backup.passphrase first";
-                case OTHER_REPOSITORY -> "it does not see the cluster's backups. Check its mount first";
-                default -> "it cannot use the repository. For the cause, run matriarch doctor";
-            });
-        }
-        boolean archivesAfterRestart = member.record().extra().get("pending_restart_reason") instanceof Map<?, ?> all
-                && all.get("archive_mode") instanceof Map<?, ?> change && "off".equals(change.get("old_value"));
-        return archivesAfterRestart ? Optional.of("its archive_mode is still off. Restart it first") : Optional.empty();
-    }
-
     static boolean isImpaired(Facts f, MemberName name) {
-        return f.member(name).filter(Fitness::isImpaired).isPresent();
+        return f.member(name).filter(Archiving::isImpaired).isPresent();
     }
 
     /** Orders the candidates of a switchover. Each of them gets all WAL, so they count as equally advanced. */

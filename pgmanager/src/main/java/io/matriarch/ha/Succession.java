@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.Archiving;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.Lsn;
@@ -132,7 +133,7 @@ public final class Succession {
                 obstacle(member).ifPresentOrElse(why -> obstacles.put(member.name(), why), () -> successors.add(member.name()));
             }
         }
-        successors.sort(Comparator.comparing(name -> Fitness.isImpaired(view.members().get(name))));
+        successors.sort(Comparator.comparing(name -> Archiving.isImpaired(view.members().get(name))));
         Map<MemberName, String> texts = new LinkedHashMap<>();
         obstacles.forEach((name, obstacle) -> texts.put(name, obstacle.text()));
         return new Prediction(new Outlook(successors, texts, successors.stream().findFirst().map(first -> cost(view.members().get(first), last))), obstacles);

@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.Archiving;
 import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
@@ -138,7 +139,7 @@ final class Switchover {
         boolean writable = f.postgres().isRunningPrimary(); // otherwise nothing is gained by waiting for replay
         Optional<MemberName> ready = candidates.stream().filter(name -> !writable || CandidateReplay.isReady(answers.get().get(name))).findFirst();
         ready.ifPresent(name -> notes.addAll(SlotCopies.warnings(f, name, answers.get().get(name))));
-        ready.flatMap(f::member).flatMap(Fitness::warning).map(Note::warning).ifPresent(notes::add);
+        ready.flatMap(f::member).flatMap(Archiving::warning).map(Note::warning).ifPresent(notes::add);
         return Facts.noting(ready.map(name -> stop(f, request, action, name))
                 .orElseGet(() -> awaitReplay(f, request, action, CandidateReplay.checked(f, request, candidates, answers.get()))), notes);
     }

@@ -1,10 +1,10 @@
 package io.matriarch.tools.roll;
 
 import io.matriarch.cluster.ApplyDelay;
+import io.matriarch.cluster.Archiving;
 import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
-import io.matriarch.ha.Fitness;
 import io.matriarch.rest.Plan;
 import io.matriarch.rest.RestartPlan;
 import java.time.Duration;
@@ -136,7 +136,7 @@ final class RollPlanner {
         // A pending archive_mode needs no warning: the replicas restart before the switchover.
         outcome.leader().filter(name -> !name.equals(leader)).flatMap(state.view()::member)
                 .filter(next -> BackupReport.of(next).flatMap(BackupReport::problem).isPresent())
-                .flatMap(Fitness::warning).ifPresent(text -> remarks.add("Warning: " + text));
+                .flatMap(Archiving::warning).ifPresent(text -> remarks.add("Warning: " + text));
         if (order.kind() == RollOrder.Kind.REBOOT) {
             remarks.addAll(rebootRemarks(names, isLocal));
         }

@@ -1,9 +1,9 @@
 package io.matriarch.tools.roll;
 
+import io.matriarch.cluster.Archiving;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.Tags;
-import io.matriarch.ha.Fitness;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.rest.ClusterMode;
 import io.matriarch.rest.LeaderPlan;
@@ -71,7 +71,7 @@ public record RollState(PlanGround ground, Optional<GroupStatus> group) {
     Plan switchover(List<JournalEvent> events) {
         String from = leader().orElseThrow().name();
         return replicas().stream().sorted(Comparator.comparing(RollMember::isDelayed).thenComparingInt(member -> -Tags.failoverPriority(member.tags()))
-                        .thenComparing(member -> Fitness.isImpaired(member.key())))
+                        .thenComparing(member -> Archiving.isImpaired(member.key())))
                 .map(member -> LeaderPlan.of(ground, "switchover", Map.of("leader", from, "candidate", member.name()), events))
                 .filter(plan -> !plan.isRefused()).findFirst().orElseGet(() -> LeaderPlan.of(ground, "switchover", Map.of("leader", from), events));
     }

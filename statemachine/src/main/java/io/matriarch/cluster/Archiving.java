@@ -1,0 +1,40 @@
+package io.matriarch.cluster;
+
+import io.matriarch.config.Internal;
+import java.util.Map;
+import java.util.Optional;
+
+/** Whether a replica could archive WAL as the primary, according to its member key. */
+@Internal
+public final class Archiving {
+
+    private Archiving() {
+    }
+
+    /** Checks whether a member is known to be unable to archive. */
+    public static boolean isImpaired(Member member) {
+        return impairment(member).isPresent();
+    }
+
+    /** Returns the warning for a change that makes this member the primary. */
+    public static Optional<String> warning(Member member) {
+        return impairment(member).map(cause -> member.name() + " could not archive WAL as the primary,"
+                + " so backups would stop: " + cause + ".");
+    }
+
+    /** The detail of a problem is left out, since it may quote a program. */
+    private static Optional<String> impairment(Member member) {
+        Optional<BackupReport.Problem> problem = BackupReport.of(member).flatMap(BackupReport::problem);
+        if (problem.isPresent()) {
+            return Optional.of(switch (problem.get().fault()) {
+                case NOT_INSTALLED -> "pgBackRest cannot be run there. Install it first";
+                case UNREADABLE -> "it cannot read the repository. Check its backup.passphrase first";
+                case OTHER_REPOSITORY -> "it does not see the cluster's backups. Check its mount first";
+                default -> "it cannot use the repository. For the cause, run matriarch doctor";
+            });
+        }
+        boolean archivesAfterRestart = member.record().extra().get("pending_restart_reason") instanceof Map<?, ?> all
+                && all.get("archive_mode") instanceof Map<?, ?> change && "off".equals(change.get("old_value"));
+        return archivesAfterRestart ? Optional.of("its archive_mode is still off. Restart it first") : Optional.empty();
+    }
+}

@@ -163,6 +163,8 @@ class ExaminationTest {
         all.put(Check.SECRETS_READABLE, new Fault(WARNING, "/etc/m.yml", p -> p.plant("a", "agent.readable", List.of("/etc/m.yml"))));
         all.put(Check.GUARD_OFF, new Fault(WARNING, "without a guard", p -> p.plant("a", "agent.unguarded", true)));
         all.put(Check.SLOTS_LOGICAL, new Fault(WARNING, "The logical slot b would be lost", p -> p.plant("a", "server.slots.0.logical", true)));
+        all.put(Check.CONFIG_OVERRIDDEN, new Fault(WARNING, "work_mem is overridden on a by ALTER SYSTEM", p -> p.plant("a", "server.overrides",
+                List.of(Map.of("key", "parameters.work_mem", "source", "alter_system", "differs", true)))));
         all.put(Check.CONFIG_IGNORED, new Fault(WARNING, "tll is unknown", p -> p.plant("a", "agent.ignored", List.of("tll is unknown"))));
         all.put(Check.BOOTSTRAP_DIFFERS, new Fault(HINT, "no effect: ttl", p -> p.plant("a", "agent.founding", List.of("ttl"))));
         all.put(Check.STANDBY_SOURCE, new Fault(HINT, "follows only other", p -> p.config.put("standby_cluster", Map.of("host", "other"))));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HostPort;
 import io.matriarch.doctor.ServerFacts;
+import io.matriarch.doctor.SettingOverride;
 import io.matriarch.ha.Operation;
 import io.matriarch.harness.Part;
 import io.matriarch.postgres.PostgresFactFinder.Logins;
@@ -102,5 +103,26 @@ class DoctorFactsIT extends TwoMembers {
         TestMember.await("stalled", () -> a.postgres.facts().server().archiver().orElseThrow().stalled() > 1);
         assertFalse(a.postgres.facts().server().archiver().orElseThrow().fails());
         assertTrue(a.postgres.fence(Duration.ofSeconds(5)));
+    }
+
+    @Test
+    void overridesAreReportedWithoutTheirValues() throws Exception {
+        String local = a.config.parameters().keySet().stream().sorted().findFirst().orElseThrow();
+        a.mustRun(new Operation.Bootstrap());
+        assertTrue(a.postgres.applySettings(Map.of("postgresql", Map.of("pg_hba", List.of("local all all peer"),
+                "parameters", Map.of("work_mem", "32MB", "jit", false, "TimeZone", "UTC", local, "hunter2")))));
+        for (String setting : List.of("work_mem = '8MB'", "jit = false", "max_connections = 50", "archive_command = 'true hunter2'")) {
+            a.sql("ALTER SYSTEM SET " + setting);
+        }
+        a.sql("ALTER ROLE stream IN DATABASE template1 SET timezone = 'Asia/Tokyo'");
+        List<SettingOverride> found = a.postgres.facts().server().overrides().orElseThrow();
+        assertEquals(List.of("alter_system parameters.work_mem", "catalog parameters.timezone", "local parameters." + local, "local pg_hba"),
+                found.stream().filter(SettingOverride::differs).map(one -> one.source() + " " + one.key()).toList());
+        assertTrue(found.toString().contains("archive_command"), found::toString);
+        assertFalse(found.toString().contains("hunter2") || found.toString().contains("max_connections"), found::toString);
+        a.sql("ALTER SYSTEM RESET \"work_mem\"");
+        a.sql("SELECT pg_reload_conf()");
+        TestMember.await("the reset", () -> a.postgres.facts().server().overrides().orElseThrow().stream()
+                .noneMatch(one -> one.key().equals("parameters.work_mem")));
     }
 }

@@ -132,6 +132,8 @@ class PlanCommandsTest {
 
     @Test
     void settings() {
+        List.of("a", "b", "c").forEach(name -> world.replies.put(name + "/doctor",
+                new MemberApi.Reply(200, "{\"facts\": {\"server\": {\"overrides\": []}}}")));
         assertEquals("""
                 Would be done: the configuration changes
                 a leads afterwards. No write fails. No commit is lost.

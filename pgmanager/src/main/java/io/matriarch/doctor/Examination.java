@@ -12,7 +12,8 @@ public final class Examination {
     private static final List<BiConsumer<ClusterFacts, Findings>> SUBJECTS = List.of(FailoverChecks::look, QuorumChecks::look, MeshChecks::look,
             RestPortChecks::look, LoginChecks::look, FailoverSlotChecks::look,
             SyncChecks::look, ReplicationChecks::look, WalChecks::look, DiskChecks::look, ServerChecks::look, HostChecks::look, SettingsChecks::look,
-            AgentChecks::look, BalancerChecks::look, BackupChecks::look, RestoreChecks::look, TimelineChecks::look, WaitChecks::promotions);
+            AgentChecks::look, BalancerChecks::look, BackupChecks::look, RestoreChecks::look, TimelineChecks::look, WaitChecks::promotions,
+            OverrideChecks::look);
 
     private static final Set<Check> OF_THE_GROUP = Set.of(Check.QUORUM_EVEN, Check.QUORUM_MARGIN);
 

@@ -32,7 +32,8 @@ public final class PublicFacts {
         return new ServerFacts(server.running(), replaced(server.silence(), server.running() ? "the agent cannot connect" : "it cannot start"),
                 server.version(), server.programs(),
                 server.replica(), server.settings(), server.slots(), server.archiver(), server.databases(), server.collations(), server.standbys(),
-                server.unreplayed(), server.clients(), server.remoteClients(), server.backlog(), server.transactions(), server.commitSettings());
+                server.unreplayed(), server.clients(), server.remoteClients(), server.backlog(), server.transactions(), server.commitSettings(),
+                server.overrides());
     }
 
     private static AgentFacts agent(AgentFacts agent) {

@@ -26,11 +26,13 @@ import java.util.Optional;
  * @param backlog       WAL of an earlier primary that this member could not archive; absent if there is none
  * @param transactions  the transactions of clients that have been open for a second or longer; absent if unknown
  * @param commitSettings the values of {@code synchronous_commit} in the configuration files, and of roles and databases
+ * @param overrides     the settings that take precedence over the dynamic configuration; absent if unknown
  */
 public record ServerFacts(boolean running, String silence, long version, String programs, boolean replica, Map<String, String> settings,
                           List<Slot> slots, Optional<Archiver> archiver, List<Database> databases, Map<String, String> collations,
                           List<Standby> standbys, long unreplayed, long clients, long remoteClients, Optional<ArchiveFacts> backlog,
-                          Optional<List<OpenTransaction>> transactions, List<CommitSetting> commitSettings) {
+                          Optional<List<OpenTransaction>> transactions, List<CommitSetting> commitSettings,
+                          Optional<List<SettingOverride>> overrides) {
 
     /** The key of {@code settings} for the state of {@code pg_hba.conf}; absent if the file is as configured, or that is unknown. */
     public static final String HBA = "hba";
@@ -44,7 +46,7 @@ public record ServerFacts(boolean running, String silence, long version, String 
             List<Slot> slots, Optional<Archiver> archiver, List<Database> databases, Map<String, String> collations, List<Standby> standbys,
             long unreplayed, long clients, long remoteClients, Optional<ArchiveFacts> backlog, Optional<List<OpenTransaction>> transactions) {
         this(running, silence, version, programs, replica, settings, slots, archiver, databases, collations, standbys, unreplayed, clients,
-                remoteClients, backlog, transactions, List.of());
+                remoteClients, backlog, transactions, List.of(), Optional.empty());
     }
 
     /** A value of {@code synchronous_commit}, from a file or from the catalog. An empty role or database stands for all. */
@@ -80,13 +82,13 @@ public record ServerFacts(boolean running, String silence, long version, String 
         Map<String, String> all = new HashMap<>(settings);
         all.putAll(more);
         return new ServerFacts(running, silence, version, programs, replica, all, slots, archiver, databases, collations, standbys, unreplayed,
-                clients, remoteClients, backlog, transactions, commitSettings);
+                clients, remoteClients, backlog, transactions, commitSettings, overrides);
     }
 
     /** Returns these facts with the given backlog. */
     public ServerFacts withBacklog(Optional<ArchiveFacts> found) {
         return new ServerFacts(running, silence, version, programs, replica, settings, slots, archiver, databases, collations, standbys, unreplayed,
-                clients, remoteClients, found, transactions, commitSettings);
+                clients, remoteClients, found, transactions, commitSettings, overrides);
     }
 
     /**

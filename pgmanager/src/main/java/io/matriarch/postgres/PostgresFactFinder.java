@@ -76,7 +76,7 @@ public final class PostgresFactFinder {
             return stopped();
         }
         try {
-            return withWaits(ServerLook.at(target.get(), programs.binaries()));
+            return withWaits(ServerLook.at(target.get(), programs.binaries(), settings.get()));
         } catch (SQLException e) {
             return server.postmaster().isPresent() ? ServerFacts.without(true, told(e)) : stopped();
         }

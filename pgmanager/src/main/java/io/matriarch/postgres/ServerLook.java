@@ -63,7 +63,7 @@ final class ServerLook {
     }
 
     /** Returns the facts. An {@link SQLException} means that no session could be opened. */
-    static ServerFacts at(Connections.Target target, PostgresBinaries programs) throws SQLException {
+    static ServerFacts at(Connections.Target target, PostgresBinaries programs, ServerSettings settings) throws SQLException {
         Connection connection = Connections.openToLook(target, "Matriarch doctor", PATIENCE, PATIENCE);
         try (connection) {
             boolean modern = connection.getMetaData().getDatabaseMajorVersion() >= HAS_DATABASE_COLLATIONS;
@@ -72,6 +72,7 @@ final class ServerLook {
             Map<String, Object> facts = JSON.readerForMapOf(Object.class).readValue(answer.orElse("{}"));
             facts.put("programs", onDisk(programs));
             facts.put("transactions", ClientSessions.transactions(connection).stream().filter(open -> open.seconds() > 0).map(FactsDocument::write).toList());
+            facts.put("overrides", OverrideLook.at(connection, settings).stream().map(FactsDocument::write).toList());
             return FactsDocument.read(ServerFacts.class, facts);
         } catch (JsonProcessingException | SQLException e) {
             throw new IllegalStateException("PostgreSQL accepts sessions, but the query failed: " + String.valueOf(e.getMessage()).lines().findFirst().orElse(""), e);

@@ -7,6 +7,7 @@ import io.matriarch.config.DynamicCheck;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.rest.ConfigChange;
 import io.matriarch.rest.ConfigPlan;
+import io.matriarch.rest.Plan;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,8 @@ final class EditConfigCommand implements Callable<Integer> {
             if (plan != null) {
                 return plan.show(root, session, ground -> {
                     Map<String, Object> after = changed(session.terminal(), present(session, ground.view().config()).document());
-                    return BackupExpiry.remarked(ConfigPlan.of(ground, after, REFUSAL), ground.view(), after, ground.now());
+                    Plan planned = OverriddenChanges.addTo(ConfigPlan.of(ground, after, REFUSAL), session, ground.view(), after);
+                    return BackupExpiry.remarked(planned, ground.view(), after, ground.now());
                 }, p -> PlanOption.FORCE);
             }
             edit(session, session.store().read());
@@ -112,6 +114,7 @@ final class EditConfigCommand implements Callable<Integer> {
             terminal.line("Use --force option to apply changes");
         } else if (force || terminal.confirm("Apply these changes?")) {
             write(session, config, changed);
+            OverriddenChanges.remarks(session, view, changed).forEach(terminal::warning);
         }
     }
 

@@ -173,4 +173,14 @@ class MigrationTest {
         world.life = Integer.MAX_VALUE;
         assertTrue(assertThrows(MigrationException.class, world::run).getMessage().contains("a rollback is in progress"));
     }
+
+    @Test
+    void aReplicaThatCannotBePromotedMayDelayItsReplay() {
+        world.written = 1L << 30;
+        world.set(world.old, "members/c", "{\"api_url\":\"http://c:8008/patroni\",\"tags\":{\"nofailover\":true}}");
+        List<Check> lagging = world.migration().plan().stream()
+                .filter(check -> check.verdict() == Check.Verdict.BAD && check.text().startsWith("lags")).toList();
+        assertEquals(List.of("member b"), lagging.stream().map(Check::subject).toList());
+        assertTrue(lagging.get(0).text().contains("recovery_min_apply_delay"), lagging::toString);
+    }
 }

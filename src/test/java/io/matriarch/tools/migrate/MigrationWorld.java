@@ -37,6 +37,8 @@ final class MigrationWorld implements MemberDoor, Orders {
     final List<String> said = new ArrayList<>();
     /** Moments at which two primaries could have been. */
     final List<String> wrong = new ArrayList<>();
+    /** The end of the WAL, which the replicas have received. They have replayed 100 bytes. */
+    long written = 100;
     /** What happens meanwhile when an agent has stopped. */
     Runnable afterStop = () -> { };
     /** How many more calls of the stores the process lives. */
@@ -131,7 +133,7 @@ final class MigrationWorld implements MemberDoor, Orders {
         }
         return new Answer.Document(Map.of("state", "running", "role", name.equals("a") ? "primary" : "replica", "server_version", 150_020,
                 "timeline", 1, "database_system_identifier", "7001", "replication_state", "streaming",
-                "patroni", Map.of("version", "3.0.2"), "xlog", Map.of("location", 100, "replayed_location", 100)));
+                "patroni", Map.of("version", "3.0.2"), "xlog", Map.of("location", written, "received_location", written, "replayed_location", 100)));
     }
 
     @Override

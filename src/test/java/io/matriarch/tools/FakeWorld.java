@@ -102,7 +102,8 @@ final class FakeWorld {
                 new BufferedReader(new StringReader(input)), false);
         CtlContext context = new CtlContext(terminal, environment, (file, variables) -> new ClientConfig(scope, "/service",
                 restapi, new CtlConfig(Optional.empty(), false), Optional.empty(), Optional.empty()),
-                (c, cluster) -> opened(c), (c, insecure) -> this::answer, Clock.fixed(NOW, ZoneOffset.UTC), new Group());
+                (c, cluster) -> opened(c), (c, insecure) -> this::answer, Clock.fixed(NOW, ZoneOffset.UTC), new Group(),
+                new CommandTimeout(terminal::warning));
         return MatriarchCommand.commandLine(context, arguments).execute(arguments);
     }
 

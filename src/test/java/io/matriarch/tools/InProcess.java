@@ -18,9 +18,7 @@ public final class InProcess {
     public static String run(String... words) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
-        CtlContext real = SystemContext.create();
-        CtlContext context = new CtlContext(new Terminal(out, out, new BufferedReader(Reader.nullReader()), false), Map.of(), real.configs(),
-                real.store(), real.api(), real.clock(), real.group());
+        CtlContext context = SystemContext.create(new Terminal(out, out, new BufferedReader(Reader.nullReader()), false), Map.of());
         assertEquals(0, MatriarchCommand.commandLine(context, words).execute(words), text::toString);
         return text.toString().strip();
     }

@@ -373,7 +373,7 @@ class MatriarchCommandTest {
         Files.writeString(usual, "scope: batman\n");
         String before = System.setProperty("user.home", home.toString());
         try {
-            CtlContext bare = new CtlContext(null, Map.of(), null, null, null, null, null);
+            CtlContext bare = new CtlContext(null, Map.of(), null, null, null, null, null, null);
             assertEquals(Optional.of(usual), new MatriarchCommand(bare).file());
         } finally {
             System.setProperty("user.home", before);

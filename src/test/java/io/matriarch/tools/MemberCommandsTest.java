@@ -128,7 +128,7 @@ class MemberCommandsTest {
         }
         MemberApi api = new HttpMemberApi(new CtlConfig(Optional.empty(), false), false);
         IOException silence = assertThrows(IOException.class, () -> api.send("GET", "http://127.0.0.1:" + free + "/patroni", "patroni", Map.of()));
-        assertEquals("no agent responds at http://127.0.0.1:" + free + "/patroni", silence.getMessage());
+        assertEquals("no agent responds at http://127.0.0.1:" + free + "/patroni, which " + PortState.REFUSED.text(), silence.getMessage());
     }
 
     @Test

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Port: what the commands read and write in the store, for one cluster. One thread; every call blocks for seconds at most. */
+/** Port: what the commands read and write in the store, for one cluster. One thread; every call blocks for a limited time. */
 interface ClusterAccess extends AutoCloseable {
 
     /**

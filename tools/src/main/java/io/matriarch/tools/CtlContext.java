@@ -26,9 +26,10 @@ import org.slf4j.LoggerFactory;
  * @param api         makes the way to the REST API
  * @param clock       wall clock and time zone of the operator
  * @param group       asks a Raft group how it is
+ * @param timeout     is shared with the sources above
  */
 record CtlContext(Terminal terminal, Map<String, String> environment, ConfigSource configs,
-                  ClusterAccess.Opener store, ApiSource api, Clock clock, GroupSource group) {
+                  ClusterAccess.Opener store, ApiSource api, Clock clock, GroupSource group, CommandTimeout timeout) {
 
     private static final Logger LOG = LoggerFactory.getLogger(CtlContext.class);
     private static final DateTimeFormatter LOG_TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss,SSS");

@@ -3,8 +3,10 @@ package io.matriarch.tools;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.MemberName;
 import io.matriarch.config.ClientConfig;
 import io.matriarch.rest.ClusterDocument;
+import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Map;
@@ -74,6 +76,15 @@ final class CtlSession implements AutoCloseable {
         if (!CommandJournal.append(store.replicated(), keys(), new JournalEvent(root.context().clock().instant(), CommandJournal.NAME, action, text, all))) {
             warn("The change is made, but may be missing from the journal: the store has not confirmed the event");
         }
+    }
+
+    CommandTimeout timeout() {
+        return root.context().timeout();
+    }
+
+    /** Asks all members, and waits as {@link MemberAnswers#patiently} does. */
+    Map<MemberName, String> ask(ClusterView view, String path, Duration usual) {
+        return new MemberAnswers(view, api(), path).patiently(usual, timeout());
     }
 
     MemberApi api() {

@@ -5,7 +5,6 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
-import io.matriarch.config.HostPort;
 import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
@@ -14,21 +13,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** The keys of a cluster in its store. One thread. */
 final class DcsAccess implements ClusterAccess {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final Duration TO_REMARK = Duration.ofSeconds(1);
-    private static final String ADVICE = "A majority of these agents must run and reach each other: check that they run, that 'raft.self_addr' and"
-            + " 'raft.partner_addrs' are right, and that no firewall blocks them";
 
     private final ReplicatedStore store;
     private final StoreDcs dcs;
-    private final List<HostPort> tried;
-    private final String advice;
+    private final StoreWait wait;
     private final Supplier<Optional<StoppedCluster>> stopped;
     private Supplier<Optional<String>> remark = Optional::empty;
     private Supplier<List<JournalEvent>> events;
@@ -36,46 +31,40 @@ final class DcsAccess implements ClusterAccess {
     private Optional<Supplier<WriteResult>> removal = Optional.empty();
 
     /** Takes the store of a Raft group over, as the other constructor does. */
-    DcsAccess(RemoteStore store, ClusterKeys keys, List<HostPort> tried, Supplier<Optional<StoppedCluster>> stopped) {
-        this(store, keys, tried, ADVICE, stopped);
+    DcsAccess(RemoteStore store, ClusterKeys keys, StoreWait wait, Supplier<Optional<StoppedCluster>> stopped) {
+        this(wait, store, keys, stopped);
         this.remark = () -> store.leadersAccount(TO_REMARK).flatMap(AbsentVoters::sentence);
     }
 
-    /**
-     * Takes the store over: closing this closes it.
-     *
-     * @param tried  the addresses it goes to, for the message when none answers
-     * @param advice what to look at then
-     */
-    DcsAccess(ReplicatedStore store, ClusterKeys keys, List<HostPort> tried, String advice) {
-        this(store, keys, tried, advice, Optional::empty);
+    /** Takes the store over: closing this closes it. */
+    DcsAccess(ReplicatedStore store, ClusterKeys keys, StoreWait wait) {
+        this(wait, store, keys, Optional::empty);
     }
 
-    private DcsAccess(ReplicatedStore store, ClusterKeys keys, List<HostPort> tried, String advice, Supplier<Optional<StoppedCluster>> stopped) {
+    private DcsAccess(StoreWait wait, ReplicatedStore store, ClusterKeys keys, Supplier<Optional<StoppedCluster>> stopped) {
         this.stopped = stopped;
-        this.advice = advice;
+        this.wait = wait;
         this.store = store;
         this.dcs = new StoreDcs(store, keys);
         this.events = () -> StoppedCluster.events(dcs);
-        this.tried = List.copyOf(tried);
     }
 
     @Override
     public ClusterView read() {
-        return dcs.view(Duration.ZERO, PATIENCE).orElseThrow(() -> unreachable(tried, PATIENCE, advice));
+        return wait.until(time -> dcs.view(Duration.ZERO, time));
     }
 
     @Override
     public ClusterView readLast() {
-        Optional<ClusterView> answer = dcs.view(Duration.ZERO, PATIENCE);
-        if (answer.isPresent()) {
-            return answer.get();
+        try {
+            return read();
+        } catch (CtlError silence) {
+            return readStopped(silence);
         }
-        return readStopped();
     }
 
-    private ClusterView readStopped() {
-        StoppedCluster cluster = stopped.get().orElseThrow(() -> unreachable(tried, PATIENCE, advice));
+    private ClusterView readStopped(CtlError silence) {
+        StoppedCluster cluster = stopped.get().orElseThrow(() -> silence);
         ClusterView view = cluster.read();
         remark = () -> Optional.of(cluster.remark());
         events = cluster::events;
@@ -89,9 +78,27 @@ final class DcsAccess implements ClusterAccess {
 
     @Override
     public Known readKnown() {
-        Optional<ClusterView> current = dcs.view(Duration.ZERO, PATIENCE);
-        Optional<ClusterView> last = current.isPresent() ? current : dcs.lastKnown(PATIENCE).filter(view -> !view.members().isEmpty());
-        return last.map(view -> new Known(view, current.isPresent())).orElseGet(() -> new Known(readStopped(), false));
+        try {
+            return wait.until(this::known);
+        } catch (CtlError silence) {
+            return new Known(readStopped(silence), false);
+        }
+    }
+
+    /** Only a read that fails after a peer has answered shows that the majority is missing: the first may just be slow. */
+    private Optional<Known> known(Duration time) {
+        Duration half = time.dividedBy(2);
+        Optional<ClusterView> current = dcs.view(Duration.ZERO, half);
+        if (current.isPresent()) {
+            return Optional.of(new Known(current.get(), true));
+        }
+        Optional<ClusterView> last = dcs.lastKnown(half);
+        if (last.isEmpty()) {
+            return Optional.empty();
+        }
+        return wait.timeout().reporting(StoreWait.SUBJECT, () -> dcs.view(Duration.ZERO, wait.timeout().orElse(half)))
+                .map(view -> new Known(view, true))
+                .or(() -> last.filter(view -> !view.members().isEmpty()).map(view -> new Known(view, false)));
     }
 
     @Override
@@ -111,29 +118,29 @@ final class DcsAccess implements ClusterAccess {
 
     @Override
     public WriteResult writeConfig(Map<String, Object> document, Revision expected) {
-        return dcs.writeConfig(document, Optional.of(expected), PATIENCE);
+        return write(time -> dcs.writeConfig(document, Optional.of(expected), time));
     }
 
     @Override
     public WriteResult requestFailover(Optional<MemberName> leader, Optional<MemberName> candidate,
                                        Optional<String> scheduledAt) {
-        return dcs.requestFailover(leader, candidate, scheduledAt, PATIENCE);
+        return write(time -> dcs.requestFailover(leader, candidate, scheduledAt, time));
     }
 
     @Override
     public WriteResult requestFailover(Optional<MemberName> leader, Optional<MemberName> candidate, Optional<String> scheduledAt,
                                        Optional<Duration> drain) {
-        return dcs.requestFailover(leader, candidate, scheduledAt, drain, PATIENCE);
+        return write(time -> dcs.requestFailover(leader, candidate, scheduledAt, drain, time));
     }
 
     @Override
     public WriteResult clearFailover(Revision expected) {
-        return dcs.clearFailover(expected, PATIENCE);
+        return write(time -> dcs.clearFailover(expected, time));
     }
 
     @Override
     public WriteResult remove() {
-        return removal.map(Supplier::get).orElseGet(() -> dcs.removeCluster(PATIENCE));
+        return removal.map(Supplier::get).orElseGet(() -> write(time -> dcs.removeCluster(time)));
     }
 
     @Override
@@ -142,14 +149,8 @@ final class DcsAccess implements ClusterAccess {
         store.close();
     }
 
-    /** The error for a store that does not answer. */
-    static CtlError unreachable(List<HostPort> tried, Duration waited) {
-        return unreachable(tried, waited, ADVICE);
-    }
-
-    private static CtlError unreachable(List<HostPort> tried, Duration waited, String advice) {
-        return new CtlError("the store did not answer within " + waited.toSeconds() + " s; tried "
-                + tried.stream().map(HostPort::toString).collect(Collectors.joining(", "))
-                + ". " + advice);
+    /** A write is not repeated, since it may have been applied. */
+    private WriteResult write(Function<Duration, WriteResult> write) {
+        return wait.timeout().reporting(StoreWait.SUBJECT, () -> write.apply(wait.timeout().limit()));
     }
 }

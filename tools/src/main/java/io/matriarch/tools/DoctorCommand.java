@@ -76,8 +76,8 @@ final class DoctorCommand implements Callable<Integer> {
         ClusterView view = known.view();
         MemberApi api = session.api();
         MemberAnswers askedFacts = new MemberAnswers(view, api, "doctor");
-        Map<MemberName, String> status = new MemberAnswers(view, api, "patroni").within(STATUS);
-        Map<MemberName, String> facts = askedFacts.within(FACTS);
+        Map<MemberName, String> status = new MemberAnswers(view, api, "patroni").patiently(STATUS, session.timeout());
+        Map<MemberName, String> facts = askedFacts.patiently(FACTS, session.timeout());
         if (!known.current() && !status.isEmpty()) {
             return first ? examined(session, false)
                     : new DiagnosisText(session.cluster(), Diagnosis.withoutStore("no reachable Raft peer has a majority"), List.of());
@@ -86,6 +86,8 @@ final class DoctorCommand implements Callable<Integer> {
         List<Finding> findings = new ArrayList<>(known.current() ? ofMembers.findings() : List.of());
         Map<String, String> unexamined = new TreeMap<>(ofMembers.unexamined());
         List<MemberName> unanswered = view.members().keySet().stream().filter(name -> !facts.containsKey(name)).toList();
+        unanswered.stream().filter(askedFacts::isAwaited)
+                .forEach(name -> unexamined.put(name.value(), "no answer in time. " + CommandTimeout.ADVICE));
         askedFacts.failures().forEach((name, why) -> unexamined.put(name.value(), why));
         if (known.current()) {
             try (RollStore roll = new RollStore(session.store().replicated(), session.keys(), 1)) { // the lease is not used for reading

@@ -28,7 +28,7 @@ final class EventsOfMembers {
     static List<JournalEvent> read(CtlSession session, ClusterView view, MemberApi api, Optional<Instant> since) {
         MemberAnswers asked = new MemberAnswers(view, api, "events" + since.map(at -> "?since=" + at).orElse(""));
         Set<JournalEvent> events = new LinkedHashSet<>();
-        asked.within(PATIENCE).values().forEach(answer -> events.addAll(JournalEvent.parseAll(answer)));
+        asked.patiently(PATIENCE, session.timeout()).values().forEach(answer -> events.addAll(JournalEvent.parseAll(answer)));
         if (events.isEmpty()) { // no agent runs, or all are too old to have a journal
             events.addAll(session.store().events());
         }

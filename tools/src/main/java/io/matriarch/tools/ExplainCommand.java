@@ -138,12 +138,12 @@ final class ExplainCommand implements Callable<Integer> {
         Map<String, String> errors = new ConcurrentHashMap<>();
         MemberAnswers status = new MemberAnswers(view, recording(api, errors), "patroni");
         List<JournalEvent> events = EventsOfMembers.read(session, view, api, Optional.empty());
-        Map<MemberName, String> documents = new TreeMap<>(status.within(STATUS));
+        Map<MemberName, String> documents = new TreeMap<>(status.within(session.timeout().orElse(STATUS)));
         if (documents.isEmpty()) {
-            documents.putAll(status.within(LONGEST)); // this machine is more likely to be slow than all members
+            documents.putAll(status.within(session.timeout().orElse(LONGEST))); // this machine is more likely to be slow than all members
         }
         view.leader().map(LeaderLock::holder).filter(holder -> known.current() && !documents.containsKey(holder))
-                .ifPresent(holder -> status.of(holder, LONGEST).ifPresent(late -> documents.put(holder, late)));
+                .ifPresent(holder -> status.of(holder, session.timeout().orElse(LONGEST)).ifPresent(late -> documents.put(holder, late)));
         Instant now = root.context().clock().instant();
         Evidence seen = Evidence.of(session.cluster(), view, known.current(), documents, events, now, root.context().clock().getZone());
         if (failover.isPresent()) {
@@ -152,8 +152,8 @@ final class ExplainCommand implements Callable<Integer> {
         }
         if (!documents.isEmpty()) { // a full disk or a cut link shows in no status. Asked afterwards, since its looks would delay that
             MemberAnswers asked = new MemberAnswers(view, api, "doctor");
-            Map<MemberName, String> facts = new TreeMap<>(asked.within(DoctorCommand.FACTS));
-            seen.leader().filter(documents::containsKey).ifPresent(holder -> asked.of(holder, LONGEST).ifPresent(late -> facts.put(holder, late)));
+            Map<MemberName, String> facts = new TreeMap<>(asked.patiently(DoctorCommand.FACTS, session.timeout()));
+            seen.leader().filter(documents::containsKey).ifPresent(holder -> asked.of(holder, session.timeout().orElse(LONGEST)).ifPresent(late -> facts.put(holder, late)));
             facts.putAll(asked.within(Duration.ZERO));
             documents.putAll(status.within(Duration.ZERO)); // a member that has answered in the meantime is not unreachable
             seen = Evidence.of(session.cluster(), view, known.current(), documents, events, now, seen.zone());

@@ -56,13 +56,13 @@ final class LiveCluster implements ClusterControl, AutoCloseable {
         return retried(() -> root.context().group().ask(root.config()));
     }
 
-    /** A single read gives up after a few seconds, which an election or a busy machine can exceed. */
-    private static <T> T retried(Supplier<T> read) {
+    /** A single read gives up after a few seconds, if most peers are just starting. */
+    private <T> T retried(Supplier<T> read) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return read.get();
             } catch (CtlError e) {
-                if (attempt == READ_ATTEMPTS) {
+                if (attempt == READ_ATTEMPTS || root.context().timeout().isGiven()) {
                     throw e;
                 }
             }

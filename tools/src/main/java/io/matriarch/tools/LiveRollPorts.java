@@ -52,7 +52,7 @@ final class LiveRollPorts implements RollPorts {
     public RollState look() {
         try {
             ClusterView view = session.store().read();
-            return state(PlanGround.of(session.cluster(), view, new MemberAnswers(view, session.api(), "patroni").within(PATIENCE), context.clock().instant()));
+            return state(PlanGround.of(session.cluster(), view, session.ask(view, "patroni", PATIENCE), context.clock().instant()));
         } catch (CtlError e) {
             throw new RollException(e.getMessage());
         }
@@ -60,7 +60,7 @@ final class LiveRollPorts implements RollPorts {
 
     /** Adds the consensus group to what the members have said. */
     RollState state(PlanGround ground) {
-        return new RollState(ground, session.store().replicated() instanceof RemoteStore peers ? Optional.of(peers.groupStatus(PATIENCE)
+        return new RollState(ground, session.store().replicated() instanceof RemoteStore peers ? Optional.of(peers.groupStatus(session.timeout().orElse(PATIENCE))
                 .orElseThrow(() -> new CtlError("no peer of the Raft group answers. See: matriarch raft status"))) : Optional.empty());
     }
 

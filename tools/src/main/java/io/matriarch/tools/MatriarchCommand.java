@@ -32,7 +32,7 @@ public final class MatriarchCommand implements Runnable {
     /** The version of Patroni whose commands, interfaces and texts these are. */
     public static final String SURFACE = "4.1.4";
 
-    private static final List<String> TAKES_VALUE = List.of("-c", "--config-file", "-d", "--dcs", "--dcs-url");
+    private static final List<String> TAKES_VALUE = List.of("-c", "--config-file", "-d", "--dcs", "--dcs-url", CommandTimeout.OPTION);
 
     /** Added by who owns the process; they need none of the others. */
     private static final Set<String> OF_THE_PROCESS = Set.of("agent", "witness", "router");
@@ -91,6 +91,7 @@ public final class MatriarchCommand implements Runnable {
             COMMANDS.forEach((name, make) -> line.addSubcommand(name, make.apply(root)));
         }
         CommandGroups.install(line);
+        context.timeout().install(line);
         line.setOut(context.terminal().out());
         line.setErr(context.terminal().err());
         line.setExpandAtFiles(false);

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 final class MemberAnswers {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberAnswers.class);
+    private static final Duration FIRST_ANSWER = Duration.ofSeconds(10);
 
     private final Map<MemberName, CompletableFuture<Optional<String>>> asked = new TreeMap<>();
     private final Map<MemberName, String> failures = new ConcurrentHashMap<>();
@@ -38,9 +39,29 @@ final class MemberAnswers {
         return answers;
     }
 
+    /**
+     * Returns the answers after the usual time, or after that of {@code --timeout}. If no request has ended by the usual
+     * time, this host is more likely to be slow than all members, and the wait is extended.
+     */
+    Map<MemberName, String> patiently(Duration usual, CommandTimeout timeout) {
+        return timeout.reporting("the members", () -> {
+            Map<MemberName, String> answers = within(timeout.orElse(usual));
+            if (timeout.isGiven() || asked.isEmpty() || !answers.isEmpty() || !failures.isEmpty()) {
+                return answers;
+            }
+            CompletableFuture<Object> first = CompletableFuture.anyOf(asked.values().toArray(CompletableFuture[]::new));
+            await(first.thenApply(ended -> Optional.empty()), begun + FIRST_ANSWER.toNanos());
+            return first.isDone() ? within(usual.plusNanos(System.nanoTime() - begun)) : answers;
+        });
+    }
+
     /** The answer of one member, at most so long after the question. */
     Optional<String> of(MemberName member, Duration patience) {
         return Optional.ofNullable(asked.get(member)).flatMap(answer -> await(answer, begun + patience.toNanos()));
+    }
+
+    boolean isAwaited(MemberName member) {
+        return asked.containsKey(member) && !asked.get(member).isDone();
     }
 
     /** Returns why requests have failed so far. A member whose request is still under way is absent. */
@@ -48,7 +69,7 @@ final class MemberAnswers {
         return Map.copyOf(failures);
     }
 
-    private static void onThreadOfItsOwn(Runnable question) {
+    static void onThreadOfItsOwn(Runnable question) {
         Thread thread = new Thread(question, "question");
         thread.setDaemon(true);
         thread.start();

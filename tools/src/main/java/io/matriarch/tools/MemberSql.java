@@ -11,6 +11,7 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +24,6 @@ import java.util.regex.Pattern;
 /** Connects to the PostgreSQL of members, as PostgreSQL's own tools would where the operator says nothing. One thread. */
 final class MemberSql {
 
-    private static final String CONNECT_SECONDS = "5";
     private static final Set<String> JSON = Set.of("json", "jsonb");
     private static final Pattern FRACTION = Pattern.compile("-?\\d+(\\.\\d+)?(e[-+]\\d+)?");
     /** What PostgreSQL's own tools take from the environment, by the names that the driver has for it. */
@@ -34,6 +34,7 @@ final class MemberSql {
     private final Optional<String> user;
     private final Optional<String> password;
     private final Optional<String> database;
+    private Duration connectTime = CommandTimeout.BRIEF;
 
     MemberSql(Map<String, String> environment, Optional<String> user, Optional<String> password, Optional<String> database) {
         this.environment = environment;
@@ -85,6 +86,10 @@ final class MemberSql {
                 + address.get("port") + "/" + java.net.URLEncoder.encode(base, java.nio.charset.StandardCharsets.UTF_8), properties);
     }
 
+    void connectWithin(CommandTimeout timeout) {
+        connectTime = timeout.orElse(CommandTimeout.BRIEF);
+    }
+
     Properties properties() {
         Properties properties = new Properties();
         properties.setProperty("user", user.orElseGet(() -> environment.getOrDefault("PGUSER", System.getProperty("user.name"))));
@@ -92,9 +97,9 @@ final class MemberSql {
         VARIABLES.forEach((variable, property) -> Optional.ofNullable(environment.get(variable)).filter(value -> !value.isEmpty())
                 .ifPresent(value -> properties.setProperty(property, value)));
         properties.setProperty("ApplicationName", environment.getOrDefault("PGAPPNAME", "Patroni ctl"));
-        properties.setProperty("connectTimeout", CONNECT_SECONDS);
+        properties.setProperty("connectTimeout", Long.toString(connectTime.toSeconds()));
         // Not loginTimeout: it also counts the time that this process takes to load the driver, which is seconds on a saturated machine.
-        properties.setProperty("socketTimeout", CONNECT_SECONDS);
+        properties.setProperty("socketTimeout", Long.toString(connectTime.toSeconds()));
         properties.setProperty("preferQueryMode", "simple");
         return properties;
     }

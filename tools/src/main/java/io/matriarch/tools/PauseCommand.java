@@ -39,8 +39,8 @@ final class PauseCommand implements Callable<Integer> {
     public Integer call() {
         try (CtlSession session = CtlSession.open(root, cluster)) {
             if (plan != null) {
-                return plan.show(root, session, ground -> PauseSwitch.plan(ground.withFacts(new MemberAnswers(ground.view(), session.api(), "doctor")
-                        .within(DoctorCommand.FACTS))), p -> List.of());
+                return plan.show(root, session, ground -> PauseSwitch.plan(ground.withFacts(session.ask(ground.view(), "doctor",
+                        DoctorCommand.FACTS))), p -> List.of());
             }
             new PauseSwitch(session).turn(true, wait);
             return 0;

@@ -41,7 +41,7 @@ final class PlanOption {
         if (format == OutputFormat.TSV) {
             throw new UsageError("Invalid value for '--format': a plan is not a table; choose 'pretty', 'json', 'yaml' or 'yml'.");
         }
-        PlanGround ground = PlanGround.of(session.cluster(), view, new MemberAnswers(view, session.api(), "patroni").within(PATIENCE), root.context().clock().instant());
+        PlanGround ground = PlanGround.of(session.cluster(), view, session.ask(view, "patroni", PATIENCE), root.context().clock().instant());
         Plan plan = plan(ground, planner);
         String command = plan.isRefused() ? "" : TypedCommand.of(root.typed(), exactly.apply(plan));
         switch (format) {

@@ -88,6 +88,7 @@ final class QueryCommand implements Runnable {
             Optional<String> secret = password ? Optional.of(session.terminal().askSecret("Password")) : Optional.empty();
             String sql = command.orElseGet(() -> session.terminal().content(file.orElseThrow()));
             MemberSql login = superuser ? asSuperuser() : new MemberSql(root.context().environment(), user, secret, database);
+            login.connectWithin(root.context().timeout());
             repeat.runOn(() -> session.terminal().print(rows(session, login, sql).render(format, delimiter)));
         }
     }

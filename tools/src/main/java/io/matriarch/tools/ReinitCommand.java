@@ -58,7 +58,7 @@ final class ReinitCommand implements Callable<Integer> {
                 MemberOrder asked = new MemberOrder(session, "reinitialize", true);
                 return plan.show(root, session, ground -> ReinitPlan.of(ground, asked.planned(ground.view(), names, MemberRole.REPLICA, true)
                         .stream().map(Member::name).toList(), force, fromLeader,
-                        new MemberAnswers(ground.view(), session.api(), "doctor").within(DoctorCommand.FACTS)), p -> List.of()); // --force would end what a member has begun since
+                        session.ask(ground.view(), "doctor", DoctorCommand.FACTS)), p -> List.of()); // --force would end what a member has begun since
             }
             MemberOrder order = new MemberOrder(session, "reinitialize", force);
             List<Member> members = order.choose(session.store().read(), names, MemberRole.REPLICA, true);

@@ -149,7 +149,7 @@ final class SetupCommand implements Callable<Integer> {
         // The new cluster is reached with the file that is installed here, whichever other one the environment names.
         CtlContext own = root.context();
         try (LiveCluster cluster = new LiveCluster(new MatriarchCommand(new CtlContext(terminal, Map.of("MATRIARCH_CONFIG_FILE", ClusterFiles.PLACE + "/matriarch.yml"),
-                own.configs(), own.store(), own.api(), own.clock(), own.group())))) {
+                own.configs(), own.store(), own.api(), own.clock(), own.group(), own.timeout())))) {
             new Adoption(LocalServer.find(adopt.orElseThrow()), plan, files, new ShellHosts(terminal, send), cluster, Waiting.of(terminal))
                     .plan(!skipCheck).run(terminal, planOnly, force ? Optional.empty() : Optional.of("Adopt the server, and restart it once?"));
         }

@@ -29,16 +29,20 @@ import java.util.SortedMap;
 /** The world around the commands of this process: its streams, its environment, the network. */
 final class SystemContext {
 
-    private static final Duration GROUP_PATIENCE = Duration.ofSeconds(5);
     private static final Duration SNAPSHOT_PATIENCE = Duration.ofSeconds(30);
 
     private SystemContext() {
     }
 
     static CtlContext create() {
-        return new CtlContext(Terminal.system(), System.getenv(), SystemContext::config, SystemContext::open,
-                (config, insecure) -> new HttpMemberApi(config.ctl(), insecure), Clock.systemDefaultZone(),
-                new RaftGroup());
+        return create(Terminal.system(), System.getenv());
+    }
+
+    static CtlContext create(Terminal terminal, Map<String, String> environment) {
+        CommandTimeout timeout = new CommandTimeout(terminal::warning);
+        return new CtlContext(terminal, environment, SystemContext::config, (config, cluster) -> open(config, cluster, timeout),
+                (config, insecure) -> new HttpMemberApi(config.ctl(), insecure, timeout), Clock.systemDefaultZone(),
+                new RaftGroup(timeout), timeout);
     }
 
     private static ClientConfig config(Optional<Path> file, Map<String, String> environment) {
@@ -49,33 +53,31 @@ final class SystemContext {
         }
     }
 
-    private static ClusterAccess open(ClientConfig config, String cluster) {
+    private static ClusterAccess open(ClientConfig config, String cluster, CommandTimeout timeout) {
         if (config.raft().isEmpty() && config.etcd().isPresent()) {
-            return external(config, config.etcd().get(), cluster);
+            return external(config, config.etcd().get(), cluster, timeout);
         }
         RaftConfig raft = raft(config);
-        List<HostPort> peers = peers(raft);
-        return new DcsAccess(connect(raft), ClusterKeys.of(config.namespace(), cluster), peers, () -> StoppedCluster.of(config, cluster));
+        return new DcsAccess(connect(raft), ClusterKeys.of(config.namespace(), cluster), waitFor(raft, timeout),
+                () -> StoppedCluster.of(config, cluster));
     }
 
-    private static ClusterAccess external(ClientConfig config, EtcdConfig etcd, String cluster) {
+    private static ClusterAccess external(ClientConfig config, EtcdConfig etcd, String cluster, CommandTimeout timeout) {
         try {
-            return new DcsAccess(EtcdStore.connect(etcd), ClusterKeys.of(config.namespace(), cluster), etcd.hosts(),
-                    "Check that etcd runs and has a leader, and the section '" + etcd.section() + "'");
+            return new DcsAccess(EtcdStore.connect(etcd), ClusterKeys.of(config.namespace(), cluster), StoreWait.of(etcd.hosts(),
+                    "Check that etcd runs and has a leader, and the section '" + etcd.section() + "'", timeout));
         } catch (IOException e) {
             throw new CtlError("the section '" + etcd.section() + "' cannot be used: " + e.getMessage());
         }
     }
 
-    private static final class RaftGroup implements CtlContext.GroupSource {
+    private record RaftGroup(CommandTimeout timeout) implements CtlContext.GroupSource {
 
         @Override
         public GroupStatus ask(ClientConfig config) {
             RaftConfig raft = raft(config);
-            List<HostPort> peers = peers(raft);
             try (RemoteStore store = connect(raft)) {
-                return store.groupStatus(GROUP_PATIENCE)
-                        .orElseThrow(() -> DcsAccess.unreachable(peers, GROUP_PATIENCE));
+                return waitFor(raft, timeout).until(store::groupStatus);
             }
         }
 
@@ -88,7 +90,7 @@ final class SystemContext {
         public SortedMap<String, String> formWithout(ClientConfig config, List<HostPort> without) {
             RaftConfig raft = raft(config);
             try (RemoteStore store = connect(raft)) {
-                return store.formWithout(without, GROUP_PATIENCE);
+                return store.formWithout(without, timeout.orElse(CommandTimeout.BRIEF));
             }
         }
 
@@ -96,6 +98,9 @@ final class SystemContext {
         public ChangeReport change(ClientConfig config, GroupChange change, boolean planOnly) {
             RaftConfig raft = raft(config);
             try (RemoteStore store = connect(raft)) {
+                if (timeout.isGiven()) { // the change itself skips a peer whose first answer is slow
+                    waitFor(raft, timeout).until(store::groupStatus);
+                }
                 return store.change(change, planOnly);
             }
         }
@@ -113,9 +118,14 @@ final class SystemContext {
         public SortedMap<String, SnapshotResult> snapshot(ClientConfig config, List<HostPort> of) {
             RaftConfig raft = raft(config);
             try (RemoteStore store = connect(raft)) {
-                return store.takeSnapshots(of, SNAPSHOT_PATIENCE);
+                return store.takeSnapshots(of, timeout.orElse(SNAPSHOT_PATIENCE));
             }
         }
+    }
+
+    private static StoreWait waitFor(RaftConfig raft, CommandTimeout timeout) {
+        return StoreWait.of(peers(raft), "A majority of these agents must run and reach each other: check that they run, and that"
+                + " 'raft.self_addr' and 'raft.partner_addrs' are right", timeout);
     }
 
     private static RaftConfig raft(ClientConfig config) {

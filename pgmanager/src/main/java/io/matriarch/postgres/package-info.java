@@ -8,7 +8,8 @@
  * <li>What is seen (of the server, without a new session for each look): {@link Monitor}, {@link Heartbeat},
  * {@link ControlFile}, {@link ControlLayout}, {@link PendingRestart}, {@link PausedReplay}, {@link ClosedStandby}, {@link HandoverProbe}, {@link ServerLog}
  * <li>Failures in which no process dies: {@link VolumeProbe}, {@link PostmasterProbe}, {@link ProcessState}
- * <li>What the doctor asks (on sessions of its own): {@link PostgresFactFinder}, {@link ServerLook}, {@link HbaLook}, {@link BackupTool}, {@link WaitingSettings}
+ * <li>What the doctor asks (on sessions of its own): {@link PostgresFactFinder}, {@link ServerLook}, {@link HbaLook}, {@link BackupTool}, {@link WaitingSettings},
+ * {@link OverrideLook}
  * <li>Long operations (one at a time, on a thread of their own): {@link OperationRunner}, {@link Work}, {@link Operations},
  * {@link Starter}, {@link Drain}, {@link DrainFlagSession}, {@link ClientSessions}, {@link LateWalSenders},
  * {@link Premises}, {@link RecoverySync}, {@link CheckpointProgress}, {@link StopProgress}, {@link SlowArchive}, {@link OperationFailedException}

@@ -76,7 +76,7 @@ record StoreWait(List<HostPort> addresses, String advice, CommandTimeout timeout
         }
         if (mayBeSlow(ports)) {
             return new CtlError(text + ". This host or the store may be overloaded. " + CommandTimeout.ADVICE
-                    + ". Otherwise the store is frozen, has no majority, or rejects this client: see its log");
+                    + ". Otherwise the store is frozen, has no majority, or rejects the credentials of this client");
         }
         return new CtlError(text + ". " + advice);
     }

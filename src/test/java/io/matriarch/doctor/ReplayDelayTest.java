@@ -2,7 +2,7 @@ package io.matriarch.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.matriarch.cluster.ApplyDelay;
+import io.matriarch.cluster.Member.MemberRecord;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ class ReplayDelayTest {
     @Test
     void thePrimaryKnowsTheDelayFromTheMemberKey() {
         restartWithDelay();
-        patient.publish("c", "", Map.of(), Map.of(ApplyDelay.FIELD, 14_400_000));
+        patient.publish("c", "", Map.of(), Map.of(MemberRecord.APPLY_DELAY, 14_400_000));
         patient.forget("c");
         assertEquals(List.of(), patient.toldBy("a"));
     }

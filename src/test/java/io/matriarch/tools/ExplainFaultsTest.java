@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.BackupSamples;
 import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
@@ -460,7 +460,7 @@ class ExplainFaultsTest {
                 , "server": {"running": true, "replica": true, "settings": {"recovery_min_apply_delay": "14400000"}}""");
         assertExplains(0, List.of("40 MB behind, delayed by 4 h (recovery_min_apply_delay)"), "What is wrong");
         facts("c", peer("c", false, true));
-        world.published.put("c", Map.of(ApplyDelay.FIELD, 14_400_000));
+        world.published.put("c", Map.of(MemberRecord.APPLY_DELAY, 14_400_000));
         assertExplains(0, List.of("delayed by 4 h"), "What is wrong");
     }
 }

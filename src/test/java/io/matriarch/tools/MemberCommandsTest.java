@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.FailoverRequest;
+import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
 import io.matriarch.config.CtlConfig;
@@ -407,7 +407,7 @@ class MemberCommandsTest {
     @Test
     void aSwitchoverToADelayedReplicaNamesTheDelay() {
         FakeWorld delayed = new FakeWorld();
-        delayed.published.put("c", Map.of(ApplyDelay.FIELD, 14_400_000));
+        delayed.published.put("c", Map.of(MemberRecord.APPLY_DELAY, 14_400_000));
         delayed.run("", "switchover", "--candidate", "b", "--force");
         assertEquals("", delayed.err());
         delayed.run("", "switchover", "--candidate", "c", "--force");

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.matriarch.cluster.ApplyDelay;
+import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.tools.setup.Passwords;
 import java.io.IOException;
@@ -96,7 +96,7 @@ class PasswordRotationTest {
     @Test
     void namesTheDelayOfAReplicaAndFinishesAfterIt() throws IOException {
         FakeDeployment cluster = cluster();
-        cluster.world.published.put("c", Map.of(ApplyDelay.FIELD, 14_400_000));
+        cluster.world.published.put("c", Map.of(MemberRecord.APPLY_DELAY, 14_400_000));
         cluster.behind.add("c");
         String refusal = refusal(cluster);
         assertTrue(refusal.contains("c applies WAL with a delay of 4 h (recovery_min_apply_delay)"), refusal);

@@ -1,6 +1,5 @@
 package io.matriarch.doctor;
 
-import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;

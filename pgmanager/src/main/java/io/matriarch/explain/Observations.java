@@ -1,6 +1,5 @@
 package io.matriarch.explain;
 
-import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
@@ -12,6 +11,7 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.Internal;
+import io.matriarch.doctor.ApplyDelay;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.Severity;

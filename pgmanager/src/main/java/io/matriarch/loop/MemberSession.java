@@ -1,6 +1,5 @@
 package io.matriarch.loop;
 
-import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
@@ -154,7 +153,7 @@ final class MemberSession {
             extra.put(RestoreOperation.BLOCKED_FIELD, true);
         }
         if (!postgres.wal().applyDelay().isZero()) {
-            extra.put(ApplyDelay.FIELD, postgres.wal().applyDelay().toMillis());
+            extra.put(MemberRecord.APPLY_DELAY, postgres.wal().applyDelay().toMillis());
         }
         if (postgres.awaitsCheckpoint()) {
             extra.put("checkpoint_after_promote", false);

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.ClusterDocuments;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
@@ -97,7 +97,7 @@ final class FakeCluster implements RollPorts {
             if (node.awayUntil <= now) {
                 stored.put("members/" + name, JsonText.write(Map.of("conn_url", "postgres://" + name + ":5432/postgres",
                         "api_url", "http://" + name + ":8008/patroni", "state", "running", "role", role(name), "tags", node.tags,
-                        ApplyDelay.FIELD, node.delayMillis)));
+                        MemberRecord.APPLY_DELAY, node.delayMillis)));
                 answers.put(new MemberName(name), status(name, node));
             }
         });

@@ -34,6 +34,9 @@ public record Member(MemberName name, Revision modified, MemberRecord record) {
         /** Present while the checkpoint of a long stop makes progress. */
         public static final String CHECKPOINT_ADVANCES = "checkpoint_advances";
 
+        /** The {@code recovery_min_apply_delay} of a running replica in milliseconds; absent if it has none. */
+        public static final String APPLY_DELAY = "apply_delay_ms";
+
         public MemberRecord {
             tags = Collections.unmodifiableMap(new LinkedHashMap<>(tags));
             extra = Collections.unmodifiableMap(new LinkedHashMap<>(extra));

@@ -1,10 +1,10 @@
 package io.matriarch.tools;
 
-import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.HostPort;
+import io.matriarch.doctor.ApplyDelay;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.tools.Waiting.Pending;
 import java.util.List;

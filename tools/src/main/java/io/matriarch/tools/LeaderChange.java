@@ -1,11 +1,11 @@
 package io.matriarch.tools;
 
-import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.dcs.WriteResult;
+import io.matriarch.doctor.ApplyDelay;
 import io.matriarch.rest.ClusterMode;
 import io.matriarch.rest.LeaderPlan;
 import io.matriarch.rest.Plan;

@@ -1,10 +1,10 @@
 package io.matriarch.tools;
 
-import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.Secret;
+import io.matriarch.doctor.ApplyDelay;
 import io.matriarch.tools.setup.Passwords;
 import java.util.List;
 import java.util.Optional;

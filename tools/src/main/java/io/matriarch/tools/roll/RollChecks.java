@@ -1,12 +1,12 @@
 package io.matriarch.tools.roll;
 
-import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Tags;
 import io.matriarch.config.DynamicNumber;
+import io.matriarch.doctor.ApplyDelay;
 import io.matriarch.doctor.Words;
 import io.matriarch.raft.GroupStatus;
 import java.util.List;

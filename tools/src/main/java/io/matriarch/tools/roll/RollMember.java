@@ -1,7 +1,7 @@
 package io.matriarch.tools.roll;
 
-import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.Member;
+import io.matriarch.doctor.ApplyDelay;
 import io.matriarch.rest.ClusterDocument;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.matriarch.tools.roll;
 
-import io.matriarch.cluster.ApplyDelay;
 import io.matriarch.cluster.Archiving;
 import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.doctor.ApplyDelay;
 import io.matriarch.rest.Plan;
 import io.matriarch.rest.RestartPlan;
 import java.time.Duration;

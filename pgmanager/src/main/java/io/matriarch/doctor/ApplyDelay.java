@@ -1,5 +1,8 @@
-package io.matriarch.cluster;
+package io.matriarch.doctor;
 
+import io.matriarch.cluster.Member;
+import io.matriarch.cluster.Member.MemberRecord;
+import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
 import java.time.Duration;
@@ -9,12 +12,10 @@ import java.util.Optional;
 @Internal
 public record ApplyDelay(MemberName member, Duration time) {
 
-    /** The field of the member key, in milliseconds. It is absent if there is no delay. */
-    public static final String FIELD = "apply_delay_ms";
-
     /** Returns the delay, or empty if the member has none or its agent is too old to publish it. */
     public static Optional<ApplyDelay> of(Member member) {
-        if (member.record().extra().get(FIELD) instanceof Number millis && millis.longValue() > 0) {
+        Object published = member.record().extra().get(MemberRecord.APPLY_DELAY);
+        if (published instanceof Number millis && millis.longValue() > 0) {
             return Optional.of(new ApplyDelay(member.name(), Duration.ofMillis(millis.longValue())));
         }
         return Optional.empty();

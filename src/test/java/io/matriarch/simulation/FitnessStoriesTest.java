@@ -22,6 +22,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -68,6 +69,22 @@ class FitnessStoriesTest {
             assertEquals(usual, failover(seed, mode, story -> MemberName::equals).seconds(), 0.8, "opposite views");
             assertEquals(usual, failover(seed, mode, story -> (viewer, member) ->
                     (story.world().now() / (70 * Options.MILLI) + member.hashCode()) % 2 == 0).seconds(), 0.8, "flaps");
+        }
+    }
+
+    @Test
+    void theSynchronousStandbyIsOneThatCanArchive() {
+        impaired = (viewer, member) -> false;
+        Options options = Options.quiet().with(new SyncSettings(SyncSettings.Mode.PRIORITY, false, 1, -1));
+        for (int index = 0; index < 2; index++) {
+            try (Story story = new Story(1, options, new Views())) {
+                story.pass(15);
+                Host able = story.replicas().get(index);
+                impaired = (viewer, member) -> !member.equals(able.name());
+                story.pass(15);
+                story.nemesis().crash(story.primary(), 60 * Options.SECOND);
+                story.until("the able replica leads", 15, () -> able.server().orElseThrow().acceptsWrites());
+            }
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.Optional;
 final class SyncCandidates {
 
     private static final List<String> BY_STATE = List.of("sync", "quorum", "potential", "async");
+    private static final long NEAR = 1 << 20;
 
     private SyncCandidates() {
     }
@@ -44,8 +45,12 @@ final class SyncCandidates {
         List<MemberName> candidates = new ArrayList<>();
         fit.keySet().stream().filter(name -> limit <= 0
                 || newest.value() - connected.get(name).flushed().value() <= limit).forEach(candidates::add);
+        // Only a synchronous standby can take over. One that cannot archive gives way, but not to one for which commits would wait long.
+        boolean ableIsNear = candidates.stream()
+                .anyMatch(name -> !Fitness.isImpaired(f, name) && newest.value() - connected.get(name).flushed().value() <= NEAR);
         candidates.sort(Comparator.comparing((MemberName name) -> !fit.get(name).record().mayLead())
                 .thenComparing(name -> -Tags.syncPriority(fit.get(name).record().tags()))
+                .thenComparing(name -> ableIsNear && Fitness.isImpaired(f, name))
                 .thenComparing(name -> rank(connected.get(name)))
                 .thenComparing(name -> connected.get(name).flushed(), Comparator.reverseOrder())
                 .thenComparing(Comparator.naturalOrder()));

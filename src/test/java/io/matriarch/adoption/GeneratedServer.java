@@ -34,10 +34,12 @@ record GeneratedServer(boolean debian, Set<Trait> traits) {
         UNLOGGED("", "sql shop -c 'ALTER TABLE carts SET UNLOGGED'"),
         SLOTS("conf 'wal_level = logical'", """
                 sql -c "SELECT pg_create_logical_replication_slot('changes', 'pgoutput')" \\
-                    -c "SELECT pg_create_physical_replication_slot('barman', true)" """),
+                    -c "SELECT pg_create_physical_replication_slot('barman', true)"
+                """),
         ARCHIVING("""
                 add environment "VAULT='/mnt/archive'" "VAULT_KEY='s3cr3t'" "PGPASSWORD='s3cr3t'"
-                conf 'archive_mode = always' "archive_command = 'cp \\${PGDATA:?}/%p \\${VAULT:?}/%f'" """, ""),
+                conf 'archive_mode = always' "archive_command = 'cp \\${PGDATA:?}/%p \\${VAULT:?}/%f'"
+                """, ""),
         LATER_TIMELINE("""
                 printf '1\\t0/1000000\\tanother restore\\n' | as tee $data/pg_wal/00000002.history
                 conf 'recovery_target_timeline = current'; as touch $data/standby.signal""", ""),
@@ -48,7 +50,8 @@ record GeneratedServer(boolean debian, Set<Trait> traits) {
         LINKS("""
                 install -d -o postgres /srv/disk /srv/disk/{log,space} /run/shop
                 mv $data/pg_wal /srv/disk/wal; as ln -s /srv/disk/wal $data/pg_wal; as ln -s /srv/disk/log $data/log
-                conf 'logging_collector = on' "unix_socket_directories = '/run/postgresql, /run/shop'" """, """
+                conf 'logging_collector = on' "unix_socket_directories = '/run/postgresql, /run/shop'"
+                """, """
                 sql shop -c "CREATE TABLESPACE far LOCATION '/srv/disk/space'" \\
                     -c 'ALTER TABLE orders SET TABLESPACE far'"""),
         LDAP("""
@@ -64,7 +67,8 @@ record GeneratedServer(boolean debian, Set<Trait> traits) {
                 add pg_hba.conf 'hostssl all other 192.0.2.0/24 trust' 'hostnossl shop banned all reject'""", ""),
         LATIN_1("""
                 for file in pg_hba.conf pg_ident.conf postgresql.conf; do add $file '# M\\0344rz'; done
-                conf "shop.month = 'M\\0344rz'" """, ""),
+                conf "shop.month = 'M\\0344rz'"
+                """, ""),
         ROUTERS("", "");
 
         private final String stopped;

@@ -89,7 +89,7 @@ public final class PostgresFacts {
         replaysOwnLog = known.replaysOwnLog();
         awaitsCheckpoint = known.awaitsCheckpoint();
         outgrown = known.outgrown();
-        applyDelay = known.wal().applyDelay();
+        applyDelay = known.applyDelay();
         receiver = known.receiver();
         following = known.following();
         applicationName = known.applicationName();

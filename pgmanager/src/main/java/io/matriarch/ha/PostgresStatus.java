@@ -281,6 +281,10 @@ public record PostgresStatus(Data data, Server server, Wal wal, Replication repl
         return wal.outgrown();
     }
 
+    public Duration applyDelay() {
+        return wal.applyDelay();
+    }
+
     public Optional<Receiver> receiver() {
         return replication.receiver();
     }

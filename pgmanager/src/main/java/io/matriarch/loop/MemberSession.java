@@ -152,8 +152,8 @@ final class MemberSession {
                 && seen.restore().kept().stream().anyMatch(kept -> kept.measured() && kept.blocksClone())) {
             extra.put(RestoreOperation.BLOCKED_FIELD, true);
         }
-        if (!postgres.wal().applyDelay().isZero()) {
-            extra.put(MemberRecord.APPLY_DELAY, postgres.wal().applyDelay().toMillis());
+        if (!postgres.applyDelay().isZero()) {
+            extra.put(MemberRecord.APPLY_DELAY, postgres.applyDelay().toMillis());
         }
         if (postgres.awaitsCheckpoint()) {
             extra.put("checkpoint_after_promote", false);

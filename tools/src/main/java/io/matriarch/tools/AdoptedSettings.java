@@ -38,7 +38,7 @@ final class AdoptedSettings {
     private final AdoptedServer server;
     private final int nodes;
     /** A value may be in any encoding, and need not be valid in that of the server. */
-    private final SortedMap<String, byte[]> given;
+    private final Map<String, byte[]> given;
     private final Map<String, String> changed = new TreeMap<>();
 
     AdoptedSettings(AdoptedServer server, ServerSurroundings surroundings, int nodes) {

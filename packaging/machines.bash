@@ -11,7 +11,8 @@ bare_system() { # made by mmdebstrap; it has the packages that apt will want, an
         --include=systemd-sysv,dbus,procps,iproute2,openssh-client,openssh-server,curl \
         --customize-hook="copy-in $package /root" \
         --customize-hook='env -u APT_CONFIG DEBIAN_FRONTEND=noninteractive chroot "$1" \
-            sh -c "apt-get -qq -y -o APT::Install-Recommends=true --download-only install /root/*.deb haproxy postgresql-client sudo keepalived >/dev/null"' \
+            sh -c "apt-get -qq -y -o APT::Install-Recommends=true --download-only install /root/*.deb haproxy postgresql-client sudo keepalived \
+                pgbouncer pgbackrest >/dev/null"' \
         --customize-hook='rm "$1"/root/*.deb; ssh-keygen -q -t ed25519 -N "" -f "$1/root/.ssh/id_ed25519"' \
         --customize-hook='cp "$1/root/.ssh/id_ed25519.pub" "$1/root/.ssh/authorized_keys"' \
         --customize-hook='echo "StrictHostKeyChecking accept-new" >"$1/root/.ssh/config"; chroot "$1" systemctl --quiet enable systemd-networkd' \
@@ -32,7 +33,7 @@ end_machines() {
         while [ -e "/proc/$pid" ]; do sleep 0.1; done
         find /sys/fs/cgroup -depth -path "*/matriarch-nodes-$pid*" -type d -exec rmdir {} + 2>/dev/null || true
     fi
-    rm -rf --one-file-system "$work/first" "$work"/{node[1-5],proxy}
+    rm -rf --one-file-system "$work/first" "$work"/{node[1-5],proxy,model,backup}
 }
 
 start_namespaces() {
@@ -63,18 +64,20 @@ run_machine() {
     done
     while [ "$code" = 133 ]; do
         SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 systemd-nspawn --register=no --keep-unit --quiet --directory "$work/$1/root" --machine "$1" \
-            --hostname "$1" --network-bridge=nodes --resolv-conf=off --timezone=off --link-journal=no --boot &
+            --hostname "$1" --network-bridge=nodes --resolv-conf=off --timezone=off --link-journal=no \
+            --bind "$work/backup:/mnt/backup" --boot &
         echo $! >"$work/$1/nspawn"
         code=0
         wait $! || code=$?
     done
 }
 
-power_on() { # machine
-    local at=$work/$1
+power_on() { # machine; a new one starts as a copy of the machine "model" if there is one, and as the bare system otherwise
+    local at=$work/$1 layers=$work/bare
     if ! [ -d "$at" ]; then
-        mkdir -p "$at"/{upper,overlay,root}
-        mount -t overlay -o "lowerdir=$work/bare,upperdir=$at/upper,workdir=$at/overlay" "$1" "$at/root"
+        if [ -d "$work/model" ]; then layers=$work/model/upper:$layers; fi
+        mkdir -p "$at"/{upper,overlay,root} "$work/backup"
+        mount -t overlay -o "lowerdir=$layers,upperdir=$at/upper,workdir=$at/overlay" "$1" "$at/root"
         : >"$at/root/etc/machine-id"
         echo "$1" >"$at/root/etc/hostname"
         printf '127.0.0.1 localhost\n127.0.1.1 %s\n' "$1" >"$at/root/etc/hosts"
@@ -93,6 +96,16 @@ is_up() { on "$1" 'systemctl is-system-running | grep -E "running|degraded" && i
 power_off() { # machine; at once, as when somebody pulls the plug
     kill -KILL "$(leader "$1")"
     while leader "$1" >/dev/null; do sleep 0.1; done
+}
+
+print_journals() { # the last lines of each running node
+    local node
+    for node in node{1..5}; do
+        if leader "$node" >/dev/null 2>&1; then
+            echo "---- the journal of $node"
+            on "$node" 'journalctl --no-pager --output=cat --lines=60 --unit="matriarch*"'
+        fi
+    done
 }
 
 reboot_machine() { # machine

@@ -17,6 +17,7 @@
     <skip.components>${skipTests}</skip.components>
     <skip.clusters>${skipTests}</skip.clusters>
     <skip.newest>${skipTests}</skip.newest>
+    <skip.hosts>${skipTests}</skip.hosts>
     <skip.patroni>${skipTests}</skip.patroni>
     <skip.timing>${skipTests}</skip.timing>
     <skipTests>false</skipTests>
@@ -130,7 +131,7 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution><id>components</id><goals><goal>integration-test</goal></goals>
-                <configuration><skipTests>${skip.components}</skipTests><excludedGroups>default,clusters,newest,patroni,timing</excludedGroups>
+                <configuration><skipTests>${skip.components}</skipTests><excludedGroups>default,clusters,newest,hosts,patroni,timing</excludedGroups>
                   <forkCount>3</forkCount></configuration>
               </execution>
               <execution><id>clusters</id><goals><goal>integration-test</goal></goals>
@@ -145,6 +146,9 @@
                   <environmentVariables>
                     <PATH>${project.build.directory}/postgresql-18/bin:${project.build.directory}/pgbackrest/usr/bin:${env.PATH}</PATH>
                   </environmentVariables></configuration>
+              </execution>
+              <execution><id>hosts</id><goals><goal>integration-test</goal></goals>
+                <configuration><skipTests>${skip.hosts}</skipTests><groups>hosts</groups></configuration>
               </execution>
               <execution><id>patroni</id><goals><goal>integration-test</goal></goals>
                 <configuration><skipTests>${skip.patroni}</skipTests><groups>patroni</groups></configuration>

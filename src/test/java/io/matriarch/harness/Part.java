@@ -14,6 +14,8 @@ public final class Part {
     public static final String CLUSTERS = "clusters";
     /** Needs PostgreSQL 18 and the newest pgBackRest. This part also repeats the other tests of backups and restores with them. */
     public static final String NEWEST = "newest";
+    /** Boots Debian machines with systemd and ssh, and installs the package on them. Needs root. */
+    public static final String HOSTS = "hosts";
     /** Compares a cluster that has production deadlines with the recorded behavior of Patroni. No other test runs meanwhile. */
     public static final String PATRONI = "patroni";
     /** Uses production deadlines or measures time. These tests run last, one at a time. */

@@ -27,6 +27,7 @@ public enum Program {
     ETCDCTL("etcdctl", "etcd-client"),
     HAPROXY("haproxy", "haproxy"),
     IP("ip", "iproute2"),
+    MMDEBSTRAP("mmdebstrap", "mmdebstrap"),
     NFT("nft", "nftables"),
     NPM("npm", "nodejs npm"),
     OPENSSL("openssl", "openssl"),
@@ -42,6 +43,7 @@ public enum Program {
     SSHD("sshd", "openssh-server"),
     SSH_KEYGEN("ssh-keygen", "openssh-client"),
     SYSTEMD_ANALYZE("systemd-analyze", "systemd"),
+    SYSTEMD_NSPAWN("systemd-nspawn", "systemd-container"),
     XZ("xz", "xz-utils");
 
     private static final boolean STRICT = Boolean.getBoolean("matriarch.test.strict");

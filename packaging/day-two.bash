@@ -31,12 +31,9 @@ are_ready() { # all nodes
 
 # What an administrator does on the application's machine after the nodes have changed.
 update_proxies() {
-    local node routers=
-    for node in $(members); do routers+=,${address[$node]}; done
     on node1 "cd $cluster_files && scp -q haproxy.cfg 10.0.0.10:/etc/haproxy/ &&
         scp -q pgbouncer.ini ca.crt 10.0.0.10:/etc/pgbouncer/"
-    on proxy "sed -i 's/^\* = host=[^ ]*/* = host=${routers#,}/' /etc/pgbouncer/pgbouncer.ini &&
-        systemctl reload-or-restart haproxy"
+    on proxy 'systemctl reload-or-restart haproxy'
 }
 
 as_application() { on proxy "timeout 60 psql -qAtX '$application $1' -c 'insert into visits default values'"; }

@@ -71,6 +71,15 @@ class NodeChangesIT {
     }
 
     @Test
+    void theRoutersInPgBouncersFileFollowTheNodes() throws Exception {
+        ClusterCertificates.create(directory).node("a", List.of("10.0.0.1"), List.of(), 1);
+        FakeDeployment cluster = cluster(1);
+        Path file = Files.writeString(directory.resolve("pgbouncer.ini"), "* = host=10.0.0.1,10.0.0.2,10.0.0.3 port=5000\nold = host=db\n");
+        cluster.run(false, change(changes -> changes.replace("c", FakeDeployment.node("d"), true)));
+        assertEquals("* = host=10.0.0.1,10.0.0.2,10.0.0.4 port=5000\nold = host=db\n", Files.readString(file));
+    }
+
+    @Test
     void addsAListenerAndAWitness() throws Exception {
         ClusterCertificates.create(directory);
         FakeDeployment cluster = cluster(1);

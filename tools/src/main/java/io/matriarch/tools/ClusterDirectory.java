@@ -24,6 +24,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The directory that {@code setup} wrote, as the later commands read and update it. A node exists once its configuration file does. */
@@ -159,6 +161,15 @@ final class ClusterDirectory {
 
     Path haproxy() {
         return path.resolve("haproxy.cfg");
+    }
+
+    /** Replaces the routers in {@code pgbouncer.ini}, unless the operator has put in hosts that are not nodes. */
+    void writePgbouncer(List<ClusterNode> remaining) {
+        Path file = path.resolve(PoolRecipe.PGBOUNCER.file());
+        Matcher hosts = Pattern.compile("(?m)(?<=^\\* = host=)\\S+").matcher(Files.exists(file) ? read(file) : "");
+        if (hosts.find() && nodes().stream().map(ClusterNode::host).toList().containsAll(List.of(hosts.group().split(",")))) {
+            write(file, hosts.replaceFirst(String.join(",", remaining.stream().filter(node -> !node.isWitness()).map(ClusterNode::host).toList())));
+        }
     }
 
     /** Replaces the server lines of {@code haproxy.cfg}. */

@@ -241,11 +241,12 @@ final class NodeChanges {
             List<HostPort> voters = remaining.stream().filter(node -> NodeRules.isVoter(now, node)).map(ClusterNode::raft).toList();
             remaining.forEach(node -> setPartners(node, Deployment.partners(node, voters)));
             directory.writeHaproxy(remaining);
+            directory.writePgbouncer(remaining);
             removed.ifPresent(directory::delete);
         });
         if (serversChange) {
             procedure.followUp("Install " + directory.haproxy() + " on the HAProxy hosts, and reload HAProxy.");
-            procedure.followUp("Update what lists the nodes: connection strings (matriarch dsn --driver), pgbouncer.ini, router.members and monitoring.");
+            procedure.followUp("Update what lists the nodes: connection strings (matriarch dsn --driver), the installed pgbouncer.ini, router.members and monitoring.");
         }
     }
 

@@ -75,7 +75,8 @@ final class BackupChecks {
             case OTHER_CLUSTER -> Remedy.run("Set backup.repository to an empty location. To bring back that other cluster instead, start with",
                     "matriarch restore --to latest --plan");
             case OTHER_TIMELINE -> Remedy.run("Stop the archiving of that server, then begin a later timeline", "matriarch switchover " + Words.shell(cluster.cluster()));
-            case OWN_ARCHIVE_COMMAND -> Remedy.run("Remove that setting from the dynamic configuration and the members' files, or remove the section backup",
+            case OWN_ARCHIVE_COMMAND -> Remedy.run("Remove that setting where it is set: after an adoption, in postgresql.base.conf in each data directory,"
+                    + " followed by matriarch reload; otherwise in the members' files or the dynamic configuration. To keep it, remove the section backup",
                     "matriarch edit-config");
             case ARCHIVE_MODE -> Remedy.run("Remove archive_mode from the configuration if you have set it, then",
                     "matriarch roll restart " + Words.shell(cluster.cluster()));

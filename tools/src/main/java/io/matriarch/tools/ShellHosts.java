@@ -103,7 +103,7 @@ record ShellHosts(Terminal terminal, boolean ssh) implements Hosts {
 
     private static String execute(ClusterNode node, String script, String input) {
         return SetupSteps.isHere(node.host()) ? local(script, input) : execute(node.name(),
-                List.of("ssh", "-o", "ConnectTimeout=10", "root@" + node.host(), "sh -ec " + ShellWord.of(script)), input);
+                List.of("ssh", "-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR", "root@" + node.host(), "sh -ec " + ShellWord.of(script)), input);
     }
 
     /** Runs a script on this machine, and returns its output. The first failing command ends it. */

@@ -34,7 +34,7 @@ class AdoptionIT {
     private static final int WITNESS = 3;
     private static final int APPLICATION = 4;
     /** The agent writes these for a replica, and they stay without effect after its promotion. */
-    private static final String OF_REPLICATION = "primary_conninfo|primary_slot_name|recovery_init_sync_method";
+    private static final String OF_REPLICATION = "primary_conninfo|primary_slot_name";
 
     @TempDir
     private Path directory;

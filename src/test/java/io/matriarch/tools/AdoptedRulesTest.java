@@ -78,6 +78,7 @@ class AdoptedRulesTest {
                 "host all all all radius radiussecrets=\"\"\"hidden 1\"\",hidden2\"");
         assertEquals(Map.of("ldapbindpasswd_1", "hidden \"#", "radiussecrets_2", "\"hidden 1\",hidden2"),
                 rules.secrets());
+        assertTrue(rules.notes().get(0).endsWith("machine:\n  local all a, b ldap\n  host all all all radius"));
         assertFalse((rules.lines() + " " + rules.notes()).contains("hidden"));
         assertEquals("local all a, b ldap ldapport=1 ldapbindpasswd=${ldapbindpasswd_1}", rules.lines().get(0));
     }

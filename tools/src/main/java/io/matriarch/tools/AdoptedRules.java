@@ -35,6 +35,9 @@ final class AdoptedRules {
             ignoreTls();
         }
         rules = rules.stream().map(this::withoutSecrets).toList();
+        note("These pg_hba.conf rules use a service or a file, which every node must reach under the same name. After"
+                + " a failover, localhost is another machine:",
+                matching(rule -> rule.method().matches("ldap|radius|pam|gss")));
         if (!secrets.isEmpty()) {
             notes.add("These secrets of pg_hba.conf stay out of the store. They go to postgresql.pg_hba_secrets in"
                     + " each node's matriarch.yml: " + String.join(", ", secrets.keySet()));

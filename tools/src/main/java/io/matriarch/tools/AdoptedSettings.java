@@ -122,6 +122,8 @@ final class AdoptedSettings {
                 name -> server.altered().contains(name) && !isReplaced(name) && !isDormant(name));
         notes.add("config_file, hba_file and ident_file are in the data directory, and external_pid_file is not"
                 + " written." + (given.containsKey("stats_temp_directory") ? " stats_temp_directory is reset." : ""));
+        notes.add("To shorten a failover, the agent may set recovery_init_sync_method to syncfs, and limits DNS queries"
+                + " to two attempts of 1 s with RES_OPTIONS. Your own values take precedence.");
         notes.add(server.hasOwnCertificate()
                 ? "PostgreSQL keeps its certificate, which must be valid for clients on every node."
                 : "PostgreSQL gets a certificate from the cluster's CA (ssl_cert_file, ssl_key_file).");

@@ -80,7 +80,7 @@ record FormerStartup(Path dataDirectory, String binDir, Optional<Path> startConf
                 .filter(line -> !COVERED.matcher(line.group(1) + "=" + line.group(2).strip()).matches()).map(line -> line.group(1)).distinct().toList();
         if (!lost.isEmpty()) {
             notes.add("These directives of " + unit.get().name() + " no longer apply: " + String.join(", ", lost)
-                    + ". If the server needs them, first add them on every node with: systemctl edit matriarch");
+                    + ". If the server needs more than adopted.conf provides, first add them on every node with: systemctl edit matriarch");
         }
         if (!unit.get().dependents().isEmpty()) {
             notes.add("These units depend on " + unit.get().name() + " and stop with it. Remove that dependency first: "

@@ -74,9 +74,10 @@ record ServiceDropIn(Collection<Path> directories, List<SocketDirectory> sockets
     }
 
     String note() {
-        return "Each node gets " + FILE + " with the server's mounts, socket directories and raised limits for stack,"
-                + " locked memory and open files. Under matriarch.service, commands of the server cannot write below"
-                + " /usr, and cannot use sudo without the drop-in sudo.conf.";
+        return "Each node gets " + FILE + ", which waits for the server's mounts, creates its socket directories, and"
+                + " keeps its limits for stack, locked memory and open files where they are higher than the agent's."
+                + " Otherwise the limits and the OOM score of matriarch.service apply, and core dumps are allowed."
+                + " Commands of the server cannot write below /usr, or use sudo without the drop-in sudo.conf.";
     }
 
     private static String quoted(String word) {

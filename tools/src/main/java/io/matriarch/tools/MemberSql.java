@@ -51,12 +51,22 @@ final class MemberSql {
     }
 
     /** PostgreSQL did not carry a query out; the message is its code, or what went wrong. */
-    static final class Refused extends RuntimeException {
+    static class Refused extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
 
         Refused(String message) {
             super(message, null, false, false);
+        }
+    }
+
+    /** The statement has succeeded without a result, which {@code patronictl} reports as an error. */
+    static final class NoRows extends Refused {
+
+        private static final long serialVersionUID = 1L;
+
+        NoRows() {
+            super("no results to fetch");
         }
     }
 
@@ -123,7 +133,7 @@ final class MemberSql {
                 rows = statement.getMoreResults();
             }
             if (last == null) {
-                throw new Refused("no results to fetch");
+                throw new NoRows();
             }
             return last;
         } catch (SQLException e) {

@@ -120,6 +120,9 @@ final class QueryCommand implements Runnable {
             Optional<QueryRows> rows = address.flatMap(a -> login.ask(a, recovering, sql));
             return rows.orElseGet(() -> failure(nobody()));
         } catch (MemberSql.Refused e) {
+            if (strict && e instanceof MemberSql.NoRows) {
+                return QueryRows.message(stamp(), "OK");
+            }
             return failure("ERROR, SQLSTATE: " + e.getMessage());
         }
     }

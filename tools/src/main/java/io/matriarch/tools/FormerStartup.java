@@ -107,6 +107,7 @@ record FormerStartup(Path dataDirectory, String binDir, Optional<Path> startConf
                 + on + start()
                 + on + psql + " -c " + ShellWord.of(AdoptedServer.DROP_ROLES) + " -c 'SELECT slot_name FROM pg_replication_slots'"
                 + "\nIf that lists the slot of a node that was added later, drop it with pg_drop_replication_slot(), or it fills the disk."
+                + " If you archive WAL, take a new base backup: the archive lacks what the cluster has sent elsewhere."
                 + (unit.isEmpty() && startConf.isEmpty() ? " Start the server with the environment that it had." : "");
     }
 

@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
@@ -56,6 +57,9 @@ final class FakeDeployment implements Hosts, ClusterControl {
     /** A script that contains one of these texts fails on a machine that is no peer. */
     final Set<String> failing = new HashSet<>();
     final Set<String> dead = new HashSet<>();
+    final List<String> scripts = new ArrayList<>();
+    /** How often the member key of c is still seen after its agent has stopped. */
+    int readsUntilExpiry;
     /** Replicas that do not replay a change of the passwords. */
     final Set<String> behind = new HashSet<>();
     final Map<String, PostgresState> states = new TreeMap<>();
@@ -134,6 +138,7 @@ final class FakeDeployment implements Hosts, ClusterControl {
     @Override
     public void run(ClusterNode node, String script) {
         attempt(node, script);
+        scripts.add(script);
         if (script.contains("enable --now") || (script.contains("systemctl reload") && loaded.containsKey(node.name()))) {
             loaded.put(node.name(), new YamlEdit(files.get(node.name())));
             passwords.putIfAbsent(node.name(), passwords.get("a"));
@@ -203,6 +208,10 @@ final class FakeDeployment implements Hosts, ClusterControl {
             Member model = view.members().get(new MemberName(view.isLockedBy(new MemberName(name)) ? name : "c"));
             members.put(new MemberName(name), new Member(new MemberName(name), model.modified(),
                     model.record().withState(states.getOrDefault(name, PostgresState.RUNNING))));
+        }
+        if (!loaded.containsKey("c") && readsUntilExpiry > 0) {
+            readsUntilExpiry--;
+            members.put(new MemberName("c"), view.members().get(new MemberName("c")));
         }
         return new ClusterView(view.revision(), view.initialize(), view.leader(), members, new DynamicConfig(config, view.revision()), view.failover(),
                 view.history(), view.status(), view.sync(), view.failsafe());

@@ -80,6 +80,24 @@ class NodeChangesIT {
     }
 
     @Test
+    void createsTheDirectoryForTheWalOfAClone() throws Exception {
+        ClusterCertificates.create(directory).node("a", List.of("10.0.0.1"), List.of(), 1);
+        FakeDeployment cluster = cluster(1);
+        cluster.files.put("a", new YamlEdit(cluster.files.get("a")).set("postgresql.basebackup", Map.of("waldir", "/srv/disk/wal")).text());
+        cluster.run(false, addD());
+        assertTrue(cluster.scripts.stream().anyMatch(script -> script.contains("/srv/disk /srv/disk/wal") && script.contains("install -d")), cluster.scripts::toString);
+    }
+
+    @Test
+    void aRemovedNodeIsNoLongerListedWhenTheCommandEnds() throws Exception {
+        ClusterCertificates.create(directory);
+        FakeDeployment cluster = cluster(0);
+        cluster.readsUntilExpiry = 10;
+        cluster.run(false, change(changes -> changes.remove("c", true)));
+        assertEquals(2, cluster.view().members().size());
+    }
+
+    @Test
     void addsAListenerAndAWitness() throws Exception {
         ClusterCertificates.create(directory);
         FakeDeployment cluster = cluster(1);

@@ -1,6 +1,7 @@
 package io.matriarch.tools;
 
 import io.matriarch.config.BackupSettings;
+import io.matriarch.config.ToolSettings;
 import io.matriarch.tools.setup.ClusterFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 final class ModelNode {
 
     private static final String ADDITIONS = ClusterFiles.PLACE + "/conf.d/";
+    private static final String WAL_OPTION = "--waldir=";
     private static final Pattern ISSUED =
             Pattern.compile(ClusterFiles.PLACE + "/((node|raft)\\.(crt|key)|(raft-)?ca\\.crt|matriarch\\.yml)");
     /** The keys of files that identify one machine. */
@@ -110,6 +112,14 @@ final class ModelNode {
             }
         }
         return new YamlEdit(YamlText.block(settings())).get(key).map(Path::of).orElse(otherwise);
+    }
+
+    /** Returns where a clone puts its WAL, if that is outside the data directory. */
+    Optional<Path> walDirectory() {
+        Object merged = ConfigEdits.merge(dynamic, settings()).get("postgresql");
+        return ToolSettings.STANDARD.over(merged instanceof Map<?, ?> section ? section : Map.of()).basebackupOptions()
+                .stream().filter(option -> option.startsWith(WAL_OPTION))
+                .map(option -> Path.of(option.substring(WAL_OPTION.length()))).findFirst();
     }
 
     /** Returns a script that fails if a machine lacks something that this member uses, and that is not copied. */

@@ -116,9 +116,12 @@ final class NodeChanges {
                 : Optional.of(ServerNeeds.ask((database, sql) -> deployment.sql(primary, database, sql)));
         Optional<ModelNode> live = added.isWitness() ? Optional.empty() : ModelNode.find(deployment, members);
         Path data = path(live, "postgresql.data_dir", model.postgresql().dataDir());
+        Optional<Path> wal = live.flatMap(ModelNode::walDirectory);
+        wal.ifPresent(found -> needs.orElseThrow().directories().add(found.toString()));
         Path certificate = directory.file(added, "raft.crt");
         String requirements = ServerNeeds.unlessConfigured(certificate, Files.exists(certificate) ? ClusterDirectory.read(certificate) : "",
-                ServerNeeds.requireEmpty(path(live, "raft.data_dir", model.raft().orElseThrow().dataDir())) + (added.isWitness() ? "" : ServerNeeds.requireEmpty(data)))
+                ServerNeeds.requireEmpty(path(live, "raft.data_dir", model.raft().orElseThrow().dataDir())) + (added.isWitness() ? "" : ServerNeeds.requireEmpty(data))
+                        + wal.map(ServerNeeds::requireEmpty).orElse(""))
                 + needs.map(ServerNeeds::check).orElse("") + (check && live.isPresent() ? live.get().check(needs.orElseThrow()) : "");
         if (deployment.hosts().query(added, requirements).isEmpty()) {
             procedure.step("Check the requirements on " + added.name(), () -> deployment.hosts().run(added, requirements));
@@ -227,10 +230,21 @@ final class NodeChanges {
         if (!removed.isWitness()) {
             procedure.step("Remove " + removed.name() + " from postgresql.pg_hba", () -> cluster.editConfig(config ->
                     withRouterRules(NodeFiles.dismiss(config, hbaLines(removed)), removed, false)));
+            procedure.step("Wait until the member key of " + removed.name() + " has expired", () -> awaitExpiry(removed));
             procedure.note("The replication slot of " + removed.name() + " retains WAL until member_slots_ttl has passed (30 minutes by default).");
             procedure.followUp("The files on " + removed.name() + " contain the cluster's passwords. Erase them, or run: matriarch rotate passwords");
         }
         updateFiles(Optional.of(removed), !removed.isWitness());
+    }
+
+    /** Until then, other commands take the node for a member that is down. */
+    private void awaitExpiry(ClusterNode removed) {
+        try {
+            deployment.waiting().until("Stop its agent, or wait for ttl.", () -> cluster.view().member(removed.member()).isEmpty() ? Optional.empty()
+                    : Waiting.pending(removed.name() + " is still listed"));
+        } catch (CtlError e) {
+            procedure.followUp(e.getMessage());
+        }
     }
 
     /** The files of a removed node are deleted last: until then, running the command again finds the node. */

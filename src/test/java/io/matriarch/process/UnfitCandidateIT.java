@@ -10,6 +10,7 @@ import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.LocalAgent;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -36,6 +37,20 @@ class UnfitCandidateIT {
             assertFalse(cluster.logs().contains("could not restore file"));
             cluster.await("the plan warns",
                     () -> cluster.attempt("switchover", "--plan").output().contains("pgBackRest cannot be run there"));
+        }
+    }
+
+    @Test
+    void thePlanWarnsOfAReplicaWithAnotherArchiveCommand() throws Exception {
+        try (BackedUpCluster cluster = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 2,
+                "{repository: {path: " + BackedUpCluster.directory(temp, "repository") + "}, test: 'off'}", "")) {
+            for (String sql : List.of("ALTER SYSTEM SET archive_command = 'true'", "SELECT pg_reload_conf()")) {
+                cluster.succeed("query", "--member", cluster.replicas().get(0).name(), "--superuser", "--strict",
+                        "--command", sql);
+            }
+            cluster.succeed("edit-config", "--force", "-s", "backup.keep=20d");
+            cluster.await("the plan warns",
+                    () -> cluster.attempt("switchover", "--plan").output().contains("it has another archive_command"));
         }
     }
 

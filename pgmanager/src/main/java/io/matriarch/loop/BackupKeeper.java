@@ -1,6 +1,7 @@
 package io.matriarch.loop;
 
 import io.matriarch.backup.Retention;
+import io.matriarch.cluster.Archiving;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.BackupReport.Activity;
@@ -159,8 +160,9 @@ public final class BackupKeeper implements AutoCloseable {
             lead(round, own, busy);
         } else if (round.view.isUnlocked() && !round.state().open(Kind.LIST, Kind.ARCHIVE).isEmpty()) {
             answer(round, round.state().open(Kind.LIST, Kind.ARCHIVE), Optional.empty());
-        } else if (isListingDue(List.of(round.settings, round.state().stanza()))) {
-            report(BackupPlanner.compare(round.view, round.settings, round.backups.labels()));
+        } else if (isListingDue(List.of(round.settings, round.state().stanza(), Archiving.leaderHasOwnCommand(round.view)))) {
+            report(BackupPlanner.compare(round.view, round.settings, round.backups.labels())
+                    .or(() -> Archiving.leaderHasOwnCommand(round.view) ? Optional.empty() : round.backups.archivingIfPromoted()));
         }
         round.state().test().filter(order -> order.member().equals(round.me()) && !busy && !job.isAlive()).ifPresent(order -> test(round, order));
     }

@@ -66,6 +66,11 @@ public interface Backups {
     /** Returns why the running primary does not archive to the repository, if a setting or another server's WAL prevents it. Later listings omit such WAL. */
     Optional<Problem> archiving() throws Failure;
 
+    /** Returns the problem of a replica that is known to have another {@code archive_command}. */
+    default Optional<Problem> archivingIfPromoted() {
+        return Optional.empty();
+    }
+
     /** Archives the history files that the repository lacks for its backups and for the primary's timeline. Returns false if there are none. */
     boolean supplyHistory(BackupCatalog catalog, Timeline current) throws Failure;
 

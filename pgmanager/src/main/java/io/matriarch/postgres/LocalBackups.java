@@ -24,6 +24,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The backup work on this machine. */
 record LocalBackups(Repository repository, ServerSettings settings, Programs programs, Supplier<Connections.Target> primary, LocalRestoreSite site)
@@ -31,6 +33,7 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
 
     /** How the names of the agents' restore points begin. */
     static final String TEST_POINT = "matriarch-";
+    private static final Logger LOG = LoggerFactory.getLogger(LocalBackups.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration ARCHIVE_STALLED = Duration.ofSeconds(20);
     /** After a failure, the archiver sleeps for a minute. */
@@ -103,17 +106,37 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
                     return Optional.of(new Problem(Fault.ARCHIVE_MODE, "archive_mode is not on: remove any other value from the PostgreSQL"
                             + " parameters, and run 'matriarch roll restart'"));
                 }
-                String command = LocalSql.ask(connection, "SELECT CASE WHEN coalesce(current_setting('archive_library', true), '') = '' THEN"
-                        + " current_setting('archive_command') END").orElse("");
-                if (!command.contains(repository.archiveCommand())) {
-                    String from = LocalSql.ask(connection, "SELECT ', from ' || sourcefile FROM pg_settings WHERE name IN ('archive_command', 'archive_library')"
-                            + " AND setting <> '' ORDER BY name DESC LIMIT 1").orElse("");
-                    return Optional.of(new Problem(Fault.OWN_ARCHIVE_COMMAND, "another archive_command or an archive_library is in effect" + from
-                            + ": remove it, or let the command also run: " + repository.archiveCommand()));
+                Optional<Problem> other = otherCommand(connection);
+                if (other.isPresent()) {
+                    return other;
                 }
                 return contested(LocalSql.ask(connection, "SELECT last_failed_wal FROM pg_stat_archiver").orElse(""));
             }
         });
+    }
+
+    @Override
+    public Optional<Problem> archivingIfPromoted() {
+        try (Connection connection = connect()) {
+            boolean archives = LocalSql.ask(connection, "SELECT 1 WHERE current_setting('archive_mode') <> 'off'"
+                    + " AND concat(current_setting('archive_command'), current_setting('archive_library', true)) <> ''").isPresent();
+            return archives ? otherCommand(connection) : Optional.empty();
+        } catch (SQLException e) {
+            LOG.debug("cannot read the archive_command of this replica", e);
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Problem> otherCommand(Connection connection) throws SQLException {
+        String command = LocalSql.ask(connection, "SELECT CASE WHEN coalesce(current_setting('archive_library', true), '') = '' THEN"
+                + " current_setting('archive_command') END").orElse("");
+        if (!command.contains(repository.archiveCommand())) {
+            String from = LocalSql.ask(connection, "SELECT ', from ' || sourcefile FROM pg_settings WHERE name IN ('archive_command', 'archive_library')"
+                    + " AND setting <> '' ORDER BY name DESC LIMIT 1").orElse("");
+            return Optional.of(new Problem(Fault.OWN_ARCHIVE_COMMAND, "another archive_command or an archive_library is in effect" + from
+                    + ": remove it, or let the command also run: " + repository.archiveCommand()));
+        }
+        return Optional.empty();
     }
 
     private Optional<Problem> contested(String lastFailed) throws IOException {

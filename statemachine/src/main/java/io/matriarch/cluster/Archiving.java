@@ -22,6 +22,13 @@ public final class Archiving {
                 + " so backups would stop: " + cause + ".");
     }
 
+    /** Checks whether the primary reports another {@code archive_command}, so that the replicas need not. */
+    public static boolean leaderHasOwnCommand(ClusterView view) {
+        return view.members().values().stream().filter(member -> view.isLockedBy(member.name()))
+                .flatMap(member -> BackupReport.of(member).flatMap(BackupReport::problem).stream())
+                .anyMatch(problem -> problem.fault() == BackupReport.Fault.OWN_ARCHIVE_COMMAND);
+    }
+
     /** The detail of a problem is left out, since it may quote a program. */
     private static Optional<String> impairment(Member member) {
         Optional<BackupReport.Problem> problem = BackupReport.of(member).flatMap(BackupReport::problem);
@@ -30,6 +37,7 @@ public final class Archiving {
                 case NOT_INSTALLED -> "pgBackRest cannot be run there. Install it first";
                 case UNREADABLE -> "it cannot read the repository. Check its backup.passphrase first";
                 case OTHER_REPOSITORY -> "it does not see the cluster's backups. Check its mount first";
+                case OWN_ARCHIVE_COMMAND -> "it has another archive_command. Remove that first";
                 default -> "it cannot use the repository. For the cause, run matriarch doctor";
             });
         }

@@ -149,6 +149,15 @@ final class StoreCluster implements AutoCloseable {
         return digests;
     }
 
+    /** The highest Raft index that a member reports; 0 if none answers. */
+    long logIndex() {
+        long highest = 0;
+        for (int i = 0; i < SIZE; i++) {
+            highest = Math.max(highest, ask(i, "/v3/maintenance/status", "{}").map(status -> status.path("raftIndex").asLong()).orElse(0L));
+        }
+        return highest;
+    }
+
     /** The index of the newest snapshot of a member; 0 without one. */
     long snapshotIndex(int member) throws IOException {
         while (true) {

@@ -137,6 +137,11 @@ final class StoreFaults {
     private void leaveBehind(int member) throws IOException, InterruptedException {
         cluster.member(member).kill();
         long had = cluster.snapshotIndex(cluster.leader());
+        // How fast the log grows depends on the machine. It must grow, and the snapshots must keep up with it.
+        while (snapshots() <= had + 2 * StoreMember.SNAPSHOT && cluster.logIndex() < had + 4 * StoreMember.SNAPSHOT) {
+            long before = cluster.logIndex();
+            StoreCluster.await("the log grows", () -> cluster.logIndex() > before + StoreMember.SNAPSHOT / 10);
+        }
         StoreCluster.await("two snapshots later", () -> snapshots() > had + 2 * StoreMember.SNAPSHOT);
         cluster.member(member).start();
     }

@@ -255,9 +255,10 @@ class RouterIT {
             CompletableFuture<String> switchover = beside(() -> type("switchover", "--drain", "100", "--force"));
             await("the hold", () -> shows(former, "servers", 0));
             List<CompletableFuture<String>> clients = new ArrayList<>();
+            // Thirty sessions at a time. They must not arrive faster than the machine completes logins with TLS and SCRAM.
             for (int i = 0; i < 200; i++) {
-                clients.add(beside(() -> answer(router, "select host(inet_server_addr()) from pg_sleep(1)")));
-                Thread.sleep(35);
+                clients.add(beside(() -> answer(router, "select host(inet_server_addr()) from pg_sleep(3)")));
+                Thread.sleep(100);
             }
             assertEquals("done", answer(direct, "commit"));
             assertTrue(switchover.join().contains("Successfully switched over"));

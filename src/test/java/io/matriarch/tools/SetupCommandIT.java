@@ -126,6 +126,21 @@ class SetupCommandIT {
     }
 
     @Test
+    void takesTheDirectoriesOfOtherMachinesAndKeepsTheDataDirectory() throws Exception {
+        String made = "--dir=" + directory.resolve("made");
+        Path file = directory.resolve("made/a/matriarch.yml");
+        for (String wrong : List.of("--bin-dir=bin", "--data-dir=/", "--data-dir=/a\nb")) {
+            assertEquals(2, world.run("", "setup", made, "--node=a=192.0.2.1", wrong));
+        }
+        assertEquals(0, world.run("", "setup", made, "--node=a=192.0.2.1", "--bin-dir=/usr/pgsql-18/bin/"), world::err);
+        assertEquals(Optional.of(Path.of("/usr/pgsql-18/bin")), read(file).postgresql().tools().binDir());
+        assertEquals(Path.of("/var/lib/pgsql/matriarch/main"), read(file).postgresql().dataDir());
+        assertEquals(0, world.run("", "setup", made, "--node=a=192.0.2.1", "--force", "--data-dir=/srv/a: #b"), world::err);
+        assertEquals(0, world.run("", "setup", made, "--node=a=192.0.2.1", "--force"), world::err);
+        assertEquals(Path.of("/srv/a: #b"), read(file).postgresql().dataDir());
+    }
+
+    @Test
     void asksWhatNobodyHasSaid() throws Exception {
         Path made = directory.resolve("asked");
         assertEquals(0, world.run("batman\nnode1=10.0.0.11\n10.0.0.12\nnode2=10.0.0.12\n\nw=10.0.0.13\n\n", "setup", "--dir", made.toString()),

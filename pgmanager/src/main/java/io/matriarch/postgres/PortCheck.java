@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.PostgresqlConfig;
+import io.matriarch.platform.Platform;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -178,6 +179,7 @@ final class PortCheck {
             return Optional.empty();
         }
         return Optional.of("the port " + port + " of postgresql.listen is taken: " + lock + " is " + owner
-                + ". Stop that server permanently (Debian: systemctl disable --now postgresql), or set postgresql.listen to another port");
+                + ". Stop that server permanently (that of a package: " + Platform.disablePostgres(config.tools().binDir())
+                + "), or set postgresql.listen to another port");
     }
 }

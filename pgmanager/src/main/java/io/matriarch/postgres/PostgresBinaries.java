@@ -1,9 +1,9 @@
 package io.matriarch.postgres;
 
+import io.matriarch.platform.PostgresLayout;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Where the server programs are.
@@ -98,28 +99,15 @@ public record PostgresBinaries(Path directory, Map<String, String> names, int ma
                 places.add(Path.of(dir));
             }
         }
-        addMatching(places, Path.of("/usr/lib/postgresql"), "*");
-        addMatching(places, Path.of("/usr"), "pgsql-*");
+        try {
+            places.addAll(PostgresLayout.installed());
+        } catch (IOException e) {
+            throw new PostgresSetupException("cannot read " + e.getMessage());
+        }
         if (places.isEmpty()) {
-            places.add(Path.of("/usr/lib/postgresql/*/bin"));
-            places.add(Path.of("/usr/pgsql-*/bin"));
+            Stream.of(PostgresLayout.values()).forEach(layout -> places.add(Path.of(layout.glob())));
         }
         return List.copyOf(places);
-    }
-
-    private static void addMatching(Set<Path> places, Path parent, String glob) {
-        if (!Files.isDirectory(parent)) {
-            return;
-        }
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, glob)) {
-            for (Path version : found) {
-                if (Files.isDirectory(version.resolve("bin"))) {
-                    places.add(version.resolve("bin"));
-                }
-            }
-        } catch (IOException e) {
-            throw new PostgresSetupException("cannot read " + parent + ": " + e.getMessage());
-        }
     }
 
     private static Optional<PostgresBinaries> inspect(Path place, Map<String, String> names) {

@@ -51,8 +51,8 @@ class PatroniClusterTest {
         Path patroni = program("patroni", "echo patroni 4.0.5");
         Path etcd = program("etcd", "true");
         assertEquals("4.0.5", PatroniPrograms.at(patroni, etcd).version());
-        assertTrue(refusal(dir.resolve("none"), etcd).matches("Patroni was not found at .*/none; on Debian, run: apt-get install .*"));
-        assertTrue(refusal(patroni, dir.resolve("none")).matches("etcd was not found at .*/none; on Debian, run: apt-get install .*"));
+        assertTrue(refusal(dir.resolve("none"), etcd).matches("Patroni was not found at .*/none; run: .* install .*patroni.*"));
+        assertTrue(refusal(patroni, dir.resolve("none")).matches("etcd was not found at .*/none; run: .* install etcd.*"));
         assertTrue(refusal(program("broken", "echo No module named patroni; exit 1"), etcd).endsWith("No module named patroni"));
     }
 

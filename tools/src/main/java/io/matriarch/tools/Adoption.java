@@ -11,12 +11,16 @@ import io.matriarch.config.PostgresqlConfig.Authentication;
 import io.matriarch.dcs.ExistingPrimary;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
+import io.matriarch.platform.Family;
+import io.matriarch.platform.Platform;
+import io.matriarch.platform.Platform.Feature;
 import io.matriarch.tools.ClusterNode.Kind;
 import io.matriarch.tools.Waiting.Pending;
 import io.matriarch.tools.setup.ClusterPlan;
 import io.matriarch.tools.setup.LoginRules;
 import io.matriarch.tools.setup.Machine.Listening;
 import io.matriarch.tools.setup.Passwords;
+import io.matriarch.tools.setup.ShellWord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +45,7 @@ final class Adoption {
     private final Hosts hosts;
     private final LiveCluster cluster;
     private final Waiting waiting;
+    private final Platform platform = Platform.local();
     private final Procedure procedure = new Procedure();
     private final List<ClusterNode> nodes;
     private final ClusterNode source;
@@ -80,7 +85,8 @@ final class Adoption {
                 + files.directory().resolve("haproxy.cfg") + ") or to a router.");
         procedure.followUp("Change settings and pg_hba lines with matriarch edit-config; the former configuration files are no longer read. PostgreSQL's"
                 + " standard error now goes to " + server.dataDirectory() + "-postgres.log.");
-        procedure.followUp("Do not use the former service, pg_ctlcluster or pg_dropcluster: they act on the same data directory.");
+        procedure.followUp("Do not use the former service" + (platform.family() == Family.DEBIAN ? ", pg_ctlcluster or pg_dropcluster" : " or pg_ctl")
+                + ": they act on the same data directory.");
         SetupSteps steps = new SetupSteps(files.directory(), plan);
         procedure.followUp(steps.backup());
         procedure.followUp(steps.console());
@@ -113,6 +119,11 @@ final class Adoption {
         configuration.notes(plan.scope(), source.host()).forEach(procedure::note);
         ServiceDropIn dropIn = server.dropIn(facts, needs.directories());
         procedure.note(dropIn.note());
+        SetupSteps.systemAdvice(platform, facts.number("port"), files.hasRouters()).forEach(procedure::note);
+        if (platform.has(Feature.SELINUX_ENFORCING)) {
+            procedure.note("SELinux does not confine PostgreSQL under the agent. If you return to the former service, first run: restorecon -R "
+                    + ShellWord.of(server.dataDirectory().toString()));
+        }
         server.immovableDirectories().forEach(directory -> procedure.note("The agent cannot rename " + directory + ", which is a mount point or has a"
                 + " parent that postgres cannot write. A new clone or a restore on this node then needs manual steps. Avoid that on the other nodes."));
         if (!needs.directories().isEmpty()) {

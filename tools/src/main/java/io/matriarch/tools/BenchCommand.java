@@ -1,6 +1,8 @@
 package io.matriarch.tools;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.platform.Platform;
+import io.matriarch.platform.Software;
 import io.matriarch.tools.bench.BenchException;
 import io.matriarch.tools.bench.ClientsBench;
 import io.matriarch.tools.bench.ConsoleBench;
@@ -268,7 +270,7 @@ final class BenchCommand implements Callable<Integer> {
 
     private int store(Narrator narrator) {
         if (!Files.isExecutable(etcd)) {
-            throw new UsageError("etcd was not found at " + etcd + "; on Debian, run: apt-get install -y etcd-server");
+            throw new UsageError("etcd was not found at " + etcd + "; run: " + Platform.local().install(Software.ETCD));
         }
         try {
             Path data = dir.isPresent() ? Files.createDirectories(dir.get()) : Files.createTempDirectory("matriarch-bench");

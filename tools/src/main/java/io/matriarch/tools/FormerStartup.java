@@ -21,6 +21,7 @@ record FormerStartup(Path dataDirectory, String binDir, Optional<Path> startConf
     /** The agent's unit has its own equivalent of these directives, or the adoption carries their effect over. */
     private static final Pattern COVERED = Pattern.compile("(Description|Documentation|Type|User|Group|Exec(Start|Stop|Reload)|PIDFile|Kill\\w+|Timeout\\w+"
             + "|Restart\\w*|SyslogIdentifier|OOMScoreAdjust|Environment(File)?|Limit(STACK|MEMLOCK|NOFILE)|WantedBy|AssertPathExists)=.*"
+            + "|ExecStartPre=\\S+/postgresql[\\d-]*-check-db-dir \\S+|SendSIGKILL=no"
             + "|\\w+=(postgresql\\.service|[\\w-]+\\.target|/etc/postgresql/%I /var/lib/postgresql/%I)");
 
     /**

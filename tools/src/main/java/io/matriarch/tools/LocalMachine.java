@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
+import io.matriarch.platform.Platform;
 import io.matriarch.tools.drill.DrillException;
 import io.matriarch.tools.drill.PostgresPrograms;
 import io.matriarch.tools.drill.ServerAccount;
@@ -148,6 +149,11 @@ final class LocalMachine implements Machine {
     }
 
     @Override
+    public Platform platform() {
+        return Platform.local();
+    }
+
+    @Override
     public boolean lacksProgram(Path program) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1)).map(directory -> Path.of(directory).resolve(program))
                 .noneMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file));
@@ -161,7 +167,7 @@ final class LocalMachine implements Machine {
     @Override
     public OptionalLong postmaster(Path dataDirectory) {
         Optional<String> process = firstLine(dataDirectory.resolve("postmaster.pid")).filter(line -> line.matches("\\d{1,9}"));
-        return process.map(Long::parseLong).filter(id -> firstLine(Path.of("/proc/" + id + "/comm")).filter("postgres"::equals)
+        return process.map(Long::parseLong).filter(id -> firstLine(Path.of("/proc/" + id + "/comm")).filter(name -> name.matches("postgres|postmaster"))
                 .isPresent()).map(OptionalLong::of).orElse(OptionalLong.empty());
     }
 

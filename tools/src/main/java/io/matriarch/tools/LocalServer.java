@@ -1,5 +1,7 @@
 package io.matriarch.tools;
 
+import io.matriarch.platform.Family;
+import io.matriarch.platform.Platform;
 import io.matriarch.tools.setup.ShellWord;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,8 +29,10 @@ record LocalServer(Path dataDirectory) {
             data = Path.of(ShellHosts.local("pg_conftool --short " + name.replace('/', ' ') + " show data_directory", "").strip()).normalize();
         }
         if (!Files.isReadable(data.resolve("PG_VERSION"))) {
-            throw new CtlError(name + " is neither a cluster that pg_lsclusters lists nor a data directory that this user can read. Run the command as"
-                    + " root on the server's machine");
+            boolean hasClusters = Platform.local().family() == Family.DEBIAN;
+            throw new CtlError(name + (hasClusters ? " is neither a cluster that pg_lsclusters lists nor" : " is not")
+                    + " a data directory that this user can read. Run the command as root on the server's machine. To find the directory, run:"
+                    + " runuser -u postgres -- psql -c 'SHOW data_directory'");
         }
         String version = ClusterDirectory.read(data.resolve("PG_VERSION")).strip();
         if (!version.matches("\\d{2,3}") || Integer.parseInt(version) < OLDEST_VERSION) {

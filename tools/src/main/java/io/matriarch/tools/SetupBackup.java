@@ -173,7 +173,7 @@ final class SetupBackup {
     }
 
     /** Returns the file of the first node that an earlier run has written; an empty one if there is none. */
-    private static YamlEdit earlier(Path directory) {
+    static YamlEdit earlier(Path directory) {
         try (Stream<Path> nodes = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
             Optional<Path> file = nodes.map(node -> node.resolve("matriarch.yml")).filter(Files::exists).sorted().findFirst();
             return new YamlEdit(file.isPresent() ? Files.readString(file.get()) : "");

@@ -2,7 +2,7 @@ package io.matriarch.tools;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Network;
-import io.matriarch.tools.drill.PostgresPrograms;
+import io.matriarch.platform.Platform;
 import io.matriarch.tools.setup.ClusterFiles;
 import io.matriarch.tools.setup.ClusterPlan;
 import io.matriarch.tools.setup.ClusterPlan.Node;
@@ -58,6 +58,9 @@ final class SetupCommand implements Callable<Integer> {
     @Mixin
     private SetupBackup backup;
 
+    @Mixin
+    private SetupPaths paths;
+
     @Option(names = "--scope", paramLabel = "NAME", description = "Name of the PostgreSQL cluster. Default: main")
     private Optional<String> scope = Optional.empty();
 
@@ -73,7 +76,7 @@ final class SetupCommand implements Callable<Integer> {
     private boolean send;
 
     @Option(names = "--adopt", paramLabel = "CLUSTER", description = {"Make the running server on this machine the primary, with one restart, and start all",
-        "nodes. CLUSTER is a Debian cluster such as 15/main, or a data directory.",
+        "nodes. CLUSTER is a data directory such as /var/lib/pgsql/16/data, or a Debian cluster such as 15/main.",
         "Without --send, it prints the steps for the other nodes. With --force, it does not ask."})
     private Optional<String> adopt = Optional.empty();
 
@@ -103,6 +106,9 @@ final class SetupCommand implements Callable<Integer> {
         if (adopt.isPresent() && backup.isGiven()) {
             throw new UsageError("--backup cannot be combined with --adopt. Adopt the server first, then set backup.repository with matriarch edit-config.");
         }
+        if (paths.isGiven() && (adopt.isPresent() || check)) {
+            throw new UsageError("--bin-dir and --data-dir cannot be combined with --adopt or --check, which use the existing directories.");
+        }
         if (check) {
             return new SetupCheck(root).run(root.file());
         }
@@ -117,8 +123,7 @@ final class SetupCommand implements Callable<Integer> {
         }
         ClusterPlan plan = new ClusterPlan(scope.orElse("main"), nodes.stream().map(typed -> node("--node", typed)).toList(),
                 witnesses.stream().map(typed -> node("--witness", typed)).toList(), clients,
-                PostgresPrograms.newest(root.context().environment().getOrDefault("PATH", ""))
-                        .map(found -> new ClusterPlan.Programs(found.binDir().toString(), found.version())));
+                paths.programs(root.context().environment().getOrDefault("PATH", "")));
         requireDistinct(plan.voters());
         Terminal terminal = root.context().terminal();
         SetupFiles files = new SetupFiles(directory, force, pgbouncer, proxies);
@@ -128,7 +133,9 @@ final class SetupCommand implements Callable<Integer> {
         }
         SetupSteps steps = new SetupSteps(directory, plan);
         SetupBackup.Sections backups = backup.sections(directory, root.context().environment(), terminal);
-        terminal.print(steps.written(files.write(plan)));
+        Platform platform = Platform.local();
+        Path data = paths.dataDirectory(SetupBackup.earlier(directory), platform);
+        terminal.print(steps.written(files.write(plan, data), data));
         backups.write(directory, plan);
         terminal.print(backups.advice(directory.resolve(plan.nodes().get(0).name()).resolve("matriarch.yml")));
         if (send) {
@@ -137,6 +144,7 @@ final class SetupCommand implements Callable<Integer> {
             terminal.print(steps.toSend());
         }
         terminal.print(steps.toStart());
+        SetupSteps.systemAdvice(platform, SetupSteps.POSTGRES_PORT, pgbouncer).forEach(terminal::line);
         if (pgbouncer) {
             terminal.line("On each application's machine, copy pgbouncer.ini and ca.crt to /etc/pgbouncer, and list its roles in userlist.txt there.");
             terminal.line("The routers use port 5000, as haproxy.cfg does, so do not run HAProxy on a node.");

@@ -1,6 +1,9 @@
 package io.matriarch.tools;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.platform.Family;
+import io.matriarch.platform.Platform;
+import io.matriarch.platform.Platform.Feature;
 import io.matriarch.tools.setup.ClusterPlan;
 import io.matriarch.tools.setup.ClusterPlan.Node;
 import io.matriarch.tools.setup.ShellWord;
@@ -8,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -16,6 +20,7 @@ import java.util.stream.Collectors;
 final class SetupSteps {
 
     static final int REST_PORT = 8008;
+    static final int POSTGRES_PORT = 5432;
 
     private final Path directory;
     private final ClusterPlan plan;
@@ -26,11 +31,12 @@ final class SetupSteps {
     }
 
     /** @param kept whether the passwords are those of before */
-    String written(boolean kept) {
+    String written(boolean kept, Path dataDirectory) {
         StringBuilder out = new StringBuilder("Written to ").append(directory).append(kept ? ", with the existing passwords and CAs" : "")
                 .append(". Read access to this directory gives full control of the cluster.\n").append(backup()).append('\n');
         out.append(plan.postgres().map(found -> "PostgreSQL: " + found.version() + " in " + found.directory() + ", on every node")
                 .orElse("PostgreSQL: not installed on this machine; each agent uses the installation on its node")).append('\n');
+        out.append("Data directory: ").append(dataDirectory).append('\n');
         if (plan.clients().isEmpty()) {
             out.append("Clients: PostgreSQL accepts connections only from the nodes. For HAProxy or applications on other hosts, run setup again with"
                     + " --client 10.0.0.0/24 --force\n");
@@ -56,6 +62,18 @@ final class SetupSteps {
         return "\nThen on each node, as root:\n\n  matriarch setup --check\n  systemctl enable --now matriarch\n"
                 + (plan.witnesses().isEmpty() ? "" : "\nand on a witness:\n\n  systemctl enable --now matriarch-witness\n")
                 + "\nhaproxy.cfg is for the machine with HAProxy. Certificates are valid for a year; renew them with matriarch rotate certificates.\n";
+    }
+
+    /** Returns what firewalld and SELinux require, if the other machines are like this one. */
+    static List<String> systemAdvice(Platform platform, int postgresPort, boolean withRouters) {
+        List<String> advice = new ArrayList<>();
+        if (platform.has(Feature.FIREWALLD)) {
+            advice.add("If firewalld runs, first open the ports on each node: " + platform.openNode(postgresPort, withRouters));
+        }
+        if (platform.family() == Family.RED_HAT || platform.has(Feature.SELINUX_ENFORCING)) {
+            advice.add("With SELinux, allow HAProxy its ports on its machine: setsebool -P haproxy_connect_any on");
+        }
+        return advice;
     }
 
     String backup() {

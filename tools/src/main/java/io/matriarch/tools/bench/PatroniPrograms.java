@@ -1,5 +1,7 @@
 package io.matriarch.tools.bench;
 
+import io.matriarch.platform.Platform;
+import io.matriarch.platform.Software;
 import io.matriarch.tools.drill.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,10 +23,10 @@ public record PatroniPrograms(Path patroni, Path etcd, String version) {
     public static PatroniPrograms at(Path patroni, Path etcd) {
         if (!Files.isExecutable(patroni)) {
             throw new BenchException("Patroni was not found at " + patroni
-                    + "; on Debian, run: apt-get install -y --no-install-recommends patroni python3-etcd python3-psycopg2");
+                    + "; run: " + Platform.local().install(Software.PATRONI));
         }
         if (!Files.isExecutable(etcd)) {
-            throw new BenchException("etcd was not found at " + etcd + "; on Debian, run: apt-get install -y etcd-server");
+            throw new BenchException("etcd was not found at " + etcd + "; run: " + Platform.local().install(Software.ETCD));
         }
         String said = Shell.output(List.of(patroni.toString(), "--version"));
         Matcher m = VERSION.matcher(said);

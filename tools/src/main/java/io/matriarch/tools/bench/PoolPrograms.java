@@ -1,5 +1,7 @@
 package io.matriarch.tools.bench;
 
+import io.matriarch.platform.Platform;
+import io.matriarch.platform.Software;
 import io.matriarch.tools.drill.DrillException;
 import io.matriarch.tools.drill.Shell;
 import java.io.IOException;
@@ -34,20 +36,20 @@ record PoolPrograms(String classPath, Path nodeModules, String python, Path pgbo
             throw new BenchException("--pools: " + nodeModules.resolve("pg") + " does not exist. To get it: npm install --prefix DIR pg");
         }
         jars.addAll(jars(home.resolve("lib"), "{postgresql,slf4j-api}-*.jar"));
-        require("a JDK", "default-jdk-headless", Path.of(System.getProperty("java.home"), "bin/javac").toString(), "-version");
-        require("Node.js", "nodejs", "node", "--version");
-        require("SQLAlchemy", "python3-sqlalchemy python3-psycopg2", python, "-c", "import sqlalchemy, psycopg2");
+        require("a JDK", Software.JDK, Path.of(System.getProperty("java.home"), "bin/javac").toString(), "-version");
+        require("Node.js", Software.NODE_JS, "node", "--version");
+        require("SQLAlchemy", Software.SQLALCHEMY, python, "-c", "import sqlalchemy, psycopg2");
         Path pgbouncer = Stream.of((System.getenv().getOrDefault("PATH", "") + ":/usr/sbin").split(":", -1)).map(dir -> Path.of(dir, "pgbouncer"))
                 .filter(file -> file.isAbsolute() && Files.isExecutable(file)).findFirst()
-                .orElseThrow(() -> new BenchException("--pools needs PgBouncer. On Debian: apt-get install pgbouncer"));
+                .orElseThrow(() -> new BenchException("--pools needs PgBouncer. Run: " + Platform.local().install(Software.PGBOUNCER)));
         return new PoolPrograms(String.join(":", jars), nodeModules, python, pgbouncer);
     }
 
-    private static void require(String what, String packages, String... command) {
+    private static void require(String what, Software software, String... command) {
         try {
             Shell.must(List.of(command));
         } catch (DrillException e) {
-            throw new BenchException("--pools needs " + what + ". On Debian: apt-get install " + packages, e);
+            throw new BenchException("--pools needs " + what + ". Run: " + Platform.local().install(software), e);
         }
     }
 

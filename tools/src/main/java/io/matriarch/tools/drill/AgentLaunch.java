@@ -1,5 +1,7 @@
 package io.matriarch.tools.drill;
 
+import io.matriarch.platform.Platform;
+import io.matriarch.platform.Software;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +37,7 @@ public record AgentLaunch(List<String> command) {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         if (!account.canRead(java)) {
             throw new DrillException("the user " + account.dropTo().orElse("") + " cannot run Java at " + java
-                    + "; install a JDK for all users (Debian: apt-get install openjdk-17-jre-headless) or run this as an ordinary user");
+                    + "; install a JDK for all users (" + Platform.local().install(Software.JAVA) + ") or run this as an ordinary user");
         }
         Optional<Path> home = Optional.ofNullable(System.getProperty("matriarch.home")).map(Path::of)
                 .filter(h -> Files.isExecutable(launcherOf(h)));

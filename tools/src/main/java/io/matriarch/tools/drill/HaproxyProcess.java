@@ -1,5 +1,7 @@
 package io.matriarch.tools.drill;
 
+import io.matriarch.platform.Platform;
+import io.matriarch.platform.Software;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +52,7 @@ public final class HaproxyProcess implements AutoCloseable {
 
     /** The same with a change of the file. */
     public static HaproxyProcess start(Path shipped, Path dir, LocalCluster cluster, UnaryOperator<String> change) {
-        Path program = program().orElseThrow(() -> new DrillException("HAProxy is not installed: apt-get install haproxy"));
+        Path program = program().orElseThrow(() -> new DrillException("HAProxy is not installed; run: " + Platform.local().install(Software.HAPROXY)));
         List<Integer> ports = FreePorts.find(3);
         try {
             String text = Files.readString(shipped);

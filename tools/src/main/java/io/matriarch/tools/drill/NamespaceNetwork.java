@@ -1,5 +1,7 @@
 package io.matriarch.tools.drill;
 
+import io.matriarch.platform.Platform;
+import io.matriarch.platform.Software;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,7 +39,7 @@ public final class NamespaceNetwork implements LocalNetwork {
             if (List.of("/usr/sbin", "/sbin", "/usr/bin", "/bin").stream()
                     .noneMatch(dir -> Files.isExecutable(Path.of(dir, program)))) {
                 throw new DrillException("network namespaces need " + program
-                        + "; on Debian: apt-get install -y iproute2 nftables");
+                        + "; run: " + Platform.local().install(Software.NETWORK_TOOLS));
             }
         }
         NamespaceNetwork network = new NamespaceNetwork(agents);

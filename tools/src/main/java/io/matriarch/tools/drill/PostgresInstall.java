@@ -1,5 +1,7 @@
 package io.matriarch.tools.drill;
 
+import io.matriarch.platform.Family;
+import io.matriarch.platform.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,9 +29,10 @@ public final class PostgresInstall {
         if (there.isPresent()) {
             return there.get();
         }
-        if (!Files.isExecutable(APT)) {
-            throw new DrillException("PostgreSQL 13 or newer is not installed. Install it, for example with\n  dnf install -y postgresql-server"
-                    + " postgresql-contrib\nor name its directory with --bin-dir DIR");
+        Platform platform = Platform.local();
+        if (platform.family() != Family.DEBIAN || !Files.isExecutable(APT)) {
+            throw new DrillException("PostgreSQL 13 or newer is not installed. As root, run\n  " + platform.installPostgres()
+                    + "\nor name its directory with --bin-dir DIR");
         }
         if (!ServerAccount.isRoot()) {
             throw new DrillException("PostgreSQL 13 or newer is not installed. Run\n  sudo apt-get update && sudo apt-get install -y postgresql\nor"

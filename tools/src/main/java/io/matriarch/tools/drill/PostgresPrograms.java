@@ -1,11 +1,10 @@
 package io.matriarch.tools.drill;
 
+import io.matriarch.platform.PostgresLayout;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,6 +21,7 @@ import java.util.regex.Pattern;
 public record PostgresPrograms(Path binDir, String version) {
 
     private static final int OLDEST = 13;
+    private static final Path ALTERNATIVE = Path.of("/usr/bin/postgres");
     private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) (\\d+)([.\\w]*)");
     private static final List<String> NEEDED = List.of("postgres", "pg_ctl", "initdb", "pg_basebackup", "pg_rewind",
             "pg_controldata");
@@ -35,8 +35,17 @@ public record PostgresPrograms(Path binDir, String version) {
         Set<Path> places = new LinkedHashSet<>();
         List.of(searchPath.split(File.pathSeparator)).stream().filter(d -> !d.isEmpty()).map(Path::of)
                 .forEach(places::add);
-        places.addAll(below(Path.of("/usr/lib/postgresql"), "*"));
-        places.addAll(below(Path.of("/usr"), "pgsql-*"));
+        try {
+            for (Path versioned : PostgresLayout.installed()) {
+                // SUSE's /usr/bin/postgres is a link that moves on when a newer major version is installed.
+                if (Files.exists(ALTERNATIVE) && ALTERNATIVE.toRealPath().startsWith(versioned)) {
+                    places.removeAll(List.of(Path.of("/usr/bin"), Path.of("/bin")));
+                }
+                places.add(versioned);
+            }
+        } catch (IOException e) {
+            throw new DrillException("cannot read " + e.getMessage(), e);
+        }
         return places.stream().map(PostgresPrograms::at).flatMap(Optional::stream)
                 .max(Comparator.comparingDouble(PostgresPrograms::number));
     }
@@ -56,17 +65,5 @@ public record PostgresPrograms(Path binDir, String version) {
     private double number() {
         Matcher m = Pattern.compile("^\\d+(\\.\\d+)?").matcher(version);
         return m.find() ? Double.parseDouble(m.group()) : 0;
-    }
-
-    private static List<Path> below(Path parent, String pattern) {
-        List<Path> found = new ArrayList<>();
-        if (Files.isDirectory(parent)) {
-            try (DirectoryStream<Path> children = Files.newDirectoryStream(parent, pattern)) {
-                children.forEach(child -> found.add(child.resolve("bin")));
-            } catch (IOException e) {
-                throw new DrillException("cannot read " + parent + ": " + e.getMessage(), e);
-            }
-        }
-        return found;
     }
 }

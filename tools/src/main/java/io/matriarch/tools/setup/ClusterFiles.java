@@ -1,11 +1,14 @@
 package io.matriarch.tools.setup;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.platform.PostgresLayout;
 import io.matriarch.tools.setup.ClusterPlan.Node;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +19,8 @@ public final class ClusterFiles {
 
     /** Where the files of a node will be on that node. */
     public static final String PLACE = "/etc/matriarch";
+    /** The default data directory, relative to the home of postgres. */
+    public static final String DATA = "matriarch/main";
 
     private static final Pattern SERVERS = Pattern.compile("(?m)(?:^    server .*\\n)+");
 
@@ -42,10 +47,10 @@ public final class ClusterFiles {
         values.put("superuserPassword", YamlScalar.of(passwords.superuser().reveal()));
         values.put("replicationPassword", YamlScalar.of(passwords.replication().reveal()));
         values.put("rewindPassword", YamlScalar.of(passwords.rewind().reveal()));
-        boolean redHat = plan.postgres().filter(programs -> programs.directory().startsWith("/usr/pgsql-")).isPresent();
-        values.put("data", redHat ? "/var/lib/pgsql/matriarch/main" : "/var/lib/postgresql/matriarch/main");
+        Optional<PostgresLayout> layout = plan.postgres().flatMap(programs -> PostgresLayout.of(Path.of(programs.directory())));
+        values.put("data", layout.orElse(PostgresLayout.DEBIAN).home().resolve(DATA).toString());
         values.put("bin", plan.postgres().map(programs -> "# PostgreSQL " + programs.version() + "\n  bin_dir: " + YamlScalar.of(programs.directory()))
-                .orElse("# The directory of initdb and postgres. Default: PATH, then the standard locations.\n  # bin_dir: /usr/lib/postgresql/17/bin"));
+                .orElse("# The directory of initdb and postgres. Default: PATH, then the standard locations.\n  # bin_dir: /usr/lib/postgresql/17/bin or /usr/pgsql-17/bin"));
         values.put("hba", loginRules.stream().map(line -> "\n        - " + line).collect(Collectors.joining()));
         return Template.filled(ClusterFiles.class, "matriarch.yml", values);
     }

@@ -2,6 +2,7 @@ package io.matriarch.tools.setup;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Internal;
+import io.matriarch.platform.Platform;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,6 +73,11 @@ public interface Machine {
 
     /** Whether a file is there, and a user other than root can read it. */
     Optional<Boolean> isForAgent(Path file);
+
+    /** Returns the operating system, for which advice is worded. */
+    default Platform platform() {
+        return Platform.DEBIAN;
+    }
 
     /** Checks whether an executable is known to be missing. A name without a directory is looked up in the search path. */
     default boolean lacksProgram(Path program) {

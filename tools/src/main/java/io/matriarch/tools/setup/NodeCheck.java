@@ -12,6 +12,9 @@ import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.config.RaftConfig;
 import io.matriarch.config.Secret;
 import io.matriarch.config.ServerTls;
+import io.matriarch.platform.Platform;
+import io.matriarch.platform.PostgresLayout;
+import io.matriarch.platform.Software;
 import io.matriarch.tools.setup.Machine.Answer;
 import io.matriarch.tools.setup.Machine.Content;
 import io.matriarch.tools.setup.Machine.Listening;
@@ -48,10 +51,12 @@ public final class NodeCheck {
     private static final int REFUSED_FOR_KEY = 0077;
 
     private final Machine machine;
+    private final Platform platform;
     private final Set<String> findings = new LinkedHashSet<>();
 
     public NodeCheck(Machine machine) {
         this.machine = machine;
+        platform = machine.platform();
     }
 
     /**
@@ -66,6 +71,7 @@ public final class NodeCheck {
     /** The same for a cluster that runs with this dynamic configuration. */
     public List<String> agent(AgentConfig config, Path file, Map<String, Object> dynamic) {
         PostgresqlConfig postgresql = config.postgresql();
+        Optional<Path> binDir = postgresql.tools().binDir();
         boolean inService = machine.neighbour(config.restapi().connectAddress()).filter(own -> own.name().equals(config.name())).isPresent();
         readable(file);
         config.raft().flatMap(RaftConfig::tls).map(PeerTls::own).ifPresent(this::readable);
@@ -74,20 +80,21 @@ public final class NodeCheck {
         serverTls(postgresql.parameters());
         if (!inService) {
             dataPermissions(postgresql.dataDir());
-            free("restapi.listen", config.restapi().listen());
+            free("restapi.listen", config.restapi().listen(), "");
             for (String host : postgresql.listenAddresses().split(",", 0)) {
                 if (machine.postmaster(postgresql.dataDir()).isEmpty()) {
-                    free("postgresql.listen", new HostPort(host.trim(), postgresql.listenPort()));
+                    free("postgresql.listen", new HostPort(host.trim(), postgresql.listenPort()),
+                            " (stop the server of PostgreSQL's package with: " + Platform.disablePostgres(binDir) + ")");
                 }
             }
         }
-        OptionalInt version = programs(postgresql.tools().binDir());
+        OptionalInt version = programs(binDir);
         pgBackRest(config, dynamic);
-        data(postgresql.dataDir(), version, inService);
+        data(postgresql.dataDir(), binDir, version, inService);
         room("postgresql.data_dir", postgresql.dataDir(), ROOM_FOR_DATA);
         config.raft().ifPresent(raft -> {
             peer(raft, inService);
-            others(raft, config.restapi().connectAddress().port(), postgresql.connectAddress().port(), version);
+            others(raft, config.restapi().connectAddress().port(), postgresql.connectAddress().port(), binDir, version);
         });
         clock();
         return List.copyOf(findings);
@@ -106,7 +113,7 @@ public final class NodeCheck {
 
     private void peer(RaftConfig raft, boolean inService) {
         if (!inService) {
-            raft.bindAddr().or(raft::selfAddr).ifPresent(address -> free(raft.bindAddr().isPresent() ? "raft.bind_addr" : "raft.self_addr", address));
+            raft.bindAddr().or(raft::selfAddr).ifPresent(address -> free(raft.bindAddr().isPresent() ? "raft.bind_addr" : "raft.self_addr", address, ""));
         }
         room("raft.data_dir", raft.dataDir(), ROOM_FOR_RAFT);
     }
@@ -122,7 +129,8 @@ public final class NodeCheck {
 
     private void password(String key, Optional<Secret> password, Path file) {
         if (password.filter(secret -> SAMPLE_PASSWORD.matcher(secret.reveal()).matches()).isPresent()) {
-            findings.add(key + ": this is a published sample password. Set your own on every node, before the first start; run: editor " + quoted(file));
+            findings.add(key + ": this is a published sample password. Set your own on every node, before the first start; run: "
+                    + platform.editor() + " " + quoted(file));
         }
     }
 
@@ -172,11 +180,10 @@ public final class NodeCheck {
         }
     }
 
-    private void free(String key, HostPort address) {
+    private void free(String key, HostPort address, String remark) {
         Listening listening = machine.listen(address);
         if (listening == Listening.TAKEN) {
-            findings.add(key + ": port " + address.port() + " is in use; find the process with: ss -ltnp 'sport = :" + address.port() + "'"
-                    + (key.startsWith("postgresql") ? " (stop Debian's default server with: systemctl disable --now postgresql)" : ""));
+            findings.add(key + ": port " + address.port() + " is in use; find the process with: ss -ltnp 'sport = :" + address.port() + "'" + remark);
         } else if (listening == Listening.NOT_OURS) {
             findings.add(key + ": " + address.host() + " is not an address of this machine; list its addresses with: ip -brief address");
         }
@@ -187,7 +194,7 @@ public final class NodeCheck {
         OptionalInt version = machine.postgres(binDir);
         if (version.isEmpty()) {
             findings.add("PostgreSQL 13 or newer is not installed " + binDir.map(dir -> "in " + dir + " (postgresql.bin_dir)").orElse("on this machine")
-                    + "; run: apt-get install postgresql");
+                    + "; run: " + platform.installPostgres(binDir.map(PostgresLayout::major).orElse(OptionalInt.empty()), binDir));
         }
         return binDir.isPresent() ? version : OptionalInt.empty();
     }
@@ -200,23 +207,24 @@ public final class NodeCheck {
         boolean needed = dynamic.get(BackupSettings.KEY) != null || !access.equals(BackupAccess.NONE);
         if (needed && machine.lacksProgram(access.program().orElse(Path.of("pgbackrest")))) {
             findings.add("backup: pgBackRest is not installed " + access.program().map(file -> "as " + file + " (backup.program)").orElse("on this machine")
-                    + ", so WAL cannot be archived; run: apt-get install pgbackrest");
+                    + ", so WAL cannot be archived; run: " + platform.install(Software.PGBACKREST));
         }
     }
 
-    private void data(Path directory, OptionalInt version, boolean inService) {
+    private void data(Path directory, Optional<Path> binDir, OptionalInt version, boolean inService) {
         OptionalLong postmaster = machine.postmaster(directory);
         Content content = machine.content(directory);
         if (postmaster.isPresent() && !inService) {
             findings.add("PostgreSQL is running in " + directory + " (process " + postmaster.getAsLong()
-                    + "), and the agent would adopt it; to stop it, run: runuser -u postgres -- pg_ctl -D " + quoted(directory) + " stop");
+                    + "), and the agent would adopt it; to stop it, run: runuser -u postgres -- "
+                    + quoted(binDir.orElse(Path.of("")).resolve("pg_ctl")) + " -D " + quoted(directory) + " stop");
         } else if (!content.empty() && content.postgres().isEmpty()) {
             findings.add(directory + " is not empty and is not a PostgreSQL data directory; run: mv " + quoted(directory) + " "
                     + quoted(directory.resolveSibling(directory.getFileName() + ".old")));
         }
         if (content.postgres().isPresent() && version.isPresent() && !content.postgres().equals(version)) {
             findings.add(directory + " contains data of PostgreSQL " + content.postgres().getAsInt() + ", but the binaries are version "
-                    + version.getAsInt() + " (postgresql.bin_dir); run: apt-get install postgresql-" + content.postgres().getAsInt());
+                    + version.getAsInt() + " (postgresql.bin_dir); run: " + platform.installPostgres(content.postgres(), binDir));
         }
     }
 
@@ -230,30 +238,30 @@ public final class NodeCheck {
 
     private void clock() {
         if (machine.hasExactClock().filter(exact -> !exact).isPresent()) {
-            findings.add("the clock of this machine is not synchronized; run: timedatectl set-ntp true (if that is not supported, first run: apt-get install"
-                    + " systemd-timesyncd)");
+            findings.add("the clock of this machine is not synchronized; run: timedatectl set-ntp true (if that is not supported, first run: "
+                    + platform.install(Software.TIME_SYNC) + ")");
         }
     }
 
-    private void others(RaftConfig raft, int rest, int postgres, OptionalInt version) {
+    private void others(RaftConfig raft, int rest, int postgres, Optional<Path> binDir, OptionalInt version) {
         for (HostPort partner : partners(raft)) {
             for (int port : new int[] {rest, postgres}) {
                 if (machine.reach(new HostPort(partner.host(), port)) == Answer.SILENT) {
                     closed(new HostPort(partner.host(), port), ". A witness does not need this port");
                 }
             }
-            machine.neighbour(new HostPort(partner.host(), rest)).ifPresent(neighbour -> compare(neighbour, version));
+            machine.neighbour(new HostPort(partner.host(), rest)).ifPresent(neighbour -> compare(neighbour, binDir, version));
         }
     }
 
-    private void compare(Neighbour neighbour, OptionalInt version) {
+    private void compare(Neighbour neighbour, Optional<Path> binDir, OptionalInt version) {
         if (neighbour.ahead().abs().compareTo(EXACT) > 0) {
             findings.add("the clock of " + neighbour.name() + " is " + HumanUnits.duration(Duration.ofSeconds(neighbour.ahead().abs().toSeconds())) + " "
                     + (neighbour.ahead().isNegative() ? "behind" : "ahead") + "; on both machines, run: timedatectl set-ntp true");
         }
         if (neighbour.postgres().isPresent() && version.isPresent() && !neighbour.postgres().equals(version)) {
             findings.add(neighbour.name() + " runs PostgreSQL " + neighbour.postgres().getAsInt() + ", but this node has " + version.getAsInt()
-                    + "; run: apt-get install postgresql-" + neighbour.postgres().getAsInt());
+                    + "; run: " + platform.installPostgres(neighbour.postgres(), binDir));
         }
     }
 
@@ -266,7 +274,7 @@ public final class NodeCheck {
                 findings.add("raft.partner_addrs: the name " + partner.host() + " cannot be resolved; with its address, run: echo 'ADDRESS "
                         + partner.host() + "' >>/etc/hosts");
             } else if (!oneMachine && isLoopback(partner.host())) {
-                findings.add("raft.partner_addrs: " + partner.host() + " resolves to this machine; correct its line with: editor /etc/hosts");
+                findings.add("raft.partner_addrs: " + partner.host() + " resolves to this machine; correct its line with: " + platform.editor() + " /etc/hosts");
             } else if (machine.reach(partner) == Answer.SILENT) {
                 closed(partner, "");
             } else {
@@ -281,8 +289,7 @@ public final class NodeCheck {
     }
 
     private void closed(HostPort address, String remark) {
-        findings.add(address + " does not respond; if that machine is up, run there: ufw allow " + address.port() + "/tcp (or: firewall-cmd"
-                + " --permanent --add-port=" + address.port() + "/tcp && firewall-cmd --reload)" + remark);
+        findings.add(address + " does not respond; if that machine is up, run there: " + platform.openPort(address.port()) + remark);
     }
 
     private static String quoted(Path path) {

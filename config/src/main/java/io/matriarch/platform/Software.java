@@ -1,0 +1,42 @@
+package io.matriarch.platform;
+
+import io.matriarch.config.Internal;
+
+/** Programs that a message may ask for, with their packages. */
+@Internal
+public enum Software {
+    ETCD("etcd-server", "etcd", "etcd"),
+    HAPROXY("haproxy"),
+    JAVA("openjdk-17-jre-headless", "java-21-openjdk-headless", "java-21-openjdk-headless"),
+    JDK("default-jdk-headless", "java-21-openjdk-devel", "java-21-openjdk-devel"),
+    NETWORK_TOOLS("iproute2 nftables", "iproute nftables", "iproute2 nftables"),
+    NODE_JS("nodejs"),
+    PATRONI("--no-install-recommends patroni python3-etcd python3-psycopg2", "patroni patroni-etcd", "patroni"),
+    PGBACKREST("pgbackrest"),
+    PGBOUNCER("pgbouncer"),
+    SQLALCHEMY("python3-sqlalchemy python3-psycopg2", "python3-sqlalchemy python3-psycopg2",
+            "python3-SQLAlchemy python3-psycopg2"),
+    TIME_SYNC("systemd-timesyncd", "chrony", "chrony");
+
+    private final String debian;
+    private final String redHat;
+    private final String suse;
+
+    Software(String everywhere) {
+        this(everywhere, everywhere, everywhere);
+    }
+
+    Software(String debian, String redHat, String suse) {
+        this.debian = debian;
+        this.redHat = redHat;
+        this.suse = suse;
+    }
+
+    String packages(Family family) {
+        return switch (family) {
+            case DEBIAN -> debian;
+            case RED_HAT -> redHat;
+            case SUSE, OTHER -> suse;
+        };
+    }
+}

@@ -146,6 +146,7 @@ class ExaminationTest {
         all.put(Check.POSTGRES_TWICE, new Fault(CRITICAL, "postgresql@15-main also starts a server", p -> p.plant("a", "host.rivals",
                 List.of("postgresql@15-main"))));
         all.put(Check.AUTO_RESTART, new Fault(WARNING, "needrestart", p -> p.plant("a", "host.restarted", true)));
+        all.put(Check.SERVICE_LIMITED, new Fault(HINT, "real-time priority", p -> p.plant("a", "host.real_time_refused", true)));
         all.put(Check.REMOVE_IPC, new Fault(CRITICAL, "shared memory", p -> p.plant("a", "host.removes_ipc", true)));
         all.put(Check.MEMORY, new Fault(WARNING, "the machine has 477 MB", p -> p.plant("a", "host.memory", 500_000_000L)));
         all.put(Check.HUGE_PAGES, new Fault(HINT, "shared_buffers is 8.0 GB", p -> p.plant("a", "server.settings.shared_buffers", "1048576")));

@@ -11,7 +11,7 @@ final class HostChecks {
 
     /** Below it huge pages gain little. */
     private static final long LARGE = 8 * Words.GIB;
-    private static final Pattern DEBIAN = Pattern.compile("postgresql@([^-]+)-(.+)");
+    private static final Pattern DEBIAN = Pattern.compile("postgresql@([^-]+)-(.+)(?<!\\.service)");
     private static final long BLOCK = 8 * Words.KIB;
 
     private HostChecks() {
@@ -31,9 +31,23 @@ final class HostChecks {
                 found.add(Check.REMOVE_IPC, Severity.CRITICAL, name, "systemd removes the shared memory of PostgreSQL when its user logs out.",
                         Remedy.run("Set RemoveIPC=no in /etc/systemd/logind.conf, then", "systemctl restart systemd-logind").on(name));
             }
+            service(name, host, found);
             stalls(name, host, found);
             server(cluster, name).ifPresent(server -> memory(name, host, server, found));
         });
+    }
+
+    private static void service(MemberName name, HostFacts host, Findings found) {
+        if (host.realTimeRefused()) {
+            found.add(Check.SERVICE_LIMITED, Severity.HINT, name,
+                    "The kernel refuses real-time priority to the guard, which may therefore fence a primary later on saturated CPUs.",
+                    "Set cpu.rt_runtime_us above 0 for system.slice and the agent's unit in /sys/fs/cgroup/cpu, before PostgreSQL starts");
+        }
+        if (host.kernelLogOpen()) {
+            found.add(Check.SERVICE_LIMITED, Severity.HINT, name,
+                    "systemd is older than version 244 and ignores ProtectKernelLogs, so PostgreSQL can read the kernel's log.",
+                    Remedy.run("echo kernel.dmesg_restrict=1 >/etc/sysctl.d/50-dmesg.conf && sysctl -p /etc/sysctl.d/50-dmesg.conf").on(name));
+        }
     }
 
     /** Debian makes a unit for each cluster whose file does not say otherwise, so that disabling the unit would not last. */

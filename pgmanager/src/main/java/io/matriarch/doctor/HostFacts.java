@@ -13,7 +13,15 @@ import java.util.List;
  * @param worstStall milliseconds for which the machine kept the leader lock from being renewed, at most, in the last hours
  * @param lease      milliseconds that the lock lasts without a renewal while this member holds it
  * @param usualLease the same on a machine that does not stand still
+ * @param realTimeRefused whether the kernel refuses real-time priority to the agent's service
+ * @param kernelLogOpen   whether the service can read the kernel's log, because systemd is too old to prevent it
  */
 public record HostFacts(long memory, long hugePages, List<String> rivals, boolean removesIpc, boolean restarted, long worstStall,
-                        long lease, long usualLease) {
+                        long lease, long usualLease, boolean realTimeRefused, boolean kernelLogOpen) {
+
+    /** Describes a machine on which the agent's unit has its full effect. */
+    public HostFacts(long memory, long hugePages, List<String> rivals, boolean removesIpc, boolean restarted, long worstStall,
+                     long lease, long usualLease) {
+        this(memory, hugePages, rivals, removesIpc, restarted, worstStall, lease, usualLease, false, false);
+    }
 }

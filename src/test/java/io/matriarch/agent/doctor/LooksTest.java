@@ -82,6 +82,38 @@ class LooksTest {
     }
 
     @Test
+    void theUnitsOfRpmsAreReadWithTheirDropInsAndPorts() throws Exception {
+        String enabled = "etc/systemd/system/multi-user.target.wants/";
+        for (int version = 14; version <= 18; version++) {
+            file(enabled + "postgresql-" + version + ".service", "Environment=PGDATA=/var/lib/pgsql/" + version + "/data/\n");
+        }
+        file("etc/systemd/system/postgresql-14.service.d/override.conf", "Environment=TZ=UTC PGDATA=" + home + "/data\n");
+        file("var/lib/pgsql/15/data/postgresql.conf", "port = 5433\n");
+        file("var/lib/pgsql/16/data/postgresql.conf", "#port = 5433\n");
+        file("var/lib/pgsql/17/data/postgresql.conf", "port = 5433\ninclude 'port.conf'\n");
+        file("etc/os-release", "ID=sles\n");
+        file(enabled + "postgresql.service", "EnvironmentFile=-/etc/sysconfig/postgresql\n");
+        file("etc/sysconfig/postgresql", "POSTGRES_DATADIR=\"~postgres/data\"\n");
+        file("var/lib/pgsql/data/postgresql.auto.conf", "port = '5433'\n");
+        assertEquals(List.of("postgresql-14.service", "postgresql-15.service", "postgresql.service"),
+                new HostLook(home).look(config("listen: 127.0.0.1:8008"), Optional.empty()).rivals());
+    }
+
+    @Test
+    void rhel8LimitsTheUnitUntilTheAdviceIsFollowed() throws Exception {
+        file("proc/self/cgroup", "5:cpu,cpuacct:/system.slice/matriarch.service\n4:cpuset:/\n");
+        Files.createDirectories(home.resolve("run/systemd/system"));
+        file("usr/lib/systemd/libsystemd-shared-239.so", "");
+        for (int value : List.of(0, 1)) {
+            file("sys/fs/cgroup/cpu/system.slice/matriarch.service/cpu.rt_runtime_us", value + "\n");
+            file("proc/sys/kernel/dmesg_restrict", value + "\n");
+            HostFacts facts = new HostLook(home).look(config("listen: 127.0.0.1:8008"), Optional.empty());
+            assertEquals(value == 0, facts.realTimeRefused());
+            assertEquals(value == 0, facts.kernelLogOpen());
+        }
+    }
+
+    @Test
     void needrestartLeavesAnAgentAloneThatItsFilesName() throws Exception {
         file("proc/self/cgroup", "0::/system.slice/matriarch.service\n");
         Files.createDirectories(home.resolve("run/systemd/system"));

@@ -4,6 +4,7 @@ import io.matriarch.config.AgentConfig;
 import io.matriarch.doctor.HostFacts;
 import io.matriarch.loop.LeaseFit;
 import io.matriarch.loop.NodeStatus;
+import io.matriarch.platform.SystemFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -22,7 +23,6 @@ final class HostLook {
     private static final Pattern MEMORY = Pattern.compile("(?m)^MemTotal: +(\\d+) kB$");
     private static final Pattern HUGE_PAGES = Pattern.compile("(?m)^HugePages_Total: +(\\d+)$");
     private static final Pattern DATA_DIRECTORY = Pattern.compile("(?m)^\\s*data_directory\\s*=?\\s*'([^']+)'");
-    private static final Pattern UNIT_DATA = Pattern.compile("(?m)^\\s*Environment\\s*=\\s*\"?PGDATA=([^\\s\"]+)");
     private static final Pattern PORT = Pattern.compile("(?m)^\\s*port\\s*=?\\s*'?(\\d+)");
     private static final Pattern REMOVES_IPC = Pattern.compile("(?mi)^\\s*RemoveIPC\\s*=\\s*(\\w+)");
     private static final int KIB = 1024;
@@ -30,10 +30,14 @@ final class HostLook {
     private static final int FIRST_ORDINARY_USER = 1000;
 
     private final Path root;
+    private final SystemFiles files;
+    private final SystemdLook systemd;
 
     /** @param root of the file system */
     HostLook(Path root) {
         this.root = root;
+        files = new SystemFiles(root);
+        systemd = new SystemdLook(files);
     }
 
     HostFacts look(AgentConfig config, Optional<NodeStatus> status) throws IOException {
@@ -43,7 +47,7 @@ final class HostLook {
         return new HostFacts(memory(memory), number(HUGE_PAGES, memory).orElse(0L), rivals(config), service && removesIpc(), service && isRestarted(),
                 lease.flatMap(LeaseFit.Fitted::worst).map(stall -> stall.without().toMillis()).orElse(0L),
                 lease.map(LeaseFit.Fitted::lease).map(Duration::toMillis).orElse(0L), lease.map(LeaseFit.Fitted::usual).map(Duration::toMillis)
-                .orElse(0L));
+                .orElse(0L), service && systemd.refusesRealTime(), service && systemd.exposesKernelLog());
     }
 
     /** Of the machine, or of the container. */
@@ -55,17 +59,8 @@ final class HostLook {
 
     /** Servers that are started with the system, on the same data or port. */
     private List<String> rivals(AgentConfig config) throws IOException {
-        List<String> rivals = new ArrayList<>();
+        List<String> rivals = new ArrayList<>(systemd.rivals(data -> isSame(data, config.postgresql().dataDir()), config.postgresql().listenPort()));
         Path enabled = root.resolve("etc/systemd/system/multi-user.target.wants");
-        if (Files.isDirectory(enabled)) {
-            try (DirectoryStream<Path> units = Files.newDirectoryStream(enabled, "postgresql*.service")) {
-                for (Path unit : units) {
-                    if (last(UNIT_DATA, text(unit)).map(Path::of).filter(data -> isSame(data, config.postgresql().dataDir())).isPresent()) {
-                        rivals.add(unit.getFileName().toString());
-                    }
-                }
-            }
-        }
         if (Files.exists(enabled.resolve("postgresql.service"), LinkOption.NOFOLLOW_LINKS) && Files.isDirectory(root.resolve("etc/postgresql"))) {
             rivals.addAll(debians(root.resolve("etc/postgresql"), config));
         }
@@ -73,7 +68,7 @@ final class HostLook {
     }
 
     /** Debian starts each cluster whose directory does not say otherwise. */
-    private static List<String> debians(Path all, AgentConfig config) throws IOException {
+    private List<String> debians(Path all, AgentConfig config) throws IOException {
         List<String> rivals = new ArrayList<>();
         Path own = config.postgresql().dataDir();
         try (DirectoryStream<Path> versions = Files.newDirectoryStream(all, Files::isDirectory)) {
@@ -124,16 +119,12 @@ final class HostLook {
     }
 
     private String read(String file) {
-        return text(root.resolve(file));
+        return files.text(file);
     }
 
     /** What cannot be read says nothing. */
-    private static String text(Path file) {
-        try {
-            return new String(Files.readAllBytes(file), java.nio.charset.StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            return "";
-        }
+    private String text(Path file) {
+        return files.text(root.relativize(file).toString());
     }
 
     private static Optional<Long> number(Pattern pattern, String text) {

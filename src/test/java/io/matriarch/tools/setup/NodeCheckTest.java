@@ -190,7 +190,8 @@ class NodeCheckTest {
         assertFound(DATA + " is not empty and is not a PostgreSQL data directory; run: mv " + DATA + " " + DATA + ".old");
         around.content = new Machine.Content(false, OptionalInt.of(15));
         around.postmaster = OptionalLong.of(7);
-        assertFound("PostgreSQL is running in " + DATA + " (process 7), and the agent would adopt it; to stop it, run: runuser -u postgres -- pg_ctl",
+        assertFound("PostgreSQL is running in " + DATA + " (process 7), and the agent would adopt it; to stop it, run: runuser -u postgres -- "
+                + "/usr/lib/postgresql/17/bin/pg_ctl",
                 DATA + " contains data of PostgreSQL 15, but the binaries are version 17 (postgresql.bin_dir); run: apt-get install postgresql-15");
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Machines that have Debian's PostgreSQL at the paths of other distributions, and their {@code os-release}. */
 @Tag(Part.CLUSTERS)
-@Needs({Program.IP, Program.PG_LSCLUSTERS})
+@Needs({Program.IP, Program.PG_LSCLUSTERS, Program.SUDO})
 class LayoutsIT {
 
     private static final String LAYOUT = """
@@ -68,10 +68,11 @@ class LayoutsIT {
     }
 
     @Test
-    void aServerOfPgdgIsAdoptedAndGetsAnotherNode() throws Exception {
+    void aServerOfPgdgIsAdoptedAndGetsAnotherNodeThroughSudo() throws Exception {
         try (Machines machines = new Machines(directory, 3)) {
             for (int machine = 1; machine <= 3; machine++) {
                 lay(machines, machine, "rhel", "/usr/pgsql-$version");
+                machines.run(machine, "printf 'Defaults !fqdn\\nnobody ALL=(root) NOPASSWD: ALL\\n' >/etc/sudoers");
             }
             String shell = GeneratedServer.shell("bin=/usr/pgsql-$version/bin data=/var/lib/pgsql/$version/data\n");
             String output = machines.run(1, shell + """
@@ -79,11 +80,16 @@ class LayoutsIT {
                     conf=$data; conf 'port = 5433' 'logging_collector = on' "log_filename = 'postgresql-%a.log'"
                     as $bin/pg_ctl -p $bin/postmaster -D $data/ -l $data.log start
                     sql -c 'CREATE TABLE orders AS SELECT 42'
-                    matriarch setup --adopt $data/ --node n1=192.0.2.1 --node n2=192.0.2.2 --send --force
-                    matriarch node add n3=192.0.2.3
+                    matriarch setup --adopt $data/ --node n1=192.0.2.1 --node n2=192.0.2.2 --send --force \
+                        --ssh-user nobody
+                    matriarch node add n3=192.0.2.3 --ssh-user nobody
                     """);
             assertFalse(output.matches("(?s).*(pg_\\w+cluster|apt-get|/postgresql/).*"), output);
             assertTrue(output.contains("--add-port={2380,8008,5433}/tcp"), output);
+            for (int machine = 2; machine <= 3; machine++) {
+                assertEquals(machines.run(1, "cat matriarch-cluster/n" + machine + "/matriarch.yml"),
+                        machines.run(machine, "cat /etc/matriarch/matriarch.yml"));
+            }
             machines.await(1, "matriarch switchover --candidate n3 --force");
             machines.await(3, shell + "sql -c 'DELETE FROM orders RETURNING *' | grep -x 42");
         }

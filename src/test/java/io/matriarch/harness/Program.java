@@ -42,6 +42,7 @@ public enum Program {
     RCLONE("rclone", "rclone"),
     SSHD("sshd", "openssh-server"),
     SSH_KEYGEN("ssh-keygen", "openssh-client"),
+    SUDO("sudo", "sudo"),
     SYSTEMD_ANALYZE("systemd-analyze", "systemd"),
     SYSTEMD_NSPAWN("systemd-nspawn", "systemd-container"),
     XZ("xz", "xz-utils");

@@ -141,6 +141,16 @@ class SetupCommandIT {
     }
 
     @Test
+    void printsCommandsForAUserWithSudo() {
+        String made = "--dir=" + directory.resolve("made");
+        for (String wrong : List.of("", "-v", "two words")) {
+            assertEquals(2, world.run("", "setup", made, "--node=a=203.0.113.1", "--ssh-user=" + wrong));
+        }
+        assertEquals(0, world.run("", "setup", made, "--node=a=203.0.113.1", "--ssh-user=admin"), world::err);
+        assertTrue(world.out().contains(" | ssh admin@203.0.113.1 sudo -n tar -C /etc --backup -x\n"), world::out);
+    }
+
+    @Test
     void asksWhatNobodyHasSaid() throws Exception {
         Path made = directory.resolve("asked");
         assertEquals(0, world.run("batman\nnode1=10.0.0.11\n10.0.0.12\nnode2=10.0.0.12\n\nw=10.0.0.13\n\n", "setup", "--dir", made.toString()),

@@ -28,7 +28,7 @@ record HostFile(Path path, String mode, String owner, String base64) {
                 """.formatted(words);
     }
 
-    /** Parses the output of {@link #reading}, to which a login script may have added lines. */
+    /** Parses the output of {@link #reading}, and ignores other lines. */
     static List<HostFile> parse(String output) {
         return output.lines().filter(line -> line.startsWith("file ")).map(line -> line.split(" ", 5))
                 .map(fields -> new HostFile(Path.of(fields[4]), fields[1], fields[2], fields[3])).distinct().toList();

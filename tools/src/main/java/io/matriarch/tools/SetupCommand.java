@@ -71,9 +71,12 @@ final class SetupCommand implements Callable<Integer> {
     @Option(names = "--force", description = "Rewrite the files that this command wrote to the directory. Passwords and CAs are kept.")
     private boolean force;
 
-    @Option(names = "--send", description = {"Also copy each node's files to its /etc/matriarch, over ssh as root for remote nodes.",
+    @Option(names = "--send", description = {"Also copy each node's files to its /etc/matriarch, over ssh for remote nodes.",
         "Existing files are kept, with ~ appended to their names."})
     private boolean send;
+
+    @Mixin
+    private SshLogin login;
 
     @Option(names = "--adopt", paramLabel = "CLUSTER", description = {"Make the running server on this machine the primary, with one restart, and start all",
         "nodes. CLUSTER is a data directory such as /var/lib/pgsql/16/data, or a Debian cluster such as 15/main.",
@@ -100,6 +103,7 @@ final class SetupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        login.validate();
         if (adopt.isEmpty() && (planOnly || skipCheck)) {
             throw new UsageError("--plan and --skip-check need --adopt.");
         }
@@ -139,9 +143,9 @@ final class SetupCommand implements Callable<Integer> {
         backups.write(directory, plan);
         terminal.print(backups.advice(directory.resolve(plan.nodes().get(0).name()).resolve("matriarch.yml")));
         if (send) {
-            new SetupSending(steps, terminal).send(plan);
+            new SetupSending(steps, terminal).send(plan, login);
         } else {
-            terminal.print(steps.toSend());
+            terminal.print(steps.toSend(login));
         }
         terminal.print(steps.toStart());
         SetupSteps.systemAdvice(platform, SetupSteps.POSTGRES_PORT, pgbouncer).forEach(terminal::line);
@@ -158,7 +162,7 @@ final class SetupCommand implements Callable<Integer> {
         CtlContext own = root.context();
         try (LiveCluster cluster = new LiveCluster(new MatriarchCommand(new CtlContext(terminal, Map.of("MATRIARCH_CONFIG_FILE", ClusterFiles.PLACE + "/matriarch.yml"),
                 own.configs(), own.store(), own.api(), own.clock(), own.group(), own.timeout())))) {
-            new Adoption(LocalServer.find(adopt.orElseThrow()), plan, files, new ShellHosts(terminal, send), cluster, Waiting.of(terminal))
+            new Adoption(LocalServer.find(adopt.orElseThrow()), plan, files, new ShellHosts(terminal, send, login), cluster, Waiting.of(terminal))
                     .plan(!skipCheck).run(terminal, planOnly, force ? Optional.empty() : Optional.of("Adopt the server, and restart it once?"));
         }
     }

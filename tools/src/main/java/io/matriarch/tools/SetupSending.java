@@ -4,10 +4,14 @@ import io.matriarch.tools.setup.ClusterPlan;
 import io.matriarch.tools.setup.ClusterPlan.Node;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** {@code setup --send}: carries out the lines that bring each node its files. One that fails does not keep the others from theirs. */
 final class SetupSending {
+
+    private static final int TAR_FAILED = 2;
 
     private final SetupSteps steps;
     private final Terminal terminal;
@@ -18,17 +22,23 @@ final class SetupSending {
     }
 
     /** @throws CtlError that names the machines without their files, and what to type */
-    void send(ClusterPlan plan) {
+    void send(ClusterPlan plan, SshLogin login) {
         List<String> left = new ArrayList<>();
+        Set<String> advice = new LinkedHashSet<>();
         for (Node node : plan.voters()) {
-            String line = steps.sending(node);
-            if (run(line)) {
+            String line = steps.sending(node, login);
+            int code = run(line);
+            if (code == 0) {
                 terminal.line("Sent to " + node.name() + ", " + node.hosts().get(0));
             } else {
                 left.add("  " + line);
+                if (code != TAR_FAILED) {
+                    advice.add(login.advice(code));
+                }
             }
         }
         if (!left.isEmpty()) {
+            advice.forEach(terminal::warning);
             throw new CtlError("the files were not sent to " + (left.size() == plan.voters().size() ? "any machine" : left.size() + " of "
                     + plan.voters().size()
                     + " machines") + ", for the reason above. To try again, run:\n" + String.join("\n", left));
@@ -36,14 +46,14 @@ final class SetupSending {
     }
 
     /** With the streams of this process: ssh may ask for a password. */
-    private static boolean run(String line) {
+    private static int run(String line) {
         try {
-            return new ProcessBuilder("sh", "-c", line).inheritIO().start().waitFor() == 0;
+            return new ProcessBuilder("sh", "-c", line).inheritIO().start().waitFor();
         } catch (IOException e) {
             throw new CtlError("cannot start a shell: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return false;
+            throw new AbortedError();
         }
     }
 }

@@ -4,6 +4,7 @@ import io.matriarch.config.HostPort;
 import io.matriarch.platform.Family;
 import io.matriarch.platform.Platform;
 import io.matriarch.platform.Platform.Feature;
+import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.setup.ClusterPlan;
 import io.matriarch.tools.setup.ClusterPlan.Node;
 import io.matriarch.tools.setup.ShellWord;
@@ -21,6 +22,7 @@ final class SetupSteps {
 
     static final int REST_PORT = 8008;
     static final int POSTGRES_PORT = 5432;
+    static final String UNPACKING = "tar -C /etc --backup -x";
 
     private final Path directory;
     private final ClusterPlan plan;
@@ -52,9 +54,9 @@ final class SetupSteps {
     }
 
     /** For those who send the files themselves. */
-    String toSend() {
+    String toSend(SshLogin login) {
         StringBuilder out = new StringBuilder("Install Matriarch and PostgreSQL on the nodes, then send each node its files:\n\n");
-        plan.voters().forEach(node -> out.append("  ").append(sending(node)).append('\n'));
+        plan.voters().forEach(node -> out.append("  ").append(sending(node, login)).append('\n'));
         return out.toString();
     }
 
@@ -95,15 +97,16 @@ final class SetupSteps {
     }
 
     /** What brings a machine its files. Those that are there already are kept, with ~ at the end of their names. */
-    String sending(Node node) {
-        return sending(directory, node, List.of());
+    String sending(Node node, SshLogin login) {
+        String host = node.hosts().get(0);
+        String here = ServerAccount.isRoot() ? UNPACKING : login.asRoot(UNPACKING);
+        return packing(directory, node, List.of()) + " | " + (isHere(host) ? here : "ssh " + login.at(host) + " " + login.asRoot(UNPACKING));
     }
 
     /** @param files names in the node's subdirectory; all of them if there is none */
-    static String sending(Path directory, Node node, List<String> files) {
+    static String packing(Path directory, Node node, List<String> files) {
         return "tar -C " + ShellWord.of(directory.toString()) + " --owner=postgres --group=postgres --transform 's,^" + node.name() + ",matriarch,' -c "
-                + (files.isEmpty() ? node.name() : files.stream().map(file -> node.name() + "/" + file).collect(Collectors.joining(" ")))
-                + (isHere(node.hosts().get(0)) ? " | " : " | ssh root@" + node.hosts().get(0) + " ") + "tar -C /etc --backup -x";
+                + (files.isEmpty() ? node.name() : files.stream().map(file -> node.name() + "/" + file).collect(Collectors.joining(" ")));
     }
 
     /** Returns whether an address or a host name belongs to this machine. */

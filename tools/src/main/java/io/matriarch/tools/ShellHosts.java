@@ -1,6 +1,5 @@
 package io.matriarch.tools;
 
-import io.matriarch.tools.setup.ShellWord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,11 +13,20 @@ import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 
 /**
- * Runs commands in a local shell for this machine. For other machines it uses ssh as root, or prints the command and waits for the operator.
+ * Runs commands in a local shell for this machine. For other machines it uses ssh, or prints the command and waits for the operator.
  */
-record ShellHosts(Terminal terminal, boolean ssh) implements Hosts {
+record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hosts {
 
-    private static final int SSH_FAILED = 255;
+    /** The exit code and the streams of a command. */
+    record Result(int code, String output, String errors) {
+
+        private String outputOrThrow(String where) {
+            if (code != 0) {
+                throw new CtlError(where + ": " + (errors.isBlank() ? "a command failed with exit code " + code : errors.strip()));
+            }
+            return output;
+        }
+    }
 
     @Override
     public void run(ClusterNode node, String script) {
@@ -50,7 +58,9 @@ record ShellHosts(Terminal terminal, boolean ssh) implements Hosts {
             instruct("Copy " + (files.isEmpty() ? "all files" : String.join(", ", files)) + " from " + directory.resolve(node.name())
                     + " to /etc/matriarch on " + node.name() + " (" + node.host() + "), with their modes and the owner postgres.\n");
         } else {
-            execute(node.name(), List.of("sh", "-c", SetupSteps.sending(directory, node.node(), files)), "");
+            String packing = SetupSteps.packing(directory, node.node(), files) + " | base64";
+            String archive = execute(node.name(), List.of("bash", "--posix", "-o", "pipefail", "-c", packing), "").outputOrThrow(node.name());
+            execute(node, "base64 -d | " + SetupSteps.UNPACKING, archive);
         }
     }
 
@@ -101,28 +111,36 @@ record ShellHosts(Terminal terminal, boolean ssh) implements Hosts {
         }
     }
 
-    private static String execute(ClusterNode node, String script, String input) {
-        return SetupSteps.isHere(node.host()) ? local(script, input) : execute(node.name(),
-                List.of("ssh", "-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR", "root@" + node.host(), "sh -ec " + ShellWord.of(script)), input);
+    private String execute(ClusterNode node, String script, String input) {
+        if (SetupSteps.isHere(node.host())) {
+            return local(script, input);
+        }
+        Result session = execute(node.name(), List.of("ssh", "-T", "-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR",
+                login.at(node.host()), login.asRoot(RemoteScript.command(script))), input);
+        Optional<Result> result = RemoteScript.result(session.output());
+        if (result.isEmpty()) {
+            throw new CtlError(node.name() + ": cannot run a command as root through ssh " + login.at(node.host()) + "\n"
+                    + session.errors().strip().indent(2) + login.advice(session.code())
+                    + "\nWithout ssh, the command can print the steps; see --help.");
+        }
+        String output = result.get().outputOrThrow(node.name());
+        session.outputOrThrow(node.name()); // after a failure of the session, the output may be incomplete
+        return output;
     }
 
     /** Runs a script on this machine, and returns its output. The first failing command ends it. */
     static String local(String script, String input) {
-        return execute("this machine", List.of("sh", "-ec", "cd /\n" + script), input);
+        return execute("this machine", List.of("sh", "-ec", "cd /\n" + script), input).outputOrThrow("this machine");
     }
 
-    private static String execute(String where, List<String> command, String input) {
+    private static Result execute(String where, List<String> command, String input) {
         try {
             Process process = new ProcessBuilder(command).start();
             CompletableFuture<String> errors = CompletableFuture.supplyAsync(() -> text(process.getErrorStream()));
             CompletableFuture<String> output = CompletableFuture.supplyAsync(() -> text(process.getInputStream()));
             boolean delivered = deliver(process, input);
             int code = process.waitFor();
-            if (code != 0 || !delivered) {
-                throw new CtlError(where + ": " + (errors.join().isBlank() ? "a command failed with exit code " + code : errors.join().strip())
-                        + (code == SSH_FAILED ? "\nRoot must be able to log in there by ssh. Without ssh, the command can print the steps; see --help." : ""));
-            }
-            return output.join();
+            return new Result(code == 0 && !delivered ? 1 : code, output.join(), errors.join());
         } catch (IOException | CompletionException e) {
             throw new CtlError(where + ": cannot run " + command.get(0) + ": " + e.getMessage());
         } catch (InterruptedException e) {

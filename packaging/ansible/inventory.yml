@@ -1,0 +1,16 @@
+# All variables are in roles/matriarch/defaults/main.yml.
+matriarch:
+  hosts:
+    node1: {ansible_host: 10.0.0.11}
+    node2: {ansible_host: 10.0.0.12}
+    node3: {ansible_host: 10.0.0.13}
+  vars:
+    ansible_user: admin
+    # Faster, and keeps secrets out of temporary files on the hosts.
+    ansible_pipelining: true
+    matriarch_package: /tmp/matriarch.deb
+    matriarch_postgres_version: 15
+    matriarch_clients: [10.0.0.0/24]
+    matriarch_backup: /mnt/backup/main
+    # If firewalld runs, as it does on the RHEL family:
+    # matriarch_firewalld_zone: public

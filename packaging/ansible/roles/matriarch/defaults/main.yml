@@ -1,0 +1,43 @@
+# Required: the .deb or .rpm file on the control machine. A newer one upgrades the cluster.
+matriarch_package: ""
+# Whether dnf requires a signature of that file. The build does not sign it.
+matriarch_package_is_signed: false
+# The inventory group with all hosts of this cluster.
+matriarch_group: matriarch
+# How often to ask again, 3 seconds apart, whether the cluster is complete.
+matriarch_retries: 60
+
+# ---- For hosts that are not configured yet ----
+
+# Required: the major version. The hosts' repositories must have it.
+matriarch_postgres_version: ""
+# With dnf, these are PGDG's names. For Red Hat's own package, set [postgresql-server] and /usr/bin.
+matriarch_postgres_packages:
+  - "{{ ('postgresql-%s' if matriarch_uses_apt else 'postgresql%s-server') % matriarch_postgres_version }}"
+matriarch_bin_dir: >-
+  {{ '/usr/lib/postgresql/' if matriarch_uses_apt else '/usr/pgsql-' }}{{ matriarch_postgres_version }}/bin
+# The zone of firewalld in which to open the ports. If it is empty, the firewall is not changed.
+matriarch_firewalld_zone: ""
+matriarch_firewalld_ports: "{{ [2380] if matriarch_witness | bool else [2380, 5432, 8008] }}"
+
+# ---- For the creation of the cluster ----
+
+# For each host: the address at which the other nodes reach it, and whether it votes without running PostgreSQL.
+matriarch_address: "{{ ansible_host | default(inventory_hostname) }}"
+matriarch_witness: false
+
+matriarch_scope: main
+# Networks and hosts that may connect to PostgreSQL, including HAProxy's.
+matriarch_clients: []
+# Further arguments of matriarch setup, such as [--proxy, db.example.org, --data-dir, /srv/postgres/main].
+matriarch_setup_options: []
+# Where the first database node keeps the CA keys and passwords, for matriarch node and matriarch rotate.
+matriarch_cluster_dir: /root/matriarch-cluster
+
+# A directory on a mount that all nodes share, or s3://ENDPOINT/BUCKET/PATH. If it is empty, there are no backups.
+matriarch_backup: ""
+matriarch_s3_region: ""
+# Keep these three in Ansible Vault. An empty passphrase is generated.
+matriarch_backup_passphrase: ""
+matriarch_s3_key: ""
+matriarch_s3_secret: ""

@@ -1,0 +1,34 @@
+- name: Check the host
+  ansible.builtin.command: matriarch -c {{ matriarch_file }} setup --check
+  changed_when: false
+  when: not matriarch_node.configured
+
+- name: Start the agent
+  ansible.builtin.systemd:
+    name: "{{ matriarch_unit }}"
+    enabled: true
+    state: started
+
+- name: Leave later starts and stops to the operator
+  ansible.builtin.file:
+    path: "{{ matriarch_pending_file }}"
+    state: absent
+
+- name: Verify the new cluster
+  when: not matriarch_node.witness and inventory_hostname == matriarch_databases[0].name
+  block:
+    - name: Wait for the members
+      ansible.builtin.import_tasks: members.yml
+      vars:
+        matriarch_expected: "{{ matriarch_databases | length }}"
+
+    - name: Wait for the first backup, and test its restore
+      ansible.builtin.command: matriarch backup test
+      changed_when: false
+      when: matriarch_backup | length > 0
+
+    - name: Name the directory to keep
+      ansible.builtin.debug:
+        msg: >-
+          Back up {{ matriarch_cluster_dir }} of this host off the nodes. It has the CA keys, the passwords and the
+          backup passphrase, and cannot be recreated. It also has haproxy.cfg and the clients' ca.crt.

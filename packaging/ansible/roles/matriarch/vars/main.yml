@@ -1,0 +1,14 @@
+matriarch_uses_apt: "{{ ansible_facts.pkg_mgr == 'apt' }}"
+matriarch_work_dir: /var/lib/matriarch-ansible
+matriarch_package_copy: "{{ matriarch_work_dir }}/matriarch.{{ 'deb' if matriarch_uses_apt else 'rpm' }}"
+# Exists from the moment the role configures a host until it has started it, so that an interrupted run resumes.
+matriarch_pending_file: "{{ matriarch_work_dir }}/start-pending"
+matriarch_unit: "{{ 'matriarch-witness' if matriarch_witness | bool else 'matriarch' }}"
+matriarch_file: "/etc/matriarch/{{ 'witness' if matriarch_witness | bool else 'matriarch' }}.yml"
+
+matriarch_nodes: "{{ ansible_play_batch | map('extract', hostvars, 'matriarch_node') | list }}"
+matriarch_databases: "{{ matriarch_nodes | rejectattr('witness') | list }}"
+# A host outside this run may be the only one that knows of an existing cluster.
+matriarch_is_new: >-
+  {{ groups[matriarch_group] | difference(ansible_play_batch) | length == 0
+     and matriarch_nodes | selectattr('configured') | list | length == 0 }}

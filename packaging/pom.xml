@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.matriarch</groupId><artifactId>matriarch</artifactId><version>0.1.0</version></parent>
+  <parent><groupId>io.matriarch</groupId><artifactId>matriarch</artifactId><version>0.2.0</version></parent>
   <artifactId>packaging</artifactId>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>tools</artifactId></dependency>
@@ -10,6 +10,20 @@
   </dependencies>
   <build>
     <plugins>
+      <!-- The assembly only adds files, so those of another version would be packaged too. -->
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution><id>other-versions</id><phase>initialize</phase><goals><goal>clean</goal></goals>
+            <configuration><excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets><fileset><directory>${project.build.directory}</directory>
+                <includes><include>matriarch-*.tar.gz</include><include>matriarch/lib/api-*</include><include>matriarch/lib/config-*</include>
+                  <include>matriarch/lib/pgmanager-*</include><include>matriarch/lib/raft-*</include>
+                  <include>matriarch/lib/statemachine-*</include><include>matriarch/lib/tools-*</include></includes>
+                <excludes><exclude>**/*-${project.version}.*</exclude></excludes></fileset></filesets></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -33,6 +47,11 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution><id>record-commit</id><phase>prepare-package</phase><goals><goal>exec</goal></goals>
+            <configuration><executable>${project.basedir}/archives/record-commit</executable>
+              <arguments><argument>${project.basedir}/..</argument>
+                <argument>${project.build.outputDirectory}/io/matriarch/agent/commit</argument></arguments></configuration>
+          </execution>
           <execution><id>build-guard</id><phase>prepare-package</phase><goals><goal>exec</goal></goals>
             <configuration><executable>${project.basedir}/guard/build-guard</executable>
               <arguments><argument>${project.build.directory}/guard</argument></arguments></configuration>

@@ -40,6 +40,7 @@ public enum Program {
     PROMTOOL("promtool", "prometheus"),
     /** Version 1.65 or later, which serves S3. */
     RCLONE("rclone", "rclone"),
+    RPM("rpm", "rpm"),
     SSHD("sshd", "openssh-server"),
     SSH_KEYGEN("ssh-keygen", "openssh-client"),
     SUDO("sudo", "sudo"),

@@ -49,6 +49,16 @@ class DistributionIT {
     }
 
     @Test
+    void theVersionIsThatOfThePomAndTheCommitStaysOutOfStandardOutput() throws Exception {
+        String version = "matriarch " + Files.readString(Path.of("pom.xml")).split("</?version>", 3)[1] + "\n";
+        String commit = Files.exists(Path.of(".git")) ? "commit [0-9a-f]{8,}(\\.dirty)?\n" : "";
+        String both = Shell.run(temp, Map.of(), List.of(BUILT + "/bin/matriarch", "--version")).output();
+        assertTrue(both.matches(version + commit), both);
+        assertEquals(version, Shell.run(temp, Map.of(), List.of("sh", "-c", "\"$0\" --version 2>/dev/null", BUILT + "/bin/matriarch")).output());
+        assertEquals(version, Shell.run(temp, Map.of(), List.of(BUILT + "/bin/patronictl", "--version")).output());
+    }
+
+    @Test
     void theNamesOfPatroniAreAnsweredTo() throws Exception {
         assertEquals("patroni 4.1.4", Shell.run(temp, Map.of(), List.of(BUILT + "/bin/patroni", "--version")).output().strip());
         assertEquals("patronictl version 4.1.4", Shell.run(temp, Map.of(), List.of(BUILT + "/bin/patronictl", "version")).output().strip());

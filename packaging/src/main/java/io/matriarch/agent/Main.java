@@ -48,6 +48,9 @@ public final class Main {
         }
         int code = line.execute(arguments);
         System.out.flush();
+        if (verb.equals("--version") && line.getCommandName().equals("matriarch")) {
+            Version.printCommit();
+        }
         System.exit(code);
     }
 }

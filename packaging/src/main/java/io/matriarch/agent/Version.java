@@ -1,12 +1,17 @@
 package io.matriarch.agent;
 
 import io.matriarch.tools.MatriarchCommand;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 
 /** The two versions an agent knows. */
 final class Version {
 
-    /** The version of this product. */
-    static final String PRODUCT = "0.1.0";
+    /** The version of this product, which the build copies from the pom into the jar's manifest. */
+    static final String PRODUCT = Objects.requireNonNullElse(Version.class.getPackage().getImplementationVersion(), "unknown");
 
     /**
      * The version of Patroni's surface that is spoken. It is what member keys and status documents carry, because
@@ -15,5 +20,15 @@ final class Version {
     static final String SURFACE = MatriarchCommand.SURFACE;
 
     private Version() {
+    }
+
+    /** Prints the commit, if the build knew it. It goes to standard error, because scripts parse the version on standard output. */
+    static void printCommit() {
+        try (InputStream file = Version.class.getResourceAsStream("commit")) {
+            String recorded = file == null ? "" : new String(file.readAllBytes(), StandardCharsets.UTF_8);
+            recorded.lines().findFirst().ifPresent(hash -> System.err.println("commit " + hash));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -157,7 +157,7 @@ class TidyTest {
         List<String> found = new ArrayList<>(Wording.inLiterals(guard.toString(), Files.readString(guard)));
         Sources.main().forEach(file -> found.addAll(Wording.inLiterals(file.path(), file.text())));
         found.addAll(Wording.inScripts("api/src/main/resources/io/matriarch/rest/console", "packaging/archives", "packaging/deb",
-                "packaging/guard/matriarch-guard.sh", "tools/matriarch"));
+                "packaging/guard/matriarch-guard.sh", "packaging/scriptlets", "tools/matriarch"));
         found.addAll(Wording.inDocuments("config/samples", "packaging/container", "packaging/haproxy", "packaging/monitoring", "packaging/systemd",
                 "packaging/src/main/resources", "tools/src/main/resources/io/matriarch/tools/setup", "tools/src/main/resources/io/matriarch/tools/recipes"));
         assertEquals(List.of(), found);

@@ -1,0 +1,17 @@
+# shellcheck shell=bash disable=SC2154  # follows common.bash
+# The configuration, the Raft log and PostgreSQL's data are never removed.
+
+remove_programs() {
+    rm -rf "$programs"
+    reload_units
+}
+
+purge() {
+    local unit directory
+    for unit in "${units[@]}"; do rm -f "/etc/systemd/system/multi-user.target.wants/$unit.service"; done
+    for directory in /etc/matriarch /var/lib/matriarch; do
+        if [ -d $directory ] && ! rmdir $directory 2>/dev/null; then
+            echo "matriarch: $directory is not empty and stays, as do PostgreSQL's data directories"
+        fi
+    done
+}

@@ -1,0 +1,87 @@
+# shellcheck shell=bash disable=SC2154  # follows common.bash
+# A removal stops the agent and its PostgreSQL, so a primary is switched over first. If that is impossible, the script
+# fails, and the package stays.
+
+refuse() {
+    echo "matriarch: not removed: $1" >&2
+    echo "  To stop this node's PostgreSQL anyway, stop the agent first: systemctl stop matriarch" >&2
+    exit 1
+}
+
+# Sets $owner and $variables to the user and the settings of process $agent. Any local user can start such a process and
+# choose its variables, so nothing that depends on them may run as root. The environment is opened first and read last:
+# it reads as empty if the process has meanwhile executed another program, which could have changed its user.
+inspect() {
+    local field values variable environment groups
+    owner=() variables=()
+    {
+        [[ $(readlink "/proc/$agent/exe") == "$programs"/*/runtime/bin/java* ]] || return 1
+        while read -r field values; do
+            case $field in
+                Uid:) owner+=("--reuid=${values%%[[:space:]]*}") ;;
+                Gid:) owner+=("--regid=${values%%[[:space:]]*}") ;;
+                Groups:) groups=${values// /,} ;;
+            esac
+        done <"/proc/$agent/status"
+        mapfile -d '' -t environment <&3
+    } 3<"/proc/$agent/environ" || return 1
+    [ ${#owner[@]} -eq 2 ] && [ ${#environment[@]} -gt 0 ] || return 1
+    if [ -n "${groups:-}" ]; then owner+=("--groups=$groups"); else owner+=(--clear-groups); fi
+    for variable in "${environment[@]}"; do
+        if [[ $variable =~ ^(PATRONI|MATRIARCH)_[A-Za-z0-9_]*= ]]; then variables+=("$variable"); fi
+    done
+}
+
+# Runs a command as the owner of $agent, with its settings and in its directory, without root's environment and
+# terminal. The settings may hold passwords, so they are passed on the standard input.
+as_started() (
+    cd -P "/proc/$agent/cwd" || exit
+    # shellcheck disable=SC2016  # the inner shell expands them
+    printf '%s\0' PATH=/usr/bin:/bin "${variables[@]}" \
+        | timeout 60 setsid --wait setpriv "${owner[@]}" --no-new-privs -- env -i \
+        /bin/bash --norc -c \
+        'while IFS= read -r -d "" variable; do export "$variable"; done; exec /usr/bin/matriarch "$@"' matriarch "$@"
+)
+
+# Whether member $name is the primary; fails where nobody can tell.
+leads() {
+    local members
+    members=$(as_started "${with[@]}" list --format tsv) || refuse "it is unknown whether this node runs the primary"
+    awk -F '\t' -v name="$name" '
+        NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i }
+        $column["Member"] == name && $column["Role"] ~ /Leader/ { leads = 1 }
+        END { exit !leads }' <<<"$members"
+}
+
+votes=()
+for agent in $(running agent); do
+    inspect || refuse "the user and the environment of its agent, process $agent, cannot be read"
+    mapfile -d '' -t words <"/proc/$agent/cmdline"
+    configuration=${words[-1]} with=(-c "${words[-1]}")
+    if [ "$configuration" = agent ]; then configuration='' with=(); fi # its environment has all
+    settings=$(as_started agent --print-config ${configuration:+"$configuration"} 2>/dev/null) \
+        || refuse "the settings of its agent cannot be read"
+    name=$(sed -n 's/^name: \([^ ]*\).*/\1/p' <<<"$settings")
+    vote=$(sed -n 's/^  self_addr: \([^ ]*\).*/\1/p' <<<"$settings")
+    if [ -n "$vote" ]; then votes+=("$vote"); fi
+    if leads; then
+        echo "matriarch: $name is the primary; handing over before the removal"
+        as_started "${with[@]}" switchover --leader "$name" --force \
+            || refuse "no other member can take over from $name"
+        if leads; then refuse "no other member has taken over from $name"; fi
+    fi
+done
+
+if [ -d /run/systemd/system ]; then
+    for unit in "${units[@]}"; do
+        # A unit of the administrator's own may start a program that is not of this package.
+        if is_administrators_unit "$unit"; then continue; fi
+        control_unit stop "$unit.service" || refuse "$unit.service cannot be stopped"
+    done
+fi
+left=$(running 'agent|witness|etcd|router')
+if [ -n "$left" ]; then refuse "Matriarch is still running, as process ${left//$'\n'/, }"; fi
+for vote in "${votes[@]}"; do
+    echo "matriarch: $vote is still a Raft voter; if this node is removed permanently," \
+        "run on another node: matriarch raft remove $vote"
+done

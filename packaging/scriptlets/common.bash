@@ -1,0 +1,30 @@
+# shellcheck shell=bash disable=SC2034  # the other files use the variables
+# This directory has the logic of both packages' scripts. build-packages copies a file into each script that sources it.
+set -euo pipefail
+
+programs=/usr/lib/matriarch
+units=(matriarch matriarch-waiting matriarch-witness matriarch-router)
+
+# Prints the processes that run one of the given commands of this package, except those in containers.
+running() {
+    local process
+    for process in /proc/[0-9]*; do
+        if [[ $(readlink "$process/exe" 2>/dev/null) == "$programs"/*/runtime/bin/java* && $process/root -ef / ]] \
+            && grep -qzxE "$1" "$process/cmdline" 2>/dev/null; then
+            echo "${process#/proc/}"
+        fi
+    done
+}
+
+reload_units() {
+    if [ -d /run/systemd/system ]; then systemctl --system daemon-reload >/dev/null || true; fi
+}
+
+# Debian's wrapper obeys policy-rc.d.
+control_unit() { # action, unit
+    if command -v deb-systemd-invoke >/dev/null; then deb-systemd-invoke "$@"; else systemctl "$@"; fi
+}
+
+is_administrators_unit() {
+    [[ $(systemctl show --property FragmentPath --value "$1.service") == /etc/* ]]
+}

@@ -85,3 +85,13 @@ for vote in "${votes[@]}"; do
     echo "matriarch: $vote is still a Raft voter; if this node is removed permanently," \
         "run on another node: matriarch raft remove $vote"
 done
+
+# firewalld rejects a configuration that names an unknown service.
+for service in matriarch matriarch-router; do
+    kept=/etc/firewalld/services/$service.xml
+    if ! [ -e $kept ] && grep -rqsE --include='*.xml' "(service name|include service)=.${service}[\"']" /etc/firewalld
+    then
+        install -D -m 644 /usr/lib/firewalld/services/$service.xml $kept
+        echo "matriarch: firewalld still uses the service $service, so its definition stays as $kept"
+    fi
+done

@@ -19,6 +19,8 @@
   <fileSets>
     <fileSet><directory>../config/samples</directory><outputDirectory>etc</outputDirectory></fileSet>
     <fileSet><directory>systemd</directory><outputDirectory>systemd</outputDirectory></fileSet>
+    <fileSet><directory>firewalld</directory><outputDirectory>firewalld</outputDirectory></fileSet>
+    <fileSet><directory>ansible</directory><outputDirectory>ansible</outputDirectory></fileSet>
     <fileSet><directory>guard</directory><outputDirectory>guard</outputDirectory><fileMode>0755</fileMode></fileSet>
     <fileSet><directory>${project.build.directory}/guard</directory><outputDirectory>guard</outputDirectory>
       <includes><include>matriarch-guard</include></includes><fileMode>0755</fileMode></fileSet>

@@ -91,6 +91,8 @@
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.2</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>properties-maven-plugin</artifactId><version>1.3.1</version></plugin>
+        <plugin><groupId>de.dentrassi.maven</groupId><artifactId>rpm</artifactId><version>1.13.0</version></plugin>
       </plugins>
     </pluginManagement>
   </build>

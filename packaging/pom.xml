@@ -73,6 +73,7 @@
     <!-- mvn package -Ppackages: packages with a Java runtime of their own, in target/packages. -->
     <profile>
       <id>packages</id>
+      <properties><packages.directory>${project.build.directory}/packages</packages.directory></properties>
       <build>
         <plugins>
           <plugin>
@@ -82,7 +83,74 @@
                 <configuration><executable>${project.basedir}/deb/build-packages</executable>
                   <environmentVariables><JAVA_HOME>${java.home}</JAVA_HOME></environmentVariables>
                   <arguments><argument>${project.build.directory}/matriarch</argument><argument>${project.version}</argument>
-                    <argument>${project.build.directory}/packages</argument></arguments></configuration>
+                    <argument>${packages.directory}</argument></arguments></configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- The RPM has the files of the Debian package. build-packages has written its scripts and the properties rpm.*. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId><artifactId>properties-maven-plugin</artifactId>
+            <executions>
+              <execution><id>rpm</id><phase>package</phase><goals><goal>read-project-properties</goal></goals>
+                <configuration><files><file>${packages.directory}/rpm/properties</file></files></configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>de.dentrassi.maven</groupId><artifactId>rpm</artifactId>
+            <executions>
+              <execution><id>rpm</id><phase>package</phase><goals><goal>rpm</goal></goals>
+                <configuration>
+                  <packageName>matriarch</packageName><version>${rpm.version}</version><forceRelease>true</forceRelease>
+                  <summary>High availability for PostgreSQL without etcd</summary><license>Apache-2.0</license>
+                  <targetDir>${packages.directory}</targetDir><attach>false</attach><evalHostname>false</evalHostname><skipSigning>true</skipSigning>
+                  <!-- Not PostgreSQL: dnf would choose its version, and would remove it even if this package refuses its own removal. -->
+                  <requires>
+                    <require><name>glibc</name><version>${rpm.glibc}</version><greaterOrEqual/></require>
+                    <require><name>libgcc_s.so.1()(64bit)</name></require>
+                    <require><name>libstdc++.so.6()(64bit)</name></require>
+                    <require><name>libz.so.1()(64bit)</name></require>
+                    <require><name>tar</name></require>
+                  </requires>
+                  <prerequisites>
+                    <prerequisite><name>/usr/sbin/useradd</name></prerequisite>
+                    <prerequisite><name>coreutils</name></prerequisite>
+                    <prerequisite><name>findutils</name></prerequisite>
+                    <prerequisite><name>gawk</name></prerequisite>
+                    <prerequisite><name>grep</name></prerequisite>
+                    <prerequisite><name>sed</name></prerequisite>
+                    <prerequisite><name>util-linux</name></prerequisite>
+                  </prerequisites>
+                  <beforeInstallation><interpreter>/bin/bash</interpreter><file>${packages.directory}/rpm/pre</file></beforeInstallation>
+                  <afterInstallation><interpreter>/bin/bash</interpreter><file>${packages.directory}/rpm/post</file></afterInstallation>
+                  <afterTransaction><interpreter>/bin/bash</interpreter><file>${packages.directory}/rpm/posttrans</file></afterTransaction>
+                  <beforeRemoval><interpreter>/bin/bash</interpreter><file>${packages.directory}/rpm/preun</file></beforeRemoval>
+                  <afterRemoval><interpreter>/bin/bash</interpreter><file>${packages.directory}/rpm/postun</file></afterRemoval>
+                  <entries>
+                    <entry><name>/usr/lib/matriarch</name><directory>true</directory></entry>
+                    <entry><name>/usr/lib/matriarch</name>
+                      <collect><from>${packages.directory}/deb/usr/lib/matriarch</from><symbolicLinks>true</symbolicLinks></collect></entry>
+                    <entry><name>/usr/share/doc/matriarch</name><directory>true</directory></entry>
+                    <entry><name>/usr/share/doc/matriarch</name>
+                      <collect><from>${packages.directory}/deb/usr/share/doc/matriarch</from><symbolicLinks>true</symbolicLinks></collect></entry>
+                    <!-- The directories of these files belong to other packages. -->
+                    <entry><name>/usr</name>
+                      <collect><from>${packages.directory}/deb/usr</from><directories>false</directories>
+                        <includes><include>lib/firewalld/**</include><include>lib/systemd/**</include>
+                          <include>share/bash-completion/**</include><include>share/man/**</include></includes></collect></entry>
+                    <entry><name>/usr/bin/matriarch</name><linkTo>../lib/matriarch/current/bin/matriarch</linkTo></entry>
+                  </entries>
+                  <defaultRuleset>files</defaultRuleset>
+                  <rulesets><ruleset><id>files</id><rules>
+                    <rule><when><prefix>/usr/lib/matriarch/package/bin/</prefix></when><mode>0755</mode></rule>
+                    <rule><when><prefix>/usr/lib/matriarch/package/guard/</prefix></when><mode>0755</mode></rule>
+                    <rule><when><prefix>/usr/lib/matriarch/package/runtime/bin/</prefix></when><mode>0755</mode></rule>
+                    <rule><when><prefix>/usr/lib/matriarch/package/runtime/lib/jexec</prefix></when><mode>0755</mode></rule>
+                    <rule><when><prefix>/usr/lib/matriarch/package/runtime/lib/jspawnhelper</prefix></when><mode>0755</mode></rule>
+                    <rule><when><prefix>/usr/share/man/</prefix></when><documentation>true</documentation></rule>
+                    <rule><when><type>link</type></when><mode>0777</mode></rule>
+                  </rules></ruleset></rulesets>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -25,6 +25,7 @@ public enum Program {
     DPKG_DEB("dpkg-deb", "dpkg"),
     ETCD("etcd", "etcd-server"),
     ETCDCTL("etcdctl", "etcd-client"),
+    GCC_AARCH64("aarch64-linux-gnu-gcc", "gcc-aarch64-linux-gnu libc6-dev-arm64-cross"),
     HAPROXY("haproxy", "haproxy"),
     IP("ip", "iproute2"),
     MMDEBSTRAP("mmdebstrap", "mmdebstrap"),
@@ -38,6 +39,7 @@ public enum Program {
     PG_LSCLUSTERS("pg_lsclusters", "postgresql-common"),
     PROMETHEUS("prometheus", "prometheus"),
     PROMTOOL("promtool", "prometheus"),
+    QEMU_AARCH64("qemu-aarch64", "qemu-user"),
     /** Version 1.65 or later, which serves S3. */
     RCLONE("rclone", "rclone"),
     RPM("rpm", "rpm"),

@@ -25,7 +25,7 @@ class PackageIT {
     private static final Path PROGRAM = Path.of("packaging/target/matriarch").toAbsolutePath();
 
     /** One member, a group of its own. */
-    private static final String CONFIGURATION = """
+    static final String CONFIGURATION = """
             scope: main
             name: node1
             restapi: {listen: '127.0.0.1:8008', connect_address: '127.0.0.1:8008'}
@@ -44,7 +44,7 @@ class PackageIT {
     /** No directory for temporary files: classes are not recorded, which would take as long as all the rest. */
     private static final String INSTALL = "TMPDIR=/nowhere dpkg -i /run/packages/matriarch_1.0_*.deb";
 
-    private static final String AS_POSTGRES = "setpriv --reuid=postgres --regid=postgres --init-groups ";
+    static final String AS_POSTGRES = "setpriv --reuid=postgres --regid=postgres --init-groups ";
 
     /** The name of a class of the JDK in an import, or in a string, by which it is loaded at run time. */
     private static final Pattern JDK_CLASS = Pattern.compile("(?:\"|import )((?:com\\.sun|sun|jdk|javax?)\\.[a-z0-9.]+\\.[A-Z]\\w+)[\";]");

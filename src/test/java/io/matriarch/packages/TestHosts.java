@@ -40,12 +40,18 @@ final class TestHosts implements AutoCloseable {
     synchronized Path packages() throws IOException, InterruptedException {
         Path packages = directory.resolve("packages");
         if (!built) {
-            execute("packages",
-                    Map.of("JAVA_HOME", System.getProperty("java.home"), "MATRIARCH_DEB_COMPRESSION", "none"),
-                    "packaging/deb/build-packages", System.getProperty("matriarch.home"), "1.0", packages.toString());
+            build("1.0", "", packages);
             built = true;
         }
         return packages;
+    }
+
+    /** Builds an uncompressed Debian package. An empty {@code jdk} selects the newest one. */
+    static void build(String version, String jdk, Path to) throws IOException, InterruptedException {
+        Map<String, String> environment = Map.of("JAVA_HOME", System.getProperty("java.home"),
+                "MATRIARCH_PACKAGE_JDK", jdk, "MATRIARCH_DEB_COMPRESSION", "none");
+        execute("packages", environment,
+                "packaging/deb/build-packages", System.getProperty("matriarch.home"), version, to.toString());
     }
 
     /** Runs a group of phases on new machines, and fails if one of its checks does. */

@@ -23,7 +23,7 @@ class ConfigLoaderTest {
 
     private static final Path SAMPLES = Path.of("src/test/resources/samples");
     private static final String OLD_ETCD = "etcd: the etcd v2 API is not supported, so v3 is used, as with an etcd3 section;"
-        + " v2 keys are not visible";
+        + " v2 keys are not visible. To move a running cluster, see 'matriarch migrate --help' and migration.md";
 
     @TempDir
     private Path directory;

@@ -21,6 +21,7 @@ public enum Program {
     AZURITE("azurite-blob", "npm, and then: npm install --global azurite@3.35.0"),
     CC("cc", "gcc libc6-dev"),
     CHROMIUM("chromium", "chromium"),
+    CONSUL("consul", "consul, or: micromamba install -c conda-forge consul"),
     CURL("curl", "curl"),
     DPKG_DEB("dpkg-deb", "dpkg"),
     ETCD("etcd", "etcd-server"),

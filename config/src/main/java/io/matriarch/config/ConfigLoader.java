@@ -25,6 +25,7 @@ public final class ConfigLoader {
     private final Reading reading;
     private final Setting.Block root;
     private final Section top;
+    private boolean needsStore = true;
 
     private ConfigLoader(Reading reading, Setting.Block root) {
         this.reading = reading;
@@ -112,6 +113,18 @@ public final class ConfigLoader {
                 .ifPresent(section -> loader.reading.warnOfUnknown(new Setting.Block(Map.of("router", section), section.origin())));
         boolean verifies = ctl.strictMembers() || (ctl.tls().authority().isPresent() && !ctl.insecure());
         return new LoadedRouter(router, new CtlConfig(ctl.authentication(), ctl.insecure(), ctl.tls(), verifies), log, loader.reading.findings().warnings());
+    }
+
+    static Section top(Path file) throws ConfigException {
+        return open(Optional.of(file), Map.of()).top;
+    }
+
+    static AgentConfig loadWithAnyStore(Path file) throws ConfigException {
+        ConfigLoader loader = open(Optional.of(file), Map.of());
+        loader.needsStore = false;
+        AgentConfig config = loader.agent();
+        loader.reading.findings().throwIfBad();
+        return config;
     }
 
     /** Only who reads all of a configuration, as an agent does, knows which keys mean nothing. */
@@ -224,18 +237,21 @@ public final class ConfigLoader {
     }
 
     private void store(Optional<RaftConfig> raft, Optional<EtcdConfig> etcd) {
-        for (String other : List.of("consul", "zookeeper", "exhibitor", "kubernetes")) {
-            top.child(other);
-            if (top.has(other)) {
-                top.withoutEffect("this store is not supported; use the raft section instead", other);
+        String advice = "";
+        for (PatroniFile.Store other : List.of(PatroniFile.Store.CONSUL, PatroniFile.Store.ZOOKEEPER, PatroniFile.Store.EXHIBITOR,
+                PatroniFile.Store.KUBERNETES)) {
+            top.child(other.section());
+            if (top.has(other.section())) {
+                top.withoutEffect("this store is not supported; use the raft section instead. " + other.wayToMigrate(), other.section());
+                advice = ". The agent cannot use " + other.section() + ". " + other.wayToMigrate();
             }
         }
-        if (raft.isEmpty() && etcd.isEmpty()) {
-            reading.findings().missing(reading.source(), "raft", NO_STORE);
+        if (needsStore && raft.isEmpty() && etcd.isEmpty()) {
+            reading.findings().missing(reading.source(), "raft", NO_STORE + advice);
         }
         if (raft.isEmpty() && etcd.filter(e -> e.section().equals("etcd")).isPresent()) {
             reading.findings().warn(top.origin("etcd"), "etcd: the etcd v2 API is not supported, so v3 is used, as with an etcd3 section; v2 keys are not"
-                    + " visible");
+                    + " visible. " + PatroniFile.Store.ETCD.wayToMigrate());
         }
         if (raft.isPresent() && etcd.isPresent()) {
             reading.findings().warn(top.origin(etcd.get().section()), "both raft and " + etcd.get().section()

@@ -2,6 +2,7 @@ package io.matriarch.ha;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.config.Internal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -19,7 +20,8 @@ import java.util.regex.Pattern;
  * @param any    any of them, or else the first ones that are connected
  * @param number 0 without names
  */
-record StandbyRule(boolean any, int number, Set<MemberName> names) {
+@Internal
+public record StandbyRule(boolean any, int number, Set<MemberName> names) {
 
     /** Nobody bears this name: commits wait for a replica to come. */
     static final MemberName PLACEHOLDER = new MemberName("__patroni_strict_sync_replica_placeholder__");
@@ -30,7 +32,7 @@ record StandbyRule(boolean any, int number, Set<MemberName> names) {
             Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
     private static final Pattern NAME = Pattern.compile("\\s*(?:\"((?:[^\"]++|\"\")*+)\"|([^,\"]+))\\s*(?:,|$)");
 
-    StandbyRule {
+    public StandbyRule {
         names = Collections.unmodifiableSet(new TreeSet<>(names));
     }
 
@@ -44,7 +46,7 @@ record StandbyRule(boolean any, int number, Set<MemberName> names) {
     }
 
     /** Understands a value; one that PostgreSQL would not take says nothing. */
-    static StandbyRule parse(String text) {
+    public static StandbyRule parse(String text) {
         Matcher counted = COUNTED.matcher(text);
         boolean hasNumber = counted.matches();
         List<MemberName> names = names(hasNumber ? counted.group(3) : text);
@@ -103,7 +105,7 @@ record StandbyRule(boolean any, int number, Set<MemberName> names) {
     }
 
     /** Names of members; a placeholder is none, and whatever fits every name stands for nobody in particular. */
-    Set<MemberName> members() {
+    public Set<MemberName> members() {
         Set<MemberName> members = new TreeSet<>(names);
         members.remove(PLACEHOLDER);
         return members;

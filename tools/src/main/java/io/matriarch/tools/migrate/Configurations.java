@@ -3,7 +3,7 @@ package io.matriarch.tools.migrate;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.ClientConfig;
 import io.matriarch.config.ConfigException;
-import io.matriarch.config.ConfigLoader;
+import io.matriarch.config.PatroniFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -55,7 +55,7 @@ public final class Configurations {
 
     private static Optional<AgentConfig> agent(Path file, List<Check> found) {
         try {
-            return Optional.of(ConfigLoader.load(Optional.of(file), Map.of()).config());
+            return Optional.of(PatroniFile.member(file));
         } catch (ConfigException e) {
             found.add(Check.notice("configuration", "names and addresses are not compared, because " + file
                     + " is not a complete agent configuration: " + e.getMessage().lines().findFirst().orElse("")));

@@ -37,19 +37,12 @@ final class HandOver {
      * @param check throws when a migration must not be begun
      */
     void run(Runnable check) {
-        Optional<Note> note = Note.of(fresh.read());
-        if (note.isPresent() && note.get().isUnderWay(Note.Direction.BACK)) {
-            throw new MigrationException("a rollback is in progress; finish it with 'migrate rollback'");
-        }
-        if (note.filter(n -> n.finished() && n.direction() == Note.Direction.FORWARD).isPresent()) {
-            say.accept("The cluster is already on the new store; nothing was done.");
-            return;
-        }
-        if (note.filter(n -> n.isUnderWay(Note.Direction.FORWARD)).isPresent()) {
-            say.accept("A migration is in progress; resuming it.");
-        } else {
+        boolean workIsLeft = NewStore.enter(fresh, say, () -> {
             check.run();
-            begin();
+            return firstNote();
+        });
+        if (!workIsLeft) {
+            return;
         }
         pause();
         if (fresh.read().isGated()) {
@@ -57,24 +50,15 @@ final class HandOver {
         }
         MemberName primary = primary();
         handOver(primary);
-        others(primary).forEach(member -> movers.follow(member, primary));
+        others(primary).forEach(movers::follow);
         closeOld();
         end();
     }
 
-    private void begin() {
+    private Note firstNote() {
         Picture before = old.read();
-        Note note = new Note(Note.Direction.FORWARD, false, false, before.view().isPaused(), before.key(Picture.CONFIG)
-                .map(kv -> kv.value().utf8()).orElseThrow(() -> new MigrationException("there is no config key")), Optional.empty());
-        fresh.settle(seen -> {
-            if (Note.of(seen).equals(Optional.of(note))) {
-                return Optional.empty();
-            }
-            Change change = seen.change().put(Picture.NOTE, note.write()).put(Picture.LEADER, Bytes.of(Picture.GATE));
-            seen.raw().keySet().stream().filter(name -> !name.equals(Picture.NOTE) && !name.equals(Picture.LEADER)).forEach(change::delete);
-            return Optional.of(change);
-        });
-        say.accept("Migration started. No member can become the leader in " + fresh.name() + " yet.");
+        return new Note(Note.Direction.FORWARD, false, false, before.view().isPaused(), before.key(Picture.CONFIG)
+                .map(kv -> kv.value().utf8()).orElseThrow(() -> new MigrationException("there is no config key")), Optional.empty(), Optional.empty());
     }
 
     /** Only agents on the old store are asked to notice; those that have moved see the copy. */
@@ -97,18 +81,15 @@ final class HandOver {
 
     private void handOver(MemberName primary) {
         if (fresh.read().isGated()) {
-            fresh.settle(seen -> Optional.of(Note.required(seen)).filter(n -> !n.primary().equals(Optional.of(primary)))
-                    .map(n -> seen.change().put(Picture.NOTE, n.ledBy(primary).write())));
+            NewStore.update(fresh, note -> note.ledBy(primary));
             movers.stop(primary);
             seal(primary);
             movers.copy();
             movers.prove();
-            fresh.settle(seen -> seen.isGated() ? Optional.of(seen.change().delete(Picture.LEADER)
-                    .put(Picture.NOTE, Note.required(seen).open().write())) : Optional.empty());
-            say.accept("The primary can now take the leader lock in " + fresh.name() + ".");
+            NewStore.open(fresh, primary, say);
         }
         movers.start(primary);
-        movers.awaitLead(primary);
+        Movers.awaitLead(fresh, primary, movers.means());
     }
 
     /**
@@ -164,10 +145,10 @@ final class HandOver {
             fresh.settle(seen -> Pause.off(seen, note.config()));
             movers.awaitNoticed(fresh, false);
         }
-        fresh.settle(seen -> Note.of(seen).filter(n -> !n.finished()).map(n -> seen.change().put(Picture.NOTE, n.finish().write())));
+        NewStore.update(fresh, Note::finish);
         if (!old.read().live().isEmpty()) {
             say.accept("WARNING: " + old.read().live() + " have registered in the old store again: Patroni still runs there. It cannot lead, but stop it.");
         }
-        say.accept(note.wasPaused() ? "Done. The cluster was paused before and still is." : "Done. Cluster management is resumed.");
+        say.accept(note.lastWords());
     }
 }

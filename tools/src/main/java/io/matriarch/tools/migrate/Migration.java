@@ -1,5 +1,6 @@
 package io.matriarch.tools.migrate;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -51,7 +52,11 @@ public final class Migration {
      * @throws MigrationException when a store does not answer
      */
     public List<Check> plan() {
-        return new Plan(forward()).checks();
+        Picture seen = old.read();
+        List<Check> all = new ArrayList<>(new Plan(means.door(), fresh.read()).checks(seen));
+        all.add(Plan.pendingSwitchover(seen.view().failover().isPresent()));
+        all.add(Plan.syncKey(seen));
+        return all;
     }
 
     /**
@@ -61,13 +66,15 @@ public final class Migration {
      * @throws MigrationException when it cannot go on; the same call goes on where it was
      */
     public void run(Supplier<List<Check>> checks) {
-        new HandOver(forward()).run(() -> {
-            List<Check> all = checks.get();
-            all.stream().map(Check::line).forEach(means.say());
-            if (all.stream().anyMatch(check -> check.verdict() == Check.Verdict.BAD)) {
-                throw new MigrationException("the migration was not started and nothing was changed: see the checks marked BAD above");
-            }
-        });
+        new HandOver(forward()).run(() -> require(checks, "migration", means));
+    }
+
+    static void require(Supplier<List<Check>> checks, String what, Means means) {
+        List<Check> all = checks.get();
+        all.stream().map(Check::line).forEach(means.say());
+        if (all.stream().anyMatch(check -> check.verdict() == Check.Verdict.BAD)) {
+            throw new MigrationException("the " + what + " was not started and nothing was changed: see the checks marked BAD above");
+        }
     }
 
     /**

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Moves members from the agents on one store to those on the other. One thread.
@@ -24,7 +25,7 @@ record Movers(Side from, Side to, Orders.Agent old, Means means) {
         return old == Orders.Agent.PATRONI ? Orders.Agent.OURS : Orders.Agent.PATRONI;
     }
 
-    private static String word(Orders.Agent agent) {
+    static String word(Orders.Agent agent) {
         return agent == Orders.Agent.PATRONI ? "Patroni" : "the agent";
     }
 
@@ -81,48 +82,44 @@ record Movers(Side from, Side to, Orders.Agent old, Means means) {
             means.orders().start(member, host(url), next());
         }
         means.patience().until(word(next()) + " on " + member + " has adopted PostgreSQL (its key is in " + to.name() + ")",
-                () -> to.read().isLive(member) && document(url).isPresent());
+                () -> to.read().isLive(member) && document(means.door(), url).isPresent());
     }
 
     /** Waits until a member leads. */
-    void awaitLead(MemberName member) {
+    static void awaitLead(Side to, MemberName member, Means means) {
         means.patience().until(member + " holds the leader lock in " + to.name(), () -> to.read().leader().equals(Optional.of(member)));
         means.say().accept(member + ": holds the leader lock in " + to.name());
     }
 
     /** Moves a member that follows. */
-    void follow(MemberName member, MemberName primary) {
+    void follow(MemberName member) {
         stop(member);
         retire(member);
         start(member);
-        means.patience().until(member + " streams", () -> streams(to.read(), member, primary));
+        means.patience().until(member + " streams", () -> streams(means.door(), to.read(), member));
         means.say().accept(member + ": streams");
     }
 
-    /** Whether a member streams, as it says itself or as its primary does. */
-    boolean streams(Picture seen, MemberName member, MemberName primary) {
-        Optional<Map<String, Object>> own = seen.apiUrl(member).flatMap(this::document);
+    /** Whether a member streams, as it says itself or as another one does. Patroni 3.0 tells it only on the sending side. */
+    static boolean streams(MemberDoor door, Picture seen, MemberName member) {
+        Function<MemberName, Optional<Map<String, Object>>> ask = name -> seen.apiUrl(name).flatMap(url -> document(door, url));
+        Optional<Map<String, Object>> own = ask.apply(member);
         boolean says = own.filter(fields -> STREAMING.equals(fields.get("replication_state"))).isPresent();
-        return own.isPresent() && (says || isNostream(seen, member) || seen.apiUrl(primary).flatMap(this::document)
-                .map(fields -> fields.get("replication")).filter(list -> list instanceof List<?> rows && rows.stream()
+        return own.isPresent() && (says || isNostream(seen, member) || seen.view().members().keySet().stream().map(ask).flatMap(Optional::stream)
+                .anyMatch(fields -> fields.get("replication") instanceof List<?> rows && rows.stream()
                         .anyMatch(row -> row instanceof Map<?, ?> map && member.value().equals(map.get("application_name"))
-                                && STREAMING.equals(map.get("state")))).isPresent());
+                                && STREAMING.equals(map.get("state")))));
     }
 
     private static boolean isNostream(Picture seen, MemberName member) {
         return "true".equalsIgnoreCase(String.valueOf(seen.view().members().get(member).record().tags().get("nostream")));
     }
 
-    Optional<Map<String, Object>> document(String url) {
-        return means.door().ask(url) instanceof MemberDoor.Answer.Document found ? Optional.of(found.fields()) : Optional.empty();
+    private static Optional<Map<String, Object>> document(MemberDoor door, String url) {
+        return door.ask(url) instanceof MemberDoor.Answer.Document found ? Optional.of(found.fields()) : Optional.empty();
     }
 
-    /** When PostgreSQL of a member was started, as its agent tells. */
-    Optional<String> startOf(MemberName member) {
-        return document(url(member)).map(fields -> fields.get("postmaster_start_time")).map(String::valueOf);
-    }
-
-    private static String host(String url) {
+    static String host(String url) {
         try {
             return HostPort.of(URI.create(url), 0).map(HostPort::host).orElse(url);
         } catch (IllegalArgumentException e) {

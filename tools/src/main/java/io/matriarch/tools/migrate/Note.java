@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.store.Bytes;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * What has to be known of a migration that was begun and does not follow from the keys; kept in the new store.
@@ -16,8 +17,10 @@ import java.util.Optional;
  * @param wasPaused the cluster was paused before, and stays so
  * @param config    the value of the config key as it was at first
  * @param primary   the member that leads when it is known and no leader key tells
+ * @param rest      present if the old store is reached through Patroni's REST API
  */
-record Note(Direction direction, boolean finished, boolean opened, boolean wasPaused, String config, Optional<MemberName> primary) {
+record Note(Direction direction, boolean finished, boolean opened, boolean wasPaused, String config, Optional<MemberName> primary,
+            Optional<RestProgress> rest) {
 
     /** Which store the cluster is on its way to. */
     enum Direction { FORWARD, BACK }
@@ -25,24 +28,42 @@ record Note(Direction direction, boolean finished, boolean opened, boolean wasPa
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     Note finish() {
-        return new Note(direction, true, opened, wasPaused, config, primary);
+        return new Note(direction, true, opened, wasPaused, config, primary, rest);
     }
 
     Note turned() {
-        return new Note(Direction.BACK, false, opened, wasPaused, config, primary);
+        return new Note(Direction.BACK, false, opened, wasPaused, config, primary, rest);
     }
 
     /** A migration that has ended may have been followed by a pause of the operator's. */
     Note turnedAfterTheEnd(boolean pausedNow) {
-        return new Note(Direction.BACK, false, opened, pausedNow, config, primary);
+        return new Note(Direction.BACK, false, opened, pausedNow, config, primary, rest);
     }
 
     Note ledBy(MemberName name) {
-        return new Note(direction, finished, opened, wasPaused, config, Optional.of(name));
+        return new Note(direction, finished, opened, wasPaused, config, Optional.of(name), rest);
     }
 
     Note open() {
-        return new Note(direction, finished, true, wasPaused, config, primary);
+        return new Note(direction, finished, true, wasPaused, config, primary, rest);
+    }
+
+    Note withRest(UnaryOperator<RestProgress> change) {
+        return new Note(direction, finished, opened, wasPaused, config, primary, rest.map(change));
+    }
+
+    boolean isRolledBack() {
+        return finished && direction == Direction.BACK;
+    }
+
+    String lastWords() {
+        return wasPaused ? "Done. The cluster was paused before and still is." : "Done. Cluster management is resumed.";
+    }
+
+    /** Returns the progress of a migration through the REST API. */
+    RestProgress progress() {
+        return rest.orElseThrow(() -> new MigrationException("this migration began with etcd v3, where the cluster's keys cannot be read"
+                + " now. Check etcd, and give --from the file that the migration began with"));
     }
 
     /** Whether it is under way in this direction. */
@@ -54,6 +75,7 @@ record Note(Direction direction, boolean finished, boolean opened, boolean wasPa
         ObjectNode json = MAPPER.createObjectNode().put("direction", direction.name()).put("finished", finished)
                 .put("opened", opened).put("was_paused", wasPaused).put("config", config);
         primary.ifPresent(name -> json.put("primary", name.value()));
+        rest.ifPresent(progress -> json.set("rest", MAPPER.valueToTree(progress)));
         return Bytes.of(json.toString());
     }
 
@@ -70,7 +92,8 @@ record Note(Direction direction, boolean finished, boolean opened, boolean wasPa
                 return new Note(Direction.valueOf(json.path("direction").asText()), json.path("finished").asBoolean(),
                         json.path("opened").asBoolean(),
                         json.path("was_paused").asBoolean(), json.path("config").asText(),
-                        Optional.of(json.path("primary").asText("")).filter(text -> !text.isEmpty()).map(MemberName::new));
+                        Optional.of(json.path("primary").asText("")).filter(text -> !text.isEmpty()).map(MemberName::new),
+                        Optional.ofNullable(MAPPER.treeToValue(json.get("rest"), RestProgress.class)));
             } catch (JsonProcessingException | IllegalArgumentException e) {
                 throw new MigrationException("the key " + picture.path(Picture.NOTE).utf8()
                         + " cannot be parsed; if no migration of this cluster is in progress, delete it");

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Waits for conditions and says what for. One thread. */
 public final class Patience {
@@ -34,27 +35,43 @@ public final class Patience {
      * @throws MigrationException when it does not come true in time
      */
     void until(String what, BooleanSupplier condition) {
+        get(what, () -> {
+            if (!condition.getAsBoolean()) {
+                throw new StoreSilent("");
+            }
+            return true;
+        });
+    }
+
+    /** Repeats a request until it is answered. */
+    void retry(String what, Runnable request) {
+        until(what, () -> {
+            request.run();
+            return true;
+        });
+    }
+
+    /** Repeats a question until it is answered, and says why it is not. */
+    <T> T get(String what, Supplier<T> question) {
         long began = nanoTime.getAsLong();
         long said = began;
-        while (!holds(condition)) {
+        while (true) {
+            String why;
+            try {
+                return question.get();
+            } catch (StoreSilent e) {
+                why = e.getMessage().isEmpty() ? "" : " (" + e.getMessage() + ")";
+            }
             long now = nanoTime.getAsLong();
             if (now - began > limit.toNanos()) {
-                throw new MigrationException("timed out after " + HumanUnits.duration(limit) + " waiting until " + what
+                throw new MigrationException("timed out after " + HumanUnits.duration(limit) + " waiting until " + what + why
                         + ". Fix the cause and repeat the command to resume");
             }
             if (now - said > SAID_EVERY.toNanos()) {
                 said = now;
-                say.accept("  waiting: " + what);
+                say.accept("  waiting: " + what + why);
             }
             pause.run();
-        }
-    }
-
-    private static boolean holds(BooleanSupplier condition) {
-        try {
-            return condition.getAsBoolean();
-        } catch (StoreSilent e) {
-            return false;
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 /** Turns the pause of a cluster on and off in its config key. Pure. */
 final class Pause {
 
-    private static final String PAUSE = "pause";
+    static final String PAUSE = "pause";
 
     private Pause() {
     }

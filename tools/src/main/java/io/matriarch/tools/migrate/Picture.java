@@ -1,14 +1,21 @@
 package io.matriarch.tools.migrate;
 
+import io.matriarch.cluster.ClusterDocuments;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.StoredKey;
+import io.matriarch.ha.StandbyCluster;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.KeyValue;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -32,6 +39,14 @@ record Picture(ClusterKeys keys, long revision, SortedMap<String, KeyValue> raw,
     static final String MEMBERS = "members/";
     /** The journals of agents that live. */
     static final String EVENTS = "events/";
+
+    static Picture of(ClusterKeys keys, long revision, List<KeyValue> all) {
+        SortedMap<String, KeyValue> raw = new TreeMap<>();
+        all.forEach(kv -> raw.put(kv.key().utf8().substring(keys.prefix().length()), kv));
+        List<StoredKey> stored = all.stream().map(kv -> new StoredKey(kv.key().utf8(), kv.value().utf8(),
+                new Revision(kv.modRevision()), new LeaseId(kv.lease()))).toList();
+        return new Picture(keys, revision, raw, ClusterDocuments.view(keys, new Revision(revision), stored));
+    }
 
     Bytes path(String name) {
         return Bytes.of(keys.prefix() + name);
@@ -73,6 +88,15 @@ record Picture(ClusterKeys keys, long revision, SortedMap<String, KeyValue> raw,
 
     Optional<String> apiUrl(MemberName name) {
         return view.member(name).map(Member::record).flatMap(record -> record.apiUrl());
+    }
+
+    /** In a pause only a running primary takes a free lock unasked, so the leader of a standby cluster is named as the candidate. */
+    Change freeLockFor(MemberName leader) {
+        Change change = change().delete(LEADER);
+        if (StandbyCluster.of(view.config().document()).isPresent()) {
+            change.put(FAILOVER, Bytes.of(ClusterDocuments.failover(Optional.empty(), Optional.of(leader), Optional.empty())));
+        }
+        return change;
     }
 
     Change change() {

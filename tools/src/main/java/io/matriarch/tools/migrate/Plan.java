@@ -23,16 +23,17 @@ final class Plan {
     private static final int OLDEST_POSTGRES = 130_000;
     private static final int MAJOR = 10_000;
 
-    private final Movers movers;
+    private final MemberDoor door;
+    private final Picture target;
     private final List<Check> found = new ArrayList<>();
 
-    Plan(Movers movers) {
-        this.movers = movers;
+    Plan(MemberDoor door, Picture target) {
+        this.door = door;
+        this.target = target;
     }
 
     /** Everything that was looked at, good or bad. */
-    List<Check> checks() {
-        Picture old = movers.from().read();
+    List<Check> checks(Picture old) {
         keys(old);
         leader(old);
         settings(old);
@@ -69,28 +70,33 @@ final class Plan {
     private void leader(Picture old) {
         Optional<MemberName> leader = old.leader();
         add(leader.isPresent(), "leader", leader.map(name -> name + " leads").orElse(""), "the cluster has no leader; only a working cluster can be migrated");
-        leader.flatMap(name -> old.view().member(name)).filter(member -> member.record().role() != PostgresRole.PRIMARY)
-                .ifPresent(member -> found.add(Check.bad("leader", member.name() + " is a " + member.record().role().wire()
-                        + ": a standby cluster cannot be migrated")));
-        add(old.view().failover().isEmpty(), "failover key", "no switchover or failover is pending",
-                "a switchover or failover is pending; cancel it ('patronictl flush') or wait until it has run");
+        leader.flatMap(name -> old.view().member(name)).filter(member -> member.record().role() == PostgresRole.REPLICA)
+                .ifPresent(member -> found.add(Check.bad("leader", member.name() + " is still a replica; wait until it is promoted")));
+    }
+
+    static Check pendingSwitchover(boolean pending) {
+        return pending ? Check.bad("failover key", "a switchover or failover is pending; cancel it ('patronictl flush') or wait until it has run")
+                : Check.ok("failover key", "no switchover or failover is pending");
     }
 
     private void settings(Picture old) {
         found.add(old.view().isPaused() ? Check.notice("pause", "the cluster is paused, and stays paused afterwards")
                 : Check.ok("pause", "not paused; the migration pauses it temporarily"));
+    }
+
+    static Check syncKey(Picture old) {
         Object mode = old.view().config().document().getOrDefault("synchronous_mode", false);
         Optional<SyncState> sync = old.view().sync().filter(key -> key.leader().isPresent());
         boolean known = sync.isEmpty() || sync.get().leader().equals(old.leader());
-        add(known, "synchronous mode", mode + sync.map(key -> ", commits wait for " + key.standbys()).orElse(""),
-                "the sync key names " + sync.flatMap(SyncState::leader).map(MemberName::value).orElse("nobody")
+        return known ? Check.ok("synchronous mode", mode + sync.map(key -> ", commits wait for " + key.standbys()).orElse(""))
+                : Check.bad("synchronous mode", "the sync key names " + sync.flatMap(SyncState::leader).map(MemberName::value).orElse("nobody")
                         + ", which is not the leader. Wait until the key is updated");
     }
 
     private Map<MemberName, Map<String, Object>> members(Picture old) {
         Map<MemberName, Map<String, Object>> answers = new TreeMap<>();
         for (MemberName name : old.view().members().keySet()) {
-            Optional<MemberDoor.Answer> answer = old.apiUrl(name).map(movers.means().door()::ask);
+            Optional<MemberDoor.Answer> answer = old.apiUrl(name).map(door::ask);
             if (answer.isPresent() && answer.get() instanceof MemberDoor.Answer.Document document) {
                 answers.put(name, document.fields());
                 Object state = document.fields().get("state");
@@ -106,7 +112,7 @@ final class Plan {
     private void identifiers(Picture old, Map<MemberName, Map<String, Object>> answers) {
         Set<String> all = new TreeSet<>(Set.of(old.view().initialize().orElse("(none)")));
         answers.values().forEach(fields -> all.add(String.valueOf(fields.get("database_system_identifier"))));
-        movers.to().read().view().initialize().ifPresent(all::add);
+        target.view().initialize().ifPresent(all::add);
         add(all.size() == 1, "system identifier", String.join("", all) + " in the store and on " + answers.size() + " members",
                 "more than one: " + all);
     }
@@ -136,12 +142,12 @@ final class Plan {
             return;
         }
         long most = DynamicNumber.MAXIMUM_LAG_ON_FAILOVER.in(old.view().config().document());
-        long position = number(at(answers.get(leader.get()), "location"));
+        long position = Math.max(number(at(answers.get(leader.get()), "location")), number(at(answers.get(leader.get()), "replayed_location")));
         for (MemberName name : answers.keySet()) {
             if (name.equals(leader.get())) {
                 continue;
             }
-            add(movers.streams(old, name, leader.get()), "member " + name, "streams", "does not stream from " + leader.get());
+            add(Movers.streams(door, old, name), "member " + name, "streams", "does not stream from " + leader.get());
             long replayed = number(at(answers.get(name), "replayed_location"));
             long received = Math.max(replayed, number(at(answers.get(name), "received_location")));
             // Patroni does not publish a delay. A replica that cannot be promoted may have one on purpose.
@@ -162,18 +168,21 @@ final class Plan {
         return value instanceof Number n ? n.longValue() : 0;
     }
 
+    static Check progress(Note note) {
+        return note.isUnderWay(Note.Direction.FORWARD) ? Check.notice("new store", "a migration was started; 'run' resumes it")
+                : note.isUnderWay(Note.Direction.BACK) ? Check.bad("new store", "a rollback was started; finish it with 'rollback'")
+                : note.isRolledBack() ? Check.ok("new store", "contains keys left by a rollback; they are deleted first")
+                : Check.bad("new store", "the cluster has already been migrated");
+    }
+
     private void fresh(Picture old) {
-        Picture seen = movers.to().read();
-        Optional<Note> note = Note.of(seen);
+        Optional<Note> note = Note.of(target);
         if (note.isPresent()) {
-            found.add(note.get().isUnderWay(Note.Direction.FORWARD) ? Check.notice("new store", "a migration was started; 'run' resumes it")
-                    : note.get().isUnderWay(Note.Direction.BACK) ? Check.bad("new store", "a rollback was started; finish it with 'rollback'")
-                    : note.get().direction() == Note.Direction.BACK ? Check.ok("new store", "contains keys left by a rollback; they are deleted first")
-                    : Check.bad("new store", "the cluster has already been migrated"));
+            found.add(progress(note.get()));
             return;
         }
-        add(seen.raw().isEmpty(), "new store", "has no keys of this cluster", "is not empty, it has "
-                + String.join(", ", seen.raw().keySet()) + ". Check that the new file names the right store and scope. Stop any agent"
+        add(target.raw().isEmpty(), "new store", "has no keys of this cluster", "is not empty, it has "
+                + String.join(", ", target.raw().keySet()) + ". Check that the new file names the right store and scope. Stop any agent"
                 + " that was started on it by mistake; if no cluster uses the store, stop its peers and move every raft.data_dir aside");
         Set<MemberName> names = new TreeSet<>(old.view().members().keySet());
         if (names.stream().anyMatch(name -> name.value().equals(Picture.GATE))) {

@@ -33,7 +33,7 @@ final class Rollback {
 
     void run() {
         Optional<Note> note = Note.of(fresh.read());
-        if (note.isEmpty() || note.get().finished() && note.get().direction() == Note.Direction.BACK) {
+        if (note.isEmpty() || note.get().isRolledBack()) {
             say.accept("No migration is in progress and none has completed; nothing was done.");
             return;
         }
@@ -44,12 +44,12 @@ final class Rollback {
             movers.stop(primary.get());
             movers.retire(primary.get());
             movers.start(primary.get());
-            movers.awaitLead(primary.get());
+            Movers.awaitLead(old, primary.get(), movers.means());
         }
         MemberName leader = old.read().leader().or(() -> primary)
                 .orElseThrow(() -> new MigrationException(old.name() + " has no leader; start Patroni on the primary"));
         old.settle(seen -> withoutSynchronousStandbys(seen, leader));
-        others(leader).forEach(member -> movers.follow(member, leader));
+        others(leader).forEach(movers::follow);
         end();
     }
 
@@ -84,17 +84,14 @@ final class Rollback {
                 .orElseThrow(() -> new MigrationException("neither store names the leader"));
         if (!before.isGated()) {
             movers.stop(primary);
-            fresh.settle(seen -> seen.isGated() ? Optional.empty() : Optional.of(seen.change()
-                    .put(Picture.LEADER, Bytes.of(Picture.GATE))
-                    .put(Picture.NOTE, Note.required(seen).ledBy(primary).write())));
-            say.accept("No member can become the leader in " + fresh.name() + " any more.");
+            NewStore.close(fresh, primary, say);
         }
         if (Note.required(before).opened()) {
             movers.copy();
             movers.prove();
         }
         // the members stay without a lease, so that the primary knows whom its commits wait for before their agents have come
-        old.settle(seen -> seen.isSealed() ? Optional.of(seen.change().delete(Picture.LEADER)) : Optional.empty());
+        old.settle(seen -> seen.isSealed() ? Optional.of(seen.freeLockFor(primary)) : Optional.empty());
         say.accept("The primary can now take the leader lock in " + old.name() + ".");
         return Optional.of(primary);
     }
@@ -129,7 +126,7 @@ final class Rollback {
             old.settle(seen -> Pause.off(seen, note.config()));
             movers.awaitNoticed(old, false);
         }
-        fresh.settle(seen -> Note.of(seen).filter(n -> !n.finished()).map(n -> seen.change().put(Picture.NOTE, n.finish().write())));
-        say.accept(note.wasPaused() ? "Done. The cluster was paused before and still is." : "Done. Cluster management is resumed.");
+        NewStore.update(fresh, Note::finish);
+        say.accept(note.lastWords());
     }
 }

@@ -1,21 +1,13 @@
 package io.matriarch.tools.migrate;
 
-import io.matriarch.cluster.ClusterDocuments;
 import io.matriarch.cluster.ClusterKeys;
-import io.matriarch.cluster.LeaseId;
-import io.matriarch.cluster.Revision;
-import io.matriarch.cluster.StoredKey;
 import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.dcs.ReplicatedStore.Outcome;
 import io.matriarch.store.Bytes;
-import io.matriarch.store.KeyValue;
 import io.matriarch.store.RangeRequest;
 import io.matriarch.store.Result;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +37,10 @@ public final class Side implements AutoCloseable {
         this.keys = keys;
     }
 
+    ClusterKeys keys() {
+        return keys;
+    }
+
     String name() {
         return name;
     }
@@ -56,19 +52,11 @@ public final class Side implements AutoCloseable {
             Outcome outcome = await(store.range(RangeRequest.prefix(Bytes.of(keys.prefix())), ReplicatedStore.Consistency.LINEARIZABLE,
                     ATTEMPT));
             if (outcome instanceof Outcome.Done done && done.applied().result() instanceof Result.RangeResult range) {
-                return picture(range);
+                return Picture.of(keys, range.revision(), range.kvs());
             }
             why = why(outcome);
         }
         throw new StoreSilent(name + " does not answer: " + why);
-    }
-
-    private Picture picture(Result.RangeResult range) {
-        SortedMap<String, KeyValue> raw = new TreeMap<>();
-        range.kvs().forEach(kv -> raw.put(kv.key().utf8().substring(keys.prefix().length()), kv));
-        List<StoredKey> stored = range.kvs().stream().map(kv -> new StoredKey(kv.key().utf8(), kv.value().utf8(),
-                new Revision(kv.modRevision()), new LeaseId(kv.lease()))).toList();
-        return new Picture(keys, range.revision(), raw, ClusterDocuments.view(keys, new Revision(range.revision()), stored));
     }
 
     /**

@@ -1,2 +1,5 @@
-/** Moves a live cluster from an external etcd to the embedded group, and back. */
+/**
+ * Moves a live cluster from Patroni to the embedded group, and back. {@code Migration} copies the keys of etcd v3;
+ * {@code RestMigration} reaches any other store through Patroni's REST API.
+ */
 package io.matriarch.tools.migrate;

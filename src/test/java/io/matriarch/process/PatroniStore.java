@@ -1,0 +1,79 @@
+package io.matriarch.process;
+
+import io.matriarch.config.HostPort;
+import io.matriarch.contract.FreeAddresses;
+import io.matriarch.etcd.RealEtcd;
+import io.matriarch.harness.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A real store for Patroni, on loopback. */
+final class PatroniStore implements AutoCloseable {
+
+    /** The stores that a migration reaches only through Patroni. */
+    enum Kind { ETCD_2, CONSUL, ZOOKEEPER, RAFT }
+
+    private static final Path ZOOKEEPER_JAR = Path.of("/usr/share/java/zookeeper.jar");
+
+    private final Kind kind;
+    private final List<HostPort> addresses = List.of(FreeAddresses.address(), FreeAddresses.address(),
+            FreeAddresses.address());
+    private RealEtcd etcd;
+    private Process server;
+
+    PatroniStore(Kind kind, Path dir) throws Exception {
+        this.kind = kind;
+        if (kind == Kind.ETCD_2) {
+            etcd = RealEtcd.start(dir, 1, "--enable-v2");
+            etcd.awaitReady();
+        } else if (kind != Kind.RAFT) {
+            server = new ProcessBuilder(kind == Kind.CONSUL ? consul() : zookeeper(dir)).redirectErrorStream(true)
+                    .redirectOutput(dir.resolve("store.log").toFile()).start();
+        }
+    }
+
+    private List<String> consul() {
+        String host = addresses.get(0).host();
+        String ports = "ports { http = %d, server = %d, serf_lan = %d, serf_wan = -1, dns = -1, grpc = -1 }"
+                .formatted(addresses.get(0).port(), addresses.get(1).port(), addresses.get(2).port());
+        return List.of(Program.CONSUL.command(), "agent", "-dev", "-node=store", "-bind=" + host, "-client=" + host,
+                "-log-level=warn", "-hcl=" + ports, "-hcl=disable_update_check = true");
+    }
+
+    private List<String> zookeeper(Path dir) throws IOException {
+        Program.require(Files.exists(ZOOKEEPER_JAR), "ZooKeeper", "zookeeper python3-kazoo");
+        Path file = Files.writeString(dir.resolve("zoo.cfg"), """
+                tickTime=2000
+                admin.enableServer=false
+                dataDir=%s
+                clientPortAddress=%s
+                clientPort=%d
+                """.formatted(dir, addresses.get(0).host(), addresses.get(0).port()));
+        return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
+                "-cp", ZOOKEEPER_JAR.toString(), "org.apache.zookeeper.server.ZooKeeperServerMain", file.toString());
+    }
+
+    /** Returns the store's section for the file of a member, which has its files in {@code home}. */
+    String section(int member, Path home) {
+        return switch (kind) {
+            case ETCD_2 -> "etcd: {hosts: '" + etcd.address(0) + "'}\n";
+            case CONSUL -> "consul: {host: '" + addresses.get(0) + "', register_service: true}\n";
+            case ZOOKEEPER -> "zookeeper: {hosts: ['" + addresses.get(0) + "']}\n";
+            case RAFT -> "raft: {data_dir: %s, self_addr: '%s', partner_addrs: ['%s', '%s']}\n".formatted(
+                    home.resolve("patroni-raft"), addresses.get(member), addresses.get((member + 1) % 3),
+                    addresses.get((member + 2) % 3));
+        };
+    }
+
+    @Override
+    public void close() {
+        if (etcd != null) {
+            etcd.close();
+        }
+        if (server != null) {
+            server.destroyForcibly().onExit().join();
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.matriarch.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.Replication;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Live migrations through Patroni's REST API, under a writer that has one connection and no second try. */
+@Needs(Program.PATRONI)
+@Tag(Part.CLUSTERS)
+class RestMigrationIT {
+
+    /** Debian 13's package, which {@code .ci/run} unpacks. */
+    private static final Path PATRONI_4 = Path.of("target/patroni-4/usr");
+
+    private enum Also { ROLLBACK, KILLS }
+
+    @TempDir
+    Path dir;
+    @TempDir
+    Path storeDir;
+
+    @Test
+    void fromEtcd2AndBackKilledAtEachStep() throws Exception {
+        migrate(PatroniStore.Kind.ETCD_2, Replication.SYNC, installed(), Set.of(Also.ROLLBACK, Also.KILLS));
+    }
+
+    @Test
+    void fromConsul() throws Exception {
+        migrate(PatroniStore.Kind.CONSUL, Replication.SYNC, installed(), Set.of());
+    }
+
+    @Test
+    void fromZooKeeper() throws Exception {
+        migrate(PatroniStore.Kind.ZOOKEEPER, Replication.SYNC, installed(), Set.of());
+    }
+
+    @Test
+    void fromRaftAndBack() throws Exception {
+        migrate(PatroniStore.Kind.RAFT, Replication.SYNC, installed(), Set.of(Also.ROLLBACK));
+    }
+
+    @Test
+    void fromPatroni4InQuorumModeAndBack() throws Exception {
+        Program.require(Files.isDirectory(PATRONI_4), "Patroni 4 in " + PATRONI_4, "patroni, of Debian 13");
+        // The servers' account may be unable to read the checkout.
+        assertEquals(0, new ProcessBuilder("cp", "-r", PATRONI_4.toString(), dir.toString()).start().waitFor());
+        List<String> patroni = List.of("env", "PYTHONPATH=" + dir.resolve("usr/lib/python3/dist-packages"),
+                dir.resolve("usr/bin/patroni").toString());
+        migrate(PatroniStore.Kind.ETCD_2, Replication.QUORUM, patroni, Set.of(Also.ROLLBACK));
+    }
+
+    private static List<String> installed() {
+        return List.of(Program.PATRONI.command());
+    }
+
+    private void migrate(PatroniStore.Kind kind, Replication mode, List<String> patroni, Set<Also> also)
+            throws Exception {
+        try (PatroniStore store = new PatroniStore(kind, storeDir);
+             PatroniSite site = new PatroniSite(dir, store, mode, patroni)) {
+            LocalCluster cluster = site.cluster;
+            LocalAgent first = site.start();
+            assertEquals(kind == PatroniStore.Kind.CONSUL, site.migrate("plan", false).contains("Consul's DNS names"));
+            LocalAgent second;
+            try (UnbrokenWriter writer = UnbrokenWriter.start(cluster, first)) {
+                unnoticed(site, writer, "run", also.contains(Also.KILLS));
+                assertEquals(0, writer.alone(), "commits that waited for no standby");
+                first.killNode();
+                second = cluster.awaitPrimary(PatroniSite.PATIENCE);
+                assertEquals(0, writer.lostOn(second), "acknowledged rows that are missing");
+            }
+            site.await("the permanent slot exists", () -> second.sql().ask("select slot_name from pg_replication_slots")
+                    .orElse(List.of()).contains("kept"));
+            if (also.contains(Also.ROLLBACK)) {
+                first.start();
+                rollBack(site, also.contains(Also.KILLS));
+            }
+        }
+    }
+
+    private static void rollBack(PatroniSite site, boolean kills) throws Exception {
+        LocalAgent primary = site.cluster.awaitStreaming(2, PatroniSite.PATIENCE);
+        site.cluster.awaitSettled(3, PatroniSite.PATIENCE);
+        site.cluster.awaitSynchronous(2, PatroniSite.PATIENCE);
+        assertEquals(200, primary.rest().patchConfig(Map.of("max_timelines_history", 77)).orElseThrow().status());
+        try (UnbrokenWriter writer = UnbrokenWriter.start(site.cluster, primary)) {
+            unnoticed(site, writer, "rollback", kills);
+            long alone = writer.alone();
+            awaitWrite(site, writer);
+            assertEquals(alone, writer.alone(), "commits wait for a standby again");
+        }
+        Map<String, Object> config = primary.rest().object("/config").orElseThrow();
+        assertEquals("77", String.valueOf(config.get("max_timelines_history")));
+        assertFalse(config.containsKey("pause"));
+        assertFalse(primary.rest().object("/patroni").orElseThrow().containsKey("matriarch"), "Patroni answers");
+        assertEquals(200, primary.rest().get("/leader").orElseThrow().status());
+    }
+
+    private static void unnoticed(PatroniSite site, UnbrokenWriter writer, String verb, boolean kills)
+            throws Exception {
+        List<OptionalLong> before = site.cluster.agents().stream().map(LocalAgent::postmaster).toList();
+        awaitWrite(site, writer);
+        site.migrate(verb, kills);
+        awaitWrite(site, writer);
+        assertEquals(before, site.cluster.agents().stream().map(LocalAgent::postmaster).toList(), "the postmasters");
+    }
+
+    private static void awaitWrite(PatroniSite site, UnbrokenWriter writer) {
+        long before = writer.acknowledged();
+        site.await("a write is acknowledged", () -> writer.acknowledged() > before + 1 || writer.failure().isPresent());
+        assertEquals(Optional.empty(), writer.failure());
+    }
+}

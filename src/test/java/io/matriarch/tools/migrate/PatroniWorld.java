@@ -1,0 +1,269 @@
+package io.matriarch.tools.migrate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.ClusterKeys;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.config.ClientConfig;
+import io.matriarch.config.CtlConfig;
+import io.matriarch.config.HostPort;
+import io.matriarch.config.PatroniFile;
+import io.matriarch.config.RaftConfig;
+import io.matriarch.contract.MemoryReplicatedStore;
+import io.matriarch.postgres.CommitRule;
+import io.matriarch.store.Bytes;
+import io.matriarch.store.Command;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Three members, a model of Patroni 4 with its store and REST API, the new store, and an obedient operator. */
+final class PatroniWorld implements MemberDoor, Orders, PatroniHosts {
+
+    static final List<String> NAMES = List.of("a", "b", "c");
+    static final String HISTORY = "[[1,100,\"no recovery target specified\"]]";
+    private static final ClusterKeys KEYS = ClusterKeys.of("/service", "main");
+    private static final int LOOP_WAIT = 3;
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+
+    final Map<String, Agent> running = new TreeMap<>();
+    final Set<String> masked = new TreeSet<>();
+    final Map<String, Object> config = new TreeMap<>(Map.of("synchronous_mode", true));
+    final List<String> said = new ArrayList<>();
+    String primary = "a";
+    String lock = "a";
+    String syncLeader = "a";
+    Set<String> syncStandbys = Set.of("c");
+    String standbyNames = "c";
+    boolean operatorMasks = true;
+    Runnable afterStop = () -> { };
+    /** How many more requests and orders the migrating process lives. */
+    int life = Integer.MAX_VALUE;
+
+    private final boolean raft;
+    private final MemoryReplicatedStore store = new MemoryReplicatedStore();
+    private final Side fresh = new Side("the new store", store, KEYS);
+    /** The Patronis whose HA loop has seen the pause. The REST API shows it earlier. */
+    private final Set<String> pausedLoops = new TreeSet<>();
+    private long seconds;
+
+    PatroniWorld(boolean raft) {
+        this.raft = raft;
+        NAMES.forEach(name -> running.put(name, Agent.PATRONI));
+    }
+
+    RestMigration migration() {
+        RaftConfig peers = new RaftConfig(Path.of("/raft"), Optional.of(new HostPort("b", 1)), Optional.empty(),
+                List.of(new HostPort("a", 1), new HostPort("c", 1)), Duration.ofSeconds(3), "");
+        ClientConfig client = new ClientConfig(Optional.of("main"), "/service", Optional.empty(),
+                new CtlConfig(Optional.empty(), false), Optional.of(peers), Optional.empty());
+        PatroniFile file = new PatroniFile(client,
+                Optional.of(raft ? PatroniFile.Store.RAFT : PatroniFile.Store.CONSUL), Optional.of(url("b")), false,
+                false);
+        Patience patience = new Patience(Duration.ofMinutes(1), said::add, () -> seconds * 1_000_000_000, this::tick);
+        return new RestMigration(file, fresh, this, new Means(this, this, patience, said::add));
+    }
+
+    void run() {
+        migration().run(migration()::plan, new PatroniUnit("patroni"));
+    }
+
+    void rollback() {
+        migration().rollback(List::of);
+    }
+
+    Side fresh() {
+        return fresh;
+    }
+
+    void put(String key, String value, long lease) {
+        store.apply(new Command.Put(Bytes.of(KEYS.prefix() + key), Bytes.of(value), lease, false));
+    }
+
+    /** The agents make b the leader, and keep the synchronous standby. */
+    void failOver() {
+        primary = "b";
+        fresh.settle(seen -> seen.key("leader").map(key -> seen.freeLockFor(new MemberName("b"))));
+        tick();
+    }
+
+    private void tick() {
+        seconds++;
+        store.pass(Duration.ofSeconds(1));
+        running.forEach((name, agent) -> {
+            if (agent == Agent.OURS) {
+                agentCycle(name);
+            } else if (seconds % LOOP_WAIT == 0 && hasStore()) {
+                patroniCycle(name);
+            }
+        });
+        if (running.get(lock) != Agent.PATRONI) {
+            lock = "";
+        }
+        if (running.containsValue(Agent.OURS)) {
+            assertTrue(isPaused(), "Patroni's store is resumed while an agent runs");
+            assertTrue(fresh.read().view().isPaused() || masked.containsAll(NAMES), "resumed before the masks");
+        }
+    }
+
+    private void agentCycle(String name) {
+        long lease = name.charAt(0);
+        store.apply(store.lease(lease).isEmpty() ? new Command.LeaseGrant(lease, 5_000)
+                : new Command.LeaseRenew(lease, 0, 5_000));
+        put("members/" + name, json(Map.of("api_url", url(name), "conn_url", "postgres://" + name + ":5432/postgres",
+                "state", "running", "role", role(name))), lease);
+        ClusterView view = fresh.read().view();
+        if (view.isUnlocked() && name.equals(primary) && (!isStandby() || view.failover().isPresent())) {
+            put("leader", name, lease);
+        }
+    }
+
+    private void patroniCycle(String name) {
+        pausedLoops.remove(name);
+        if (isPaused()) {
+            pausedLoops.add(name);
+        }
+        if (!name.equals(primary) || isStandby()) {
+            return;
+        }
+        lock = name;
+        if (config.get("synchronous_mode").equals(false)) {
+            syncStandbys = Set.of();
+            standbyNames = "";
+        } else if (syncStandbys.isEmpty() || standbyNames.isEmpty()) {
+            syncLeader = name;
+            syncStandbys = Set.of("c");
+            standbyNames = "c";
+        }
+    }
+
+    private boolean hasStore() {
+        return !raft || Collections.frequency(running.values(), Agent.PATRONI) >= 2;
+    }
+
+    boolean isPaused() {
+        return config.containsKey("pause");
+    }
+
+    private boolean isStandby() {
+        return config.containsKey("standby_cluster");
+    }
+
+    private String role(String name) {
+        String leader = isStandby() ? "standby_leader" : "primary";
+        return name.equals(primary) ? leader : "replica";
+    }
+
+    private static String url(String name) {
+        return "http://" + name + ":8008/patroni";
+    }
+
+    private static String json(Object value) {
+        return MAPPER.valueToTree(value).toString();
+    }
+
+    private void live() {
+        if (life-- == 0) {
+            throw new MigrationWorld.Killed();
+        }
+    }
+
+    private Map<String, Object> status(String name) {
+        Map<String, Object> fields = new HashMap<>(Map.of("state", "running", "role", role(name), "timeline", 2,
+                "server_version", 150_020, "database_system_identifier", "7001", "replication_state", "streaming",
+                "patroni", Map.of("version", "4.0.7", "scope", "main"), "xlog", Map.of("received_location", 100),
+                "dcs_last_seen", seconds / LOOP_WAIT, "pause", isPaused()));
+        if (running.get(name) == Agent.OURS) {
+            fields.putAll(Map.of("matriarch", Map.of(), "pause", fresh.read().view().isPaused()));
+        }
+        return fields;
+    }
+
+    private Map<String, Object> listed(String name) {
+        String leader = isStandby() ? "standby_leader" : "leader";
+        String replica = syncStandbys.contains(name) ? "sync_standby" : "replica";
+        return Map.of("name", name, "role", name.equals(lock) ? leader : replica, "state", "running",
+                "api_url", url(name), "host", name);
+    }
+
+    @Override
+    public Answer ask(String apiUrl) {
+        live();
+        String name = Movers.host(apiUrl);
+        return running.containsKey(name) ? new Answer.Document(status(name)) : new Answer.Closed();
+    }
+
+    @Override
+    public Reply send(String method, String apiUrl, String path, Map<String, Object> body) throws IOException {
+        live();
+        String name = Movers.host(apiUrl);
+        assertNotEquals(Agent.OURS, running.get(name), "a request for Patroni went to an agent");
+        if (!running.containsKey(name) || !hasStore()) {
+            throw new IOException("no answer");
+        }
+        if (method.equals("PUT")) {
+            config.clear();
+        }
+        if (path.equals("failover")) {
+            lock = body.get("candidate").toString();
+        } else {
+            body.forEach((key, value) -> config.compute(key, (same, before) -> value));
+        }
+        return new Reply(200, switch (path) {
+            case "patroni" -> json(status(name));
+            case "history" -> HISTORY;
+            case "cluster" -> json(Map.of("members",
+                    NAMES.stream().filter(member -> running.get(member) == Agent.PATRONI).map(this::listed).toList()));
+            default -> json(config);
+        });
+    }
+
+    @Override
+    public CommitRule commitRule(HostPort server) {
+        assertEquals(primary, server.host());
+        return new CommitRule(standbyNames, new Lsn(100));
+    }
+
+    @Override
+    public boolean isMasked(MemberName member, String host) {
+        return masked.contains(host);
+    }
+
+    @Override
+    public void stop(MemberName member, String host, Agent agent) {
+        assertEquals(agent, running.remove(host));
+        boolean paused = agent == Agent.PATRONI ? pausedLoops.remove(host) : fresh.read().view().isPaused();
+        assertTrue(paused, "the stop of " + agent + " took PostgreSQL down on " + host);
+        if (operatorMasks) {
+            masked.add(host);
+        }
+        afterStop.run();
+        live();
+    }
+
+    @Override
+    public void start(MemberName member, String host, Agent agent) {
+        assertNull(running.put(host, agent));
+        if (agent == Agent.PATRONI) {
+            masked.remove(host);
+            assertFalse(host.equals(primary) && running.containsValue(Agent.OURS), "the replicas return first");
+        }
+        live();
+    }
+}

@@ -1,0 +1,158 @@
+package io.matriarch.tools.migrate;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.tools.migrate.Orders.Agent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RestMigrationTest {
+
+    private final PatroniWorld world = new PatroniWorld(false);
+
+    private static void assertMoved(PatroniWorld world) {
+        Picture now = world.fresh().read();
+        assertEquals(Collections.nCopies(3, Agent.OURS), List.copyOf(world.running.values()));
+        assertEquals(Optional.of(new MemberName("a")), now.leader());
+        assertEquals(PatroniWorld.HISTORY, now.key("history").orElseThrow().value().utf8());
+        assertFalse(now.view().isPaused());
+        assertTrue(world.isPaused(), "the old store stays paused");
+    }
+
+    private static void assertBack(PatroniWorld world) {
+        assertEquals(Collections.nCopies(3, Agent.PATRONI), List.copyOf(world.running.values()));
+        assertEquals(List.of(world.primary, world.primary, "c"),
+                List.of(world.lock, world.syncLeader, world.standbyNames));
+        assertEquals(true, world.config.get("synchronous_mode"));
+        assertFalse(world.isPaused());
+        assertEquals(Optional.empty(), world.fresh().read().holder());
+    }
+
+    /** Kills a command at each of its requests, in a new world each time. */
+    private static void killEverywhere(boolean raft, Consumer<PatroniWorld> before, Consumer<PatroniWorld> command,
+                                       Consumer<PatroniWorld> after) {
+        for (int life = 0; ; life++) {
+            PatroniWorld world = new PatroniWorld(raft);
+            before.accept(world);
+            world.life = life;
+            try {
+                command.accept(world);
+                assertTrue(life > 50);
+                return;
+            } catch (MigrationWorld.Killed e) {
+                assertDoesNotThrow(() -> after.accept(world), () -> String.join("\n", world.said));
+            }
+        }
+    }
+
+    private static void assertRefused(String words, Runnable command) {
+        String message = assertThrows(MigrationException.class, command::run).getMessage();
+        assertTrue(message.contains(words), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aKilledRunIsResumedOrRolledBack(boolean raft) {
+        killEverywhere(raft, any -> { }, PatroniWorld::run, killed -> {
+            killed.run();
+            assertMoved(killed);
+        });
+        killEverywhere(raft, any -> { }, PatroniWorld::run, killed -> {
+            killed.rollback();
+            assertBack(killed);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aKilledRollbackAfterAFailoverIsResumed(boolean raft) {
+        killEverywhere(raft, moved -> {
+            moved.run();
+            moved.failOver();
+            moved.put("config", "{\"synchronous_mode\":true,\"ttl\":44}", 0);
+        }, PatroniWorld::rollback, killed -> {
+            killed.rollback();
+            assertBack(killed);
+            assertEquals("44", killed.config.get("ttl").toString());
+        });
+    }
+
+    @Test
+    void theClusterStaysPausedUntilEveryHostHasConfirmed() {
+        world.operatorMasks = false;
+        assertRefused("proven unable to start on a", world::run);
+        MemberName first = new MemberName("a");
+        assertRefused("not masked permanently", () -> RestMigration.confirm(world.fresh(), first,
+                unit -> new PatroniUnit.State("inactive", "", "masked-runtime")));
+        RestMigration.confirm(world.fresh(), first, unit -> new PatroniUnit.State("inactive", "", "masked"));
+        assertRefused("proven unable to start on b", world::run);
+        assertTrue(world.fresh().read().view().isPaused());
+    }
+
+    @Test
+    void aProofThatHoldsWhilePatroniRunsIsRefused() {
+        world.masked.add("b");
+        assertRefused("nothing was changed", world::run);
+        assertFalse(world.isPaused());
+    }
+
+    @Test
+    void theQuorumIsReadAfterPatroniHasStopped() {
+        world.config.put("synchronous_mode", "quorum");
+        world.syncStandbys = Set.of("b", "c");
+        world.standbyNames = "ANY 2 (b,c)";
+        world.afterStop = () -> world.standbyNames = "ANY 1 (b,\"C\")";
+        world.run();
+        assertEquals("{\"leader\":\"a\",\"quorum\":1,\"sync_standby\":\"b,c\"}",
+                world.fresh().read().key("sync").orElseThrow().value().utf8());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "b", "*", "ANY 1 (b,c)"})
+    void standbysThatDisagreeAreRefused(String names) {
+        world.afterStop = () -> world.standbyNames = names;
+        assertRefused("it is unknown which replicas have every commit", world::run);
+        assertTrue(world.fresh().read().isGated());
+    }
+
+    @Test
+    void aChangedSystemIdentifierIsRefused() {
+        world.run();
+        world.put("initialize", "7002", 0);
+        assertRefused("system identifier is 7002", world::rollback);
+        assertMoved(world);
+    }
+
+    @Test
+    void aStandbyClusterKeepsItsLeader() {
+        world.config.put("standby_cluster", Map.of("host", "remote"));
+        world.run();
+        assertMoved(world);
+        world.rollback();
+        assertBack(world);
+    }
+
+    @Test
+    void theProgressKeyKeepsItsFormat() throws IOException {
+        String golden = Files.readString(Path.of("src/test/resources/golden/migration-rest.json")).strip();
+        world.run();
+        Note written = Note.required(world.fresh().read());
+        world.put(Picture.NOTE, golden, 0);
+        assertEquals(written, Note.required(world.fresh().read()));
+    }
+}

@@ -1,0 +1,86 @@
+package io.matriarch.tools;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.config.Credentials;
+import io.matriarch.config.HostPort;
+import io.matriarch.config.HumanUnits;
+import io.matriarch.postgres.CommitRule;
+import io.matriarch.tools.migrate.PatroniHosts;
+import io.matriarch.tools.migrate.PatroniUnit;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpResponse;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * The hosts of a real Patroni cluster.
+ *
+ * @param maskedCommand the option {@code --masked-command}
+ */
+record LivePatroniHosts(HttpMemberApi api, Supplier<Credentials> replication, Optional<String> maskedCommand)
+        implements PatroniHosts {
+
+    /** Patroni answers only after it has retried its store for {@code retry_timeout}. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @Override
+    public Reply send(String method, String apiUrl, String path, Map<String, Object> body) throws IOException {
+        HttpResponse<String> response = api.exchange(method, apiUrl, path, body, TIMEOUT);
+        return new Reply(response.statusCode(), response.body());
+    }
+
+    @Override
+    public CommitRule commitRule(HostPort server) throws SQLException {
+        return CommitRule.read(server, replication.get());
+    }
+
+    @Override
+    public boolean isMasked(MemberName member, String host) {
+        if (maskedCommand.isEmpty()) {
+            return false;
+        }
+        ProcessBuilder command = new ProcessBuilder("/bin/sh", "-c", maskedCommand.get(), "sh", member.value(), host)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectError(ProcessBuilder.Redirect.INHERIT);
+        return finished(command, "the --masked-command for " + member).exitValue() == 0;
+    }
+
+    /** Asks the systemd of this host. */
+    static PatroniUnit.State state(PatroniUnit unit) {
+        ProcessBuilder command = new ProcessBuilder("/bin/sh", "-c",
+                "systemctl show -p ActiveState -p KillMode -p UnitFileState -- \"$1\"", "sh", unit.name())
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        Properties shown = new Properties();
+        try (InputStream output = finished(command, "systemctl").getInputStream()) {
+            shown.load(output);
+        } catch (IOException e) {
+            throw new CtlError("cannot read the output of systemctl: " + e.getMessage());
+        }
+        return new PatroniUnit.State(shown.getProperty("ActiveState", ""), shown.getProperty("KillMode", ""),
+                shown.getProperty("UnitFileState", ""));
+    }
+
+    private static Process finished(ProcessBuilder command, String what) {
+        try {
+            Process process = command.start();
+            process.getOutputStream().close();
+            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                process.descendants().forEach(ProcessHandle::destroy);
+                process.destroy();
+                throw new CtlError(what + " did not exit within " + HumanUnits.duration(TIMEOUT)
+                        + ". Fix the cause and repeat the command");
+            }
+            return process;
+        } catch (IOException e) {
+            throw new CtlError(what + " cannot be run: " + e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AbortedError();
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package io.matriarch.tools;
+
+import io.matriarch.cluster.ClusterKeys;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.config.AgentConfig;
+import io.matriarch.config.ClientConfig;
+import io.matriarch.config.ConfigException;
+import io.matriarch.config.ConfigLoader;
+import io.matriarch.config.Credentials;
+import io.matriarch.config.CtlConfig;
+import io.matriarch.config.PatroniFile;
+import io.matriarch.config.RaftConfig;
+import io.matriarch.etcd.EtcdStore;
+import io.matriarch.tools.migrate.Check;
+import io.matriarch.tools.migrate.CommandOrders;
+import io.matriarch.tools.migrate.Configurations;
+import io.matriarch.tools.migrate.HttpMemberDoor;
+import io.matriarch.tools.migrate.Means;
+import io.matriarch.tools.migrate.Migration;
+import io.matriarch.tools.migrate.Orders;
+import io.matriarch.tools.migrate.Patience;
+import io.matriarch.tools.migrate.PatroniHosts;
+import io.matriarch.tools.migrate.PatroniUnit;
+import io.matriarch.tools.migrate.RestMigration;
+import io.matriarch.tools.migrate.Side;
+import io.matriarch.tools.migrate.SpokenOrders;
+import io.matriarch.tools.migrate.StoreChecks;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** One call of {@code migrate}: reads both files, and reaches the old state through etcd v3 or through Patroni. */
+final class MigrationSession implements AutoCloseable {
+
+    private static final Duration POLL = Duration.ofMillis(250);
+
+    private final MatriarchCommand root;
+    private final MigrateCommand.FromOption from;
+    private final MigrateCommand.HowOptions how;
+    private final Consumer<String> say;
+    private final PatroniFile old;
+    private final Side fresh;
+    /** Empty if the old state is reached through Patroni's REST API. */
+    private final Optional<Side> etcd;
+
+    MigrationSession(MatriarchCommand root, MigrateCommand.FromOption from, MigrateCommand.HowOptions how) {
+        this.root = root;
+        this.from = from;
+        this.how = how;
+        this.say = root.context().terminal()::line;
+        try {
+            this.old = PatroniFile.read(from.file);
+        } catch (ConfigException e) {
+            throw new CtlError(e.getMessage());
+        }
+        this.etcd = openEtcd();
+        this.fresh = openNewStore(root);
+    }
+
+    private static RaftConfig raft(MatriarchCommand root) {
+        return root.config().raft().orElseThrow(() -> new CtlError(
+                "the configuration given with -c has no raft section; specify the new configuration"));
+    }
+
+    private static Side openNewStore(MatriarchCommand root) {
+        RaftConfig raft = raft(root);
+        ClientConfig config = root.config();
+        ClusterKeys keys = ClusterKeys.of(config.namespace(), config.scope().orElseThrow(UsageError::noCluster));
+        return new Side("the new store (raft)", SystemContext.connect(raft), keys);
+    }
+
+    private Optional<Side> openEtcd() {
+        ClientConfig client = old.client();
+        if (client.etcd().isEmpty() || old.uses(PatroniFile.Store.CONSUL)) {
+            return Optional.empty();
+        }
+        String scope = client.scope().or(root.config()::scope).orElseThrow(UsageError::noCluster);
+        Side side;
+        try {
+            side = new Side("the old store (etcd)", EtcdStore.connect(client.etcd().get()),
+                    ClusterKeys.of(client.namespace(), scope));
+        } catch (IOException e) {
+            throw new CtlError("the section '" + client.etcd().get().section() + "' of " + from.file
+                    + " cannot be used: " + e.getMessage());
+        }
+        if (old.uses(PatroniFile.Store.ETCD3) || RestMigration.isOnEtcd3(side, say)) {
+            return Optional.of(side);
+        }
+        side.close();
+        return Optional.empty();
+    }
+
+    private static AgentConfig agent(MatriarchCommand root) {
+        try {
+            return ConfigLoader.load(root.file(), root.context().environment()).config();
+        } catch (ConfigException e) {
+            throw new CtlError("-c must name the complete new configuration of a member: " + e.getMessage());
+        }
+    }
+
+    /** Records that Patroni's unit is masked on this host, and returns the member of this host. */
+    static MemberName confirm(MatriarchCommand root) {
+        MemberName member = new MemberName(agent(root).name());
+        try (Side fresh = openNewStore(root)) {
+            RestMigration.confirm(fresh, member, LivePatroniHosts::state);
+        }
+        return member;
+    }
+
+    /** Checks the files, then the new group, and the cluster only if there is a group to ask. */
+    List<Check> checks(boolean begins) {
+        List<Check> all = fileChecks();
+        if (storeChecksFail()) {
+            return all;
+        }
+        Check group = MigrateCommand.group(() -> root.context().group().ask(root.config()));
+        all.add(group);
+        if (group.verdict() == Check.Verdict.BAD) {
+            return all;
+        }
+        if (etcd.isPresent()) {
+            all.addAll(throughEtcd().plan());
+        } else {
+            all.addAll(throughRest().plan());
+            all.add(unit().check(LivePatroniHosts.state(unit()), begins && from.masked.isEmpty()));
+        }
+        return all;
+    }
+
+    private List<Check> fileChecks() {
+        List<Check> all = new ArrayList<>(Configurations.compare(from.file, old.client(),
+                root.file().orElseThrow(UsageError::noCluster), root.config()));
+        all.addAll(StoreChecks.before(old, raft(root)));
+        return all;
+    }
+
+    /** The new group is not asked then: its addresses may be those of Patroni's Raft. */
+    private boolean storeChecksFail() {
+        return StoreChecks.before(old, raft(root)).stream().anyMatch(check -> check.verdict() == Check.Verdict.BAD);
+    }
+
+    void run() {
+        if (storeChecksFail()) {
+            fileChecks().stream().map(Check::line).forEach(say);
+            throw new CtlError("nothing was changed: see the checks marked BAD above");
+        }
+        if (etcd.isPresent()) {
+            throughEtcd().run(() -> checks(true));
+        } else {
+            throughRest().run(() -> checks(true), unit());
+        }
+    }
+
+    void rollback() {
+        if (etcd.isPresent()) {
+            throughEtcd().rollback();
+        } else {
+            throughRest().rollback(
+                    () -> StoreChecks.beforeRollback(from.file, agent(root).postgresql().authentication()));
+        }
+    }
+
+    private PatroniUnit unit() {
+        return RestMigration.recordedUnit(fresh).orElse(new PatroniUnit(from.unit));
+    }
+
+    private Migration throughEtcd() {
+        if (RestMigration.recordedUnit(fresh).isPresent()) {
+            throw new CtlError("this migration began through Patroni's REST API, but " + from.file
+                    + " leads to keys in etcd v3; give --from the file that it began with");
+        }
+        return new Migration(etcd.orElseThrow(), fresh, means(new SpokenOrders(say)));
+    }
+
+    private RestMigration throughRest() {
+        CtlConfig ctl = old.client().ctl();
+        // Patroni may have its credentials from the environment.
+        Optional<Credentials> login = ctl.authentication().or(root.config().ctl()::authentication);
+        HttpMemberApi api = new HttpMemberApi(new CtlConfig(login, ctl.insecure(), ctl.tls(), ctl.strictMembers()),
+                root.insecure());
+        PatroniHosts hosts = new LivePatroniHosts(api, () -> agent(root).postgresql().authentication().replication(),
+                from.masked);
+        return new RestMigration(old, fresh, hosts, means(unit().spoken(say)));
+    }
+
+    private Means means(Orders spoken) {
+        return new Means(new HttpMemberDoor(root.config().ctl(), root.insecure()),
+                new CommandOrders(how.stop, how.start, spoken),
+                new Patience(Duration.ofSeconds(how.patience), say, System::nanoTime, MigrationSession::pause), say);
+    }
+
+    private static void pause() {
+        try {
+            Thread.sleep(POLL.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AbortedError();
+        }
+    }
+
+    @Override
+    public void close() {
+        fresh.close();
+        etcd.ifPresent(Side::close);
+    }
+}

@@ -1,0 +1,67 @@
+package io.matriarch.tools.migrate;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.MemberName;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Map;
+
+/** The REST API of one Patroni. A {@link StoreSilent} means that it, or the store behind it, does not answer now. */
+record PatroniApi(PatroniHosts hosts, String url) {
+
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+
+    PatroniState state() {
+        // /cluster reads the store. The other endpoints answer from what was read last.
+        JsonNode cluster = get("cluster");
+        return new PatroniState(get("patroni"), cluster, get("config"), get("history"));
+    }
+
+    /** Sets a key of the dynamic configuration, and wakes this member's HA loop. */
+    void set(String key, Object value) {
+        send("PATCH", "config", Collections.singletonMap(key, value));
+    }
+
+    /** Removes a key of the dynamic configuration. Patroni writes nothing if the key is absent. */
+    void remove(String key) {
+        set(key, null);
+    }
+
+    void replaceConfig(Map<String, Object> document) {
+        send("PUT", "config", document);
+    }
+
+    void failOverTo(MemberName candidate) {
+        send("POST", "failover", Map.of("candidate", candidate.value()));
+    }
+
+    private JsonNode get(String path) {
+        try {
+            return MAPPER.readTree(send("GET", path, Map.of()));
+        } catch (JsonProcessingException e) {
+            throw new MigrationException("the service at " + url + " is not Patroni: /" + path + " is not JSON");
+        }
+    }
+
+    private String send(String method, String path, Map<String, Object> body) {
+        String request = method + " /" + path + " at " + url;
+        PatroniHosts.Reply reply;
+        try {
+            reply = hosts.send(method, url, path, body);
+        } catch (IOException e) {
+            throw new StoreSilent(request + " failed: " + e.getMessage());
+        }
+        if (reply.status() == 200) {
+            return reply.text();
+        }
+        boolean isSentence = !reply.text().isBlank() && reply.text().lines().count() == 1;
+        String answer = request + " returned " + reply.status() + (isSentence ? ": " + reply.text().strip() : "");
+        if (reply.status() == 401 || reply.status() == 403) {
+            throw new MigrationException(answer + ". Check restapi.authentication, restapi.allowlist and the"
+                    + " section ctl in the file given with --from");
+        }
+        throw new StoreSilent(answer);
+    }
+}

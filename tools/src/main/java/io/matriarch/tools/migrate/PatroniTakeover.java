@@ -1,0 +1,100 @@
+package io.matriarch.tools.migrate;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.ha.StandbyCluster;
+import io.matriarch.postgres.CommitRule;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The last step of a {@link RestRollback} before the pause ends: Patroni must show the right leader, and only such
+ * synchronous standbys as have every commit.
+ *
+ * @param left the cluster as the agents left it
+ */
+record PatroniTakeover(RestMembers members, MemberName leader, ClusterView left) {
+
+    void verify() {
+        awaitLeader();
+        members.progress().others(leader).forEach(replica -> members.requireReplica(replica, leader));
+        if (!DerivedSync.applies(left.config())) {
+            return;
+        }
+        // A run that was killed may have left the mode off.
+        setMode(left.config().document().get(DerivedSync.MODE));
+        members.awaitPausedCycle(List.of(leader));
+        if (isDoubtful(members.state(leader))) {
+            rewriteSyncKey();
+        }
+        patience().until("Patroni shows the synchronous standbys that " + leader + " waits for",
+                () -> isTrue(api().state()));
+        Set<MemberName> standbys = members.state(leader).standbys();
+        members.awaitReceived(standbys, commitRule().flushed());
+        members.means().say().accept("Patroni's synchronous standbys are " + standbys + ".");
+    }
+
+    private void awaitLeader() {
+        boolean isStandbyCluster = StandbyCluster.of(left.config().document()).isPresent();
+        patience().until("Patroni shows every member, and " + leader + " as the leader", () -> {
+            PatroniState state = api().state();
+            boolean leads = state.leader().equals(Optional.of(leader));
+            if (!leads && isStandbyCluster) { // in a pause, only a primary takes a free lock unasked
+                api().failOverTo(leader);
+            }
+            return leads && state.members().containsAll(members.progress().names());
+        });
+        members.means().say().accept(leader + ": holds the leader lock in Patroni's store");
+    }
+
+    /** Returns whether commits wait for the standbys that Patroni shows, and for some if any can serve. */
+    private boolean isTrue(PatroniState state) {
+        boolean hadStandbys = left.sync().isPresent()
+                && !Collections.disjoint(left.sync().get().standbys(), members.progress().names());
+        if (hadStandbys && state.standbys().isEmpty()) {
+            return false;
+        }
+        return DerivedSync.of(leader, state.standbys(), members.commitRule(leader).standbyNames()).isPresent();
+    }
+
+    /**
+     * Outside quorum mode, Patroni rewrites its sync key only if it chooses other standbys. An untouched key may name
+     * the former leader, which could then be promoted without every commit. Patroni 3.0 also removes
+     * {@code synchronous_standby_names} from its file when it starts, and does not set it again.
+     */
+    private boolean isDoubtful(PatroniState state) {
+        boolean leaderChanged = !leader.value().equals(members.progress().former().leader());
+        boolean keepsWrongLeader = leaderChanged && !DerivedSync.isQuorum(left.config());
+        if (members.progress().mayBeStale(state.standbys())) {
+            return keepsWrongLeader || state.isBeforeVersion4();
+        }
+        return state.isBeforeVersion4() && !isTrue(state);
+    }
+
+    /** The REST API has no other way to delete the key. */
+    private void rewriteSyncKey() {
+        members.means().say().accept("Patroni's sync key is outdated. Turning synchronous_mode off and on again to"
+                + " have it rewritten; commits wait for no standby meanwhile.");
+        setMode(false);
+        members.awaitPausedCycle(List.of(leader));
+        setMode(left.config().document().get(DerivedSync.MODE));
+    }
+
+    private void setMode(Object mode) {
+        patience().retry("Patroni accepts " + DerivedSync.MODE, () -> api().set(DerivedSync.MODE, mode));
+    }
+
+    private CommitRule commitRule() {
+        return patience().get(leader + " names its standbys", () -> members.commitRule(leader));
+    }
+
+    private PatroniApi api() {
+        return members.api(leader);
+    }
+
+    private Patience patience() {
+        return members.means().patience();
+    }
+}

@@ -1,0 +1,157 @@
+package io.matriarch.tools.migrate;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.config.HostPort;
+import io.matriarch.postgres.CommitRule;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The members as their REST APIs show them, whether Patroni or an agent answers there. One thread. */
+record RestMembers(RestProgress progress, PatroniHosts hosts, Means means) {
+
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+    /** Between three different times of reading the store lies a whole cycle of Patroni's HA loop. */
+    private static final int READS_AROUND_A_CYCLE = 3;
+
+    private RestProgress.Address address(MemberName member) {
+        RestProgress.Address address = progress.members().get(member.value());
+        if (address == null) {
+            throw new MigrationException(member + " has joined the cluster meanwhile; stop it and repeat the command");
+        }
+        return address;
+    }
+
+    String host(MemberName member) {
+        return Movers.host(address(member).api());
+    }
+
+    PatroniApi api(MemberName member) {
+        return new PatroniApi(hosts, address(member).api());
+    }
+
+    /** Returns {@code /patroni}; a missing node without an answer. */
+    JsonNode status(MemberName member) {
+        return means.door().ask(address(member).api()) instanceof MemberDoor.Answer.Document document
+                ? MAPPER.valueToTree(document.fields()) : MAPPER.missingNode();
+    }
+
+    boolean runs(MemberName member, Orders.Agent agent) {
+        JsonNode status = status(member);
+        return status.has("patroni") && status.has("matriarch") == (agent == Orders.Agent.OURS);
+    }
+
+    boolean showsPause(MemberName member) {
+        return status(member).path(Pause.PAUSE).asBoolean();
+    }
+
+    private boolean isClosed(MemberName member) {
+        return means.door().ask(address(member).api()) instanceof MemberDoor.Answer.Closed;
+    }
+
+    /** Waits for a clear answer, and returns what runs on a member; empty if nothing listens. */
+    Optional<Orders.Agent> running(MemberName member) {
+        return means.patience().get("it is known what runs on " + member, () -> {
+            for (Orders.Agent agent : Orders.Agent.values()) {
+                if (runs(member, agent)) {
+                    return Optional.of(agent);
+                }
+            }
+            if (isClosed(member)) {
+                return Optional.empty();
+            }
+            throw new StoreSilent(address(member).api() + " does not answer");
+        });
+    }
+
+    boolean isKnownToRun(MemberName member, Orders.Agent agent) {
+        return running(member).equals(Optional.of(agent));
+    }
+
+    /** Has a program stopped if it runs, and waits until it has. */
+    void stop(MemberName member, Orders.Agent agent) {
+        if (isKnownToRun(member, agent)) {
+            means.say().accept(member + ": stopping " + Movers.word(agent));
+            means.orders().stop(member, host(member), agent);
+            means.patience().until(Movers.word(agent) + " on " + member + " has stopped",
+                    () -> !isKnownToRun(member, agent));
+        }
+    }
+
+    /** Has a program started if none runs. Does not wait for it. */
+    void start(MemberName member, Orders.Agent agent) {
+        if (running(member).isEmpty()) {
+            means.say().accept(member + ": starting " + Movers.word(agent));
+            means.orders().start(member, host(member), agent);
+        }
+    }
+
+    /**
+     * Pauses Patroni, so that it can be stopped on these members. {@code /patroni} can show the pause before the HA
+     * loop has seen it, and a Patroni that is stopped then takes PostgreSQL down. So this also waits for a cycle.
+     */
+    void pause(List<MemberName> members) {
+        for (MemberName member : members) {
+            means.patience().retry("Patroni on " + member + " accepts the pause",
+                    () -> api(member).set(Pause.PAUSE, true));
+        }
+        awaitPausedCycle(members);
+    }
+
+    /** Waits until Patroni shows the pause on each member throughout a cycle of its HA loop. */
+    void awaitPausedCycle(List<MemberName> members) {
+        Map<MemberName, Set<Long>> reads = new TreeMap<>();
+        members.forEach(member -> reads.put(member, new HashSet<>()));
+        means.patience().until("Patroni has run a cycle in the pause on " + members, () -> {
+            reads.forEach((member, times) -> {
+                JsonNode status = status(member);
+                if (status.path(Pause.PAUSE).asBoolean()) {
+                    times.add(status.path("dcs_last_seen").asLong());
+                } else {
+                    times.clear();
+                }
+            });
+            return reads.values().stream().allMatch(times -> times.size() >= READS_AROUND_A_CYCLE);
+        });
+    }
+
+    PatroniState state(MemberName member) {
+        return means.patience().get("Patroni on " + member + " reads its store", api(member)::state);
+    }
+
+    CommitRule commitRule(MemberName leader) {
+        String server = address(leader).postgres();
+        try {
+            return hosts.commitRule(HostPort.parse(server, RestProgress.POSTGRES_PORT));
+        } catch (SQLException e) {
+            throw new StoreSilent("cannot read synchronous_standby_names at " + server + " as the replication user: "
+                    + e.getMessage());
+        }
+    }
+
+    /** Waits until standbys have the commits that were acknowledged under an earlier, weaker rule. */
+    void awaitReceived(Set<MemberName> standbys, Lsn position) {
+        for (MemberName standby : standbys) {
+            means.patience().until(standby + " has received the WAL up to " + position, () -> {
+                JsonNode wal = status(standby).path("xlog");
+                return Math.max(wal.path("received_location").asLong(), wal.path("replayed_location").asLong())
+                        >= position.value();
+            });
+        }
+    }
+
+    /** Refuses to go on if a member that should follow has been promoted. */
+    void requireReplica(MemberName member, MemberName leader) {
+        if (Set.of("primary", "master").contains(status(member).path("role").asText())) {
+            throw new MigrationException(member + " runs as a primary, but the leader is " + leader
+                    + ". If both accept writes, stop PostgreSQL on one of them now");
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.matriarch.tools.migrate;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.config.Internal;
+import io.matriarch.config.PatroniFile;
+import io.matriarch.config.RaftConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Moves a live cluster from Patroni to the embedded group and back, without a client for Patroni's store. The state is
+ * read from Patroni's REST API and from PostgreSQL. See {@link RestHandOver} and {@link RestRollback}. One thread.
+ */
+@Internal
+public final class RestMigration {
+
+    /** No configuration has this key, so removing it tests the credentials and changes nothing. */
+    private static final String NO_KEY = "matriarch_migration_probe";
+
+    private final PatroniFile file;
+    private final Side fresh;
+    private final PatroniHosts hosts;
+    private final Means means;
+
+    /** Takes the embedded store as {@code fresh}, which the caller closes. */
+    public RestMigration(PatroniFile file, Side fresh, PatroniHosts hosts, Means means) {
+        this.file = file;
+        this.fresh = fresh;
+        this.hosts = hosts;
+        this.means = means;
+    }
+
+    /**
+     * Returns whether the cluster's keys are visible through etcd's v3 API. A section {@code etcd} means v2 to
+     * Patroni, but v3 to an agent.
+     */
+    public static boolean isOnEtcd3(Side etcd, Consumer<String> say) {
+        try {
+            return etcd.read().key(Picture.CONFIG).isPresent();
+        } catch (StoreSilent e) {
+            say.accept("Using Patroni's REST API, because over the v3 API " + e.getMessage());
+            return false;
+        }
+    }
+
+    /** Records that Patroni's unit is masked on this host, which is that of {@code member}. */
+    public static void confirm(Side fresh, MemberName member, Function<PatroniUnit, PatroniUnit.State> systemd) {
+        Optional<Note> note = Note.of(fresh.read());
+        if (note.isEmpty() || note.get().rest().isEmpty() || note.get().direction() != Note.Direction.FORWARD) {
+            throw new MigrationException("no migration waits for this confirmation; 'migrate run' asks for it");
+        }
+        PatroniUnit unit = new PatroniUnit(note.get().rest().get().former().unit());
+        unit.requireMasked(systemd.apply(unit));
+        NewStore.update(fresh, now -> now.withRest(progress -> progress.withMasked(member)));
+    }
+
+    /** Returns the unit that the last migration stopped, unless it was rolled back. */
+    public static Optional<PatroniUnit> recordedUnit(Side fresh) {
+        Optional<Note> note = Note.of(fresh.read());
+        if (note.isEmpty() || note.get().isRolledBack()) {
+            return Optional.empty();
+        }
+        return note.get().rest().map(progress -> new PatroniUnit(progress.former().unit()));
+    }
+
+    /** Checks the cluster and changes nothing. */
+    public List<Check> plan() {
+        Picture target = fresh.read();
+        Optional<Note> note = Note.of(target);
+        if (note.isPresent() && !note.get().isRolledBack()) {
+            return List.of(Plan.progress(note.get()));
+        }
+        PatroniState state;
+        try {
+            state = entry().state();
+        } catch (MigrationException e) {
+            return List.of(Check.bad("Patroni", e.getMessage() + ". Patroni must run there and reach its store"));
+        }
+        if (state.status().has("matriarch") || !file.client().scope().orElse(state.scope()).equals(state.scope())) {
+            return List.of(Check.bad("Patroni", entry().url() + " is not a Patroni of this cluster; check --from"));
+        }
+        List<Check> all = new ArrayList<>(
+                new Plan(means.door(), target).checks(state.picture(fresh.keys(), Optional.empty())));
+        all.add(Plan.pendingSwitchover(state.cluster().has("scheduled_switchover")));
+        if (!state.status().has("dcs_last_seen")) {
+            all.add(Check.bad("Patroni", "is too old to show that it has seen a pause; upgrade it to version 3"));
+        }
+        if (state.leader().isPresent()) {
+            MemberName leader = state.leader().get();
+            RestMembers members = new RestMembers(RestProgress.begin(state, leader, "", fresh.keys()), hosts, means);
+            all.add(sync(state, members, leader));
+            state.members().forEach(member -> all.add(access(members, member)));
+        }
+        return all;
+    }
+
+    private static Check sync(PatroniState state, RestMembers members, MemberName leader) {
+        String subject = "synchronous mode";
+        if (!DerivedSync.applies(state.settings())) {
+            return Check.ok(subject, "off");
+        }
+        String names;
+        try {
+            names = members.commitRule(leader).standbyNames();
+        } catch (StoreSilent e) {
+            return Check.bad(subject, e.getMessage() + ". Run the command on a replica's host");
+        }
+        if (DerivedSync.of(leader, state.standbys(), names).isPresent()) {
+            return Check.ok(subject, "commits wait for " + state.standbys());
+        }
+        return Check.bad(subject, DerivedSync.disagreement(leader, state.standbys(), names)
+                + ". If that lasts, turn synchronous_mode off and on again");
+    }
+
+    private Check access(RestMembers members, MemberName member) {
+        String subject = "member " + member;
+        try {
+            members.api(member).remove(NO_KEY);
+        } catch (MigrationException e) {
+            return Check.bad(subject, "cannot be paused: " + e.getMessage());
+        }
+        if (hosts.isMasked(member, members.host(member))) {
+            return Check.bad(subject, "the --masked-command succeeds while Patroni runs, so it proves nothing."
+                    + " It must fail until Patroni is stopped and cannot start");
+        }
+        return Check.ok(subject, "can be paused");
+    }
+
+    private PatroniApi entry() {
+        return new PatroniApi(hosts, file.apiUrl().orElseThrow(
+                () -> new MigrationException("the file given with --from has no restapi.connect_address")));
+    }
+
+    /** Migrates the cluster if no check is bad, or resumes the migration. */
+    public void run(Supplier<List<Check>> checks, PatroniUnit unit) {
+        new RestHandOver(fresh, entry(), means).run(() -> Migration.require(checks, "migration", means), unit.name());
+    }
+
+    /** Gives the cluster back to Patroni if no check is bad, or resumes the rollback. */
+    public void rollback(Supplier<List<Check>> checks) {
+        int peers = 0;
+        if (file.raft().isPresent()) {
+            RaftConfig raft = file.raft().get();
+            peers = raft.partnerAddrs().size() + (raft.selfAddr().isPresent() ? 1 : 0);
+        }
+        new RestRollback(fresh, hosts, peers, means).run(() -> Migration.require(checks, "rollback", means));
+    }
+}

@@ -96,6 +96,10 @@ final class PatroniSite implements AutoCloseable {
     }
 
     private void obey(String line) throws IOException {
+        if (line.contains(": Patroni's raft.data_dir should be moved aside")) {
+            Path home = cluster.agent(line.substring(0, line.indexOf(':'))).site().dir();
+            Files.move(home.resolve("patroni-raft"), home.resolve("patroni-raft.old"));
+        }
         Matcher order = ORDER.matcher(line);
         if (!order.matches()) {
             return;

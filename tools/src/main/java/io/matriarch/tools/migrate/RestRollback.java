@@ -151,6 +151,12 @@ final class RestRollback {
         if (!members.isKnownToRun(leader, Orders.Agent.PATRONI)) {
             Collection<MemberName> stale = staleStandbys(members, leader);
             update(progress -> progress.leaderRestarts(stale));
+            if (raftPeers > 0 && note.opened() && replicasSuffice(members.progress().others(leader))) {
+                // Patroni's Raft forgets its term when all peers stop, so an old log can win an election.
+                say.accept(leader + ": Patroni's raft.data_dir should be moved aside before Patroni starts there."
+                        + " Otherwise its Raft may stop accepting writes; then restart every Patroni, one at a time,"
+                        + " and repeat the command.");
+            }
             replace(members, leader);
         }
         boolean neverStopped = !note.opened() && members().progress().back() == RestProgress.Return.NOT_YET;
@@ -165,6 +171,9 @@ final class RestRollback {
         // While the gate was closed, only the old store counted, and an operator may have failed over in it.
         MemberName expected = note.opened() ? leader : members.state(leader).leader().orElse(leader);
         new PatroniTakeover(members(), expected, read().view()).verify();
+        if (note.opened()) { // Patroni's Raft may have lost it meanwhile
+            putConfig(members, leader, seen.view().config());
+        }
     }
 
     /** Returns whether Patroni's store answers before Patroni runs on the leader. */

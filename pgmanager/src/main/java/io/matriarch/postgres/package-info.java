@@ -18,7 +18,7 @@
  * <li>Data that has left the history of the leader (is rewound or made anew): {@link Rejoin}, {@link Comparison}, {@link Divergence},
  * {@link CrashRecovery}, {@link Rewind}, {@link CommonWal}, {@link ReadyWal}
  * <li>Following (and being cut off from a former leader): {@link FollowedSource}, {@link UpstreamServer}, {@link ReceiverEnd},
- * {@link Cut}, {@link CutFile}
+ * {@link Cut}, {@link CutFile}, {@link CommitRule}
  * <li>The log of the server (in {@code pg_wal}): {@link WalOnDisk}, {@link WalScan}, {@link WalSegments}, {@link NextLog}
  * <li>Timelines (their numbers, and WAL that the data has not reached): {@link TimelineFiles}, {@link HistoryFiles}, {@link AbandonedWal},
  * {@link OwnTimelineFile}

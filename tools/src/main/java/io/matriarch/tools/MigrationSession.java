@@ -170,7 +170,7 @@ final class MigrationSession implements AutoCloseable {
     private Migration throughEtcd() {
         if (RestMigration.recordedUnit(fresh).isPresent()) {
             throw new CtlError("this migration began through Patroni's REST API, but " + from.file
-                    + " leads to keys in etcd v3; give --from the file that it began with");
+                    + " names a cluster in etcd v3; give --from the file that it began with");
         }
         return new Migration(etcd.orElseThrow(), fresh, means(new SpokenOrders(say)));
     }

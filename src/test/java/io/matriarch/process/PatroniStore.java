@@ -38,7 +38,8 @@ final class PatroniStore implements AutoCloseable {
         String host = addresses.get(0).host();
         String ports = "ports { http = %d, server = %d, serf_lan = %d, serf_wan = -1, dns = -1, grpc = -1 }"
                 .formatted(addresses.get(0).port(), addresses.get(1).port(), addresses.get(2).port());
-        return List.of(Program.CONSUL.command(), "agent", "-dev", "-node=store", "-bind=" + host, "-client=" + host,
+        // Its gossip needs the UDP port too, which on 127.0.0.1 is what reserves a port for this test.
+        return List.of(Program.CONSUL.command(), "agent", "-dev", "-node=store", "-bind=127.0.0.2", "-client=" + host,
                 "-log-level=warn", "-hcl=" + ports, "-hcl=disable_update_check = true");
     }
 

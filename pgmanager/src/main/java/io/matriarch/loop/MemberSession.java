@@ -152,6 +152,9 @@ final class MemberSession {
                 && seen.restore().kept().stream().anyMatch(kept -> kept.measured() && kept.blocksClone())) {
             extra.put(RestoreOperation.BLOCKED_FIELD, true);
         }
+        if (seen.task().filter(task -> task.isRunning() && task.operation() instanceof Operation.CopyLogicalSlots).isPresent()) {
+            extra.put(MemberRecord.COPIES_SLOTS, true);
+        }
         if (!postgres.applyDelay().isZero()) {
             extra.put(MemberRecord.APPLY_DELAY, postgres.applyDelay().toMillis());
         }

@@ -63,6 +63,9 @@ record Deployment(ClusterDirectory directory, Hosts hosts, ClusterControl cluste
             if (view.isLockedBy(node.member()) || member.flatMap(Member.MemberRecord::replicationState).filter("streaming"::equals).isPresent()) {
                 return Optional.empty();
             }
+            if (member.isPresent() && member.get().extra().containsKey(Member.MemberRecord.COPIES_SLOTS)) {
+                return Optional.of(new Pending(node.name() + ": copying logical slots and the WAL that they need", true));
+            }
             String state = member.map(Member.MemberRecord::state).orElse("not started");
             boolean cloning = state.equals("creating replica");
             String delay = view.member(node.member()).map(ApplyDelay::suffix).orElse("");

@@ -73,6 +73,7 @@ final class FakeWorld {
     /** Members without a data directory. */
     final List<String> empty = new ArrayList<>();
     Timeline timeline = new Timeline(1);
+    boolean streaming = true;
     /** Without one the store has what it had last. */
     boolean majority = true;
     /** The address of the own REST API in the configuration. */
@@ -217,7 +218,7 @@ final class FakeWorld {
                 locked ? leaderRole : empty.contains(name) ? PostgresRole.UNINITIALIZED : PostgresRole.REPLICA, "0.1.0", Optional.of(new Lsn(POSITION)),
                 locked ? Optional.empty() : Optional.of(new Lsn(POSITION)),
                 locked ? Optional.empty() : Optional.of(new Lsn(POSITION)),
-                locked ? Optional.empty() : Optional.of("streaming"), Optional.of(timeline),
+                locked || !streaming ? Optional.empty() : Optional.of("streaming"), Optional.of(timeline),
                 paused.contains(name), tags, published.getOrDefault(name, Map.of())));
     }
 

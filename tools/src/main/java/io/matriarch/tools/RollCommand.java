@@ -77,9 +77,9 @@ final class RollCommand implements Runnable {
         return roll(new RollOrder(RollOrder.Kind.RESTART, all, false, 0, options.timeout()), Optional.empty(), options);
     }
 
-    @Command(name = "postgres", description = "Install a minor version of PostgreSQL, and restart with it.", sortOptions = false,
-            footer = "%nExample: ${COMMAND-FULL-NAME} --pg-version 17.6 --command \\%n  'ssh \"root@$MATRIARCH_ROLL_HOST\" apt-get -y install postgresql-17'"
-                    + "%nOn the RHEL family, use dnf -y upgrade postgresql17-server.")
+    @Command(name = "postgres", description = {"Install a minor version of PostgreSQL, and restart with it.",
+        "On the RHEL family, install with dnf -y upgrade postgresql17-server."}, sortOptions = false,
+            footer = "%nExample: ${COMMAND-FULL-NAME} --pg-version 17.6 --command \\%n  'ssh \"root@$MATRIARCH_ROLL_HOST\" apt-get -y install postgresql-17'")
     int postgres(@Option(names = "--command", paramLabel = "CMD", description = "Installs the binaries; omit it if they are already installed." + SHELL)
                  Optional<String> command,
                  @Option(names = "--pg-version", paramLabel = "VERSION",

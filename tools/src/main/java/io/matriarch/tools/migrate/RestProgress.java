@@ -47,7 +47,7 @@ record RestProgress(Former former, SortedMap<String, Address> members, SortedSet
     /** How far a rollback has come. */
     enum Return {
         NOT_YET,
-        /** Patroni is started anew on the leader; {@code stale} is known. */
+        /** Patroni is restarted on the leader; {@code stale} is known. */
         LEADER_RESTARTS,
         /** Only the pause is left to end. */
         VERIFIED

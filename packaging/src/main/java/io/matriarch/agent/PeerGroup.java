@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.dcs.OwnThread;
 import io.matriarch.etcdapi.StoreGroup;
 import io.matriarch.raft.ChangeReport;
 import io.matriarch.raft.GroupChange;
@@ -140,7 +141,7 @@ public final class PeerGroup implements StoreGroup {
             seen = null;
             if (report.kind() == ChangeReport.Refusal.BUSY && tries > 0) {
                 return CompletableFuture.supplyAsync(() -> change(change, tries - 1),
-                        CompletableFuture.delayedExecutor(BUSY_MILLIS, TimeUnit.MILLISECONDS)).thenCompose(c -> c);
+                        CompletableFuture.delayedExecutor(BUSY_MILLIS, TimeUnit.MILLISECONDS, new OwnThread("change-group"))).thenCompose(c -> c);
             }
             return CompletableFuture.completedFuture(switch (report.kind()) {
                 case NONE -> Change.DONE;

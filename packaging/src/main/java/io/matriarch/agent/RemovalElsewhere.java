@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.config.AgentConfig;
 import io.matriarch.dcs.Dcs;
+import io.matriarch.dcs.OwnThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +46,7 @@ final class RemovalElsewhere {
 
     private static CompletableFuture<Optional<String>> ifPending(String url, AgentConfig config) {
         Supplier<Optional<String>> request = () -> isPending(url, config) ? Optional.of(url) : Optional.empty();
-        return CompletableFuture.supplyAsync(request, RemovalElsewhere::run)
+        return CompletableFuture.supplyAsync(request, new OwnThread("removal-elsewhere"))
                 .completeOnTimeout(Optional.empty(), ANSWER.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -59,11 +60,5 @@ final class RemovalElsewhere {
 
     private static boolean isPending(String url, AgentConfig config) {
         return Resident.at(url, config.ctl()).filter(Resident::removalPending).isPresent();
-    }
-
-    private static void run(Runnable request) {
-        Thread thread = new Thread(request, "removal-elsewhere");
-        thread.setDaemon(true);
-        thread.start();
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.dcs.Background;
+import io.matriarch.dcs.OwnThread;
 import io.matriarch.ha.Stalls;
 import io.matriarch.ha.Stalls.Cause;
 import io.matriarch.ha.Stalls.Stall;
@@ -51,7 +52,7 @@ final class StallFile {
 
     /** Writes in the background. */
     void write(Stalls stalls) {
-        Background.run(LOG, "write " + file, CompletableFuture.runAsync(() -> replace(stalls)));
+        Background.run(LOG, "write " + file, CompletableFuture.runAsync(() -> replace(stalls), new OwnThread("write-stalls")));
     }
 
     private synchronized void replace(Stalls stalls) {

@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.RestApiConfig;
+import io.matriarch.dcs.OwnThread;
 import io.matriarch.ha.RestartGrace;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.Ticker;
@@ -103,7 +104,7 @@ final class StandIn {
     }
 
     private byte[] awaitWord(Duration patience, Runnable stillWaiting) throws ExecutionException, InterruptedException, TimeoutException {
-        CompletableFuture<byte[]> word = CompletableFuture.supplyAsync(this::read);
+        CompletableFuture<byte[]> word = CompletableFuture.supplyAsync(this::read, new OwnThread("await-stand-in"));
         long began = System.nanoTime();
         long progressed = began;
         Optional<Duration> cpu = Optional.empty();

@@ -4,6 +4,7 @@ import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.dcs.Background;
 import io.matriarch.dcs.Dcs;
+import io.matriarch.dcs.OwnThread;
 import io.matriarch.dcs.WriteResult;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,7 +51,7 @@ public final class SharedJournal {
     /** Shares every event from now on. */
     public static void share(EventJournal journal, Dcs dcs, MemberName me) {
         SharedJournal shared = new SharedJournal(journal, dcs, me, (time, task) ->
-                CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS).execute(task));
+                CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS, new OwnThread("share-journal")).execute(task));
         journal.onEvent(event -> shared.changed());
     }
 

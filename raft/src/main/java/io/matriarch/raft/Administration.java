@@ -1,6 +1,7 @@
 package io.matriarch.raft;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.dcs.OwnThread;
 import io.matriarch.raft.ChangeReport.Refusal;
 import io.matriarch.raft.GroupFacts.Place;
 import java.io.IOException;
@@ -184,7 +185,7 @@ final class Administration {
                 .thenApply(Hello::decode);
         return tries <= 1 ? asked : asked.handle((there, failure) -> failure == null ? asked
                 : CompletableFuture.supplyAsync(() -> hello(address, tries - 1), CompletableFuture.delayedExecutor(200,
-                        TimeUnit.MILLISECONDS)).thenCompose(h -> h)).thenCompose(h -> h);
+                        TimeUnit.MILLISECONDS, new OwnThread("greet-peer"))).thenCompose(h -> h)).thenCompose(h -> h);
     }
 
     private static String objection(HostPort address, Hello there) {

@@ -2,6 +2,7 @@ package io.matriarch.tools;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.dcs.OwnThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -28,7 +29,7 @@ final class MemberAnswers {
     /** Asks, and does not wait. */
     MemberAnswers(ClusterView view, MemberApi api, String path) {
         view.members().forEach((name, member) -> member.record().apiUrl().ifPresent(url ->
-                asked.put(name, CompletableFuture.supplyAsync(() -> ask(api, name, url, path), MemberAnswers::onThreadOfItsOwn))));
+                asked.put(name, CompletableFuture.supplyAsync(() -> ask(api, name, url, path), new OwnThread("question")))));
     }
 
     /** The answers that have come, at most so long after the question. */
@@ -67,12 +68,6 @@ final class MemberAnswers {
     /** Returns why requests have failed so far. A member whose request is still under way is absent. */
     Map<MemberName, String> failures() {
         return Map.copyOf(failures);
-    }
-
-    static void onThreadOfItsOwn(Runnable question) {
-        Thread thread = new Thread(question, "question");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private Optional<String> ask(MemberApi api, MemberName name, String url, String path) {

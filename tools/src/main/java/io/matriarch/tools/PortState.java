@@ -1,6 +1,7 @@
 package io.matriarch.tools;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.dcs.OwnThread;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -31,7 +32,7 @@ enum PortState {
 
     /** Tests an address on a thread of its own, since the name service may hang. */
     static CompletableFuture<PortState> probe(HostPort address) {
-        return CompletableFuture.supplyAsync(() -> connect(address), MemberAnswers::onThreadOfItsOwn)
+        return CompletableFuture.supplyAsync(() -> connect(address), new OwnThread("question"))
                 .completeOnTimeout(UNKNOWN, 2L * CONNECT_MILLIS, TimeUnit.MILLISECONDS);
     }
 

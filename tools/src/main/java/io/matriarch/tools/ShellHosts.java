@@ -1,5 +1,6 @@
 package io.matriarch.tools;
 
+import io.matriarch.dcs.OwnThread;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -136,8 +137,9 @@ record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hos
     private static Result execute(String where, List<String> command, String input) {
         try {
             Process process = new ProcessBuilder(command).start();
-            CompletableFuture<String> errors = CompletableFuture.supplyAsync(() -> text(process.getErrorStream()));
-            CompletableFuture<String> output = CompletableFuture.supplyAsync(() -> text(process.getInputStream()));
+            OwnThread reader = new OwnThread("read-shell");
+            CompletableFuture<String> errors = CompletableFuture.supplyAsync(() -> text(process.getErrorStream()), reader);
+            CompletableFuture<String> output = CompletableFuture.supplyAsync(() -> text(process.getInputStream()), reader);
             boolean delivered = deliver(process, input);
             int code = process.waitFor();
             return new Result(code == 0 && !delivered ? 1 : code, output.join(), errors.join());

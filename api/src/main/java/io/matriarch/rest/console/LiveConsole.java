@@ -10,6 +10,7 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.RestApiConfig;
 import io.matriarch.dcs.Background;
+import io.matriarch.dcs.OwnThread;
 import io.matriarch.doctor.Finding;
 import io.matriarch.ha.TaskProgress;
 import io.matriarch.ha.Tick;
@@ -205,7 +206,7 @@ public final class LiveConsole implements Console, AutoCloseable {
         Optional<Subscription> subscription = subscribers.add(subscriber);
         if (subscription.isPresent()) {
             begin();
-            Background.run(LOG, "greet a page", CompletableFuture.runAsync(() -> greet(subscriber)));
+            Background.run(LOG, "greet a page", CompletableFuture.runAsync(() -> greet(subscriber), new OwnThread("greet-a-page")));
         }
         return subscription;
     }

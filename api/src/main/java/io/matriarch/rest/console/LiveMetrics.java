@@ -1,5 +1,6 @@
 package io.matriarch.rest.console;
 
+import io.matriarch.dcs.OwnThread;
 import io.matriarch.explain.Assessment;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.Ticker;
@@ -45,7 +46,8 @@ final class LiveMetrics {
 
     private synchronized CompletableFuture<Void> refresh() {
         if (running.isDone()) {
-            running = CompletableFuture.runAsync(() -> last = Optional.of(new Result(assessor.get(), ticker.now()))).exceptionally(failure -> {
+            Runnable assess = () -> last = Optional.of(new Result(assessor.get(), ticker.now()));
+            running = CompletableFuture.runAsync(assess, new OwnThread("assess-for-metrics")).exceptionally(failure -> {
                 LOG.error("cannot assess the cluster for the metrics", failure);
                 return null;
             });

@@ -3,6 +3,7 @@ package io.matriarch.tools;
 import io.matriarch.config.ClientConfig;
 import io.matriarch.config.EtcdConfig;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.PatroniFile;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -26,7 +27,8 @@ final class StoreUrl {
         int colons = url.indexOf("://");
         String scheme = colons < 0 ? "etcd3" : url.substring(0, colons).toLowerCase(Locale.ROOT);
         if (NOT_HERE.contains(scheme)) {
-            throw new CtlError("a store of the kind " + scheme + " is not supported; give one of etcd:// or etcd3://");
+            throw new CtlError("a store of the kind " + scheme + " is not supported; give one of etcd:// or etcd3://. "
+                    + PatroniFile.Store.valueOf(scheme.toUpperCase(Locale.ROOT)).wayToMigrate());
         }
         if (!scheme.equals("etcd") && !scheme.equals("etcd3")) {
             throw new CtlError("Unknown dcs scheme: " + scheme);

@@ -133,7 +133,8 @@ final class SystemContext {
                 ? "the section '" + config.etcd().get().section() + "' names an external store, which has commands of"
                 + " its own for this (etcdctl)"
                 : "Can not find suitable configuration of distributed configuration store\nAvailable implementations:"
-                + " etcd, etcd3, raft. Give the configuration file of an agent with -c"));
+                + " etcd, etcd3, raft. Give the configuration file of an agent with -c\nThe sections consul, zookeeper and kubernetes are not"
+                + " supported; to move such a cluster, see 'matriarch migrate --help' and migration.md"));
     }
 
     /** The store of a group, which nobody has asked anything yet. */

@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.EtcdConfig;
 import io.matriarch.config.HostPort;
@@ -7,7 +8,7 @@ import io.matriarch.config.RaftConfig;
 import io.matriarch.dcs.Background;
 import io.matriarch.dcs.LocalState;
 import io.matriarch.dcs.ReplicatedStore;
-import io.matriarch.etcd.EtcdStore;
+import io.matriarch.etcd.V2Members;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.raft.OpenPort;
 import io.matriarch.raft.PeerOptions;
@@ -51,7 +52,8 @@ final class StoreAccess implements AutoCloseable {
         if (withPeer.isPresent()) {
             askPartners(withPeer.get(), twin);
         }
-        StoreAccess access = config.raft().isPresent() ? embedded(config.raft().get()) : external(config.etcd().orElseThrow());
+        StoreAccess access = config.raft().isPresent() ? embedded(config.raft().get()) : external(config.etcd().orElseThrow(),
+                ClusterKeys.of(config.namespace(), config.scope()));
         if (withPeer.isEmpty()) {
             try {
                 twin.requireNoneIn(access.replicated);
@@ -75,9 +77,9 @@ final class StoreAccess implements AutoCloseable {
         }
     }
 
-    private static StoreAccess external(EtcdConfig etcd) throws StartupException {
+    private static StoreAccess external(EtcdConfig etcd, ClusterKeys keys) throws StartupException {
         try {
-            return new StoreAccess(Optional.empty(), EtcdStore.connect(etcd));
+            return new StoreAccess(Optional.empty(), V2Members.connectUnlessPresent(etcd, keys, V2Members.TIMEOUT));
         } catch (IOException e) {
             throw new StartupException("The section '" + etcd.section() + "' cannot be used: " + e.getMessage(), e);
         }

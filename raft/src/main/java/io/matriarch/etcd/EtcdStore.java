@@ -130,6 +130,10 @@ public final class EtcdStore implements ReplicatedStore {
                 .thenApply(reply -> outcome(reply, body -> Json.rangeResult(body, Json.revision(body))));
     }
 
+    Gateway gateway() {
+        return gateway;
+    }
+
     /** Nothing is kept here, so nothing local is ever current. */
     @Override
     public Duration localAge() {

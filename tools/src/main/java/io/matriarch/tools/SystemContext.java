@@ -7,7 +7,7 @@ import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.EtcdConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.RaftConfig;
-import io.matriarch.etcd.EtcdStore;
+import io.matriarch.etcd.V2Members;
 import io.matriarch.raft.ChangeReport;
 import io.matriarch.raft.GroupChange;
 import io.matriarch.raft.GroupStatus;
@@ -64,7 +64,8 @@ final class SystemContext {
 
     private static ClusterAccess external(ClientConfig config, EtcdConfig etcd, String cluster, CommandTimeout timeout) {
         try {
-            return new DcsAccess(EtcdStore.connect(etcd), ClusterKeys.of(config.namespace(), cluster), StoreWait.of(etcd.hosts(),
+            ClusterKeys keys = ClusterKeys.of(config.namespace(), cluster);
+            return new DcsAccess(V2Members.connectUnlessPresent(etcd, keys, timeout.orElse(V2Members.TIMEOUT)), keys, StoreWait.of(etcd.hosts(),
                     "Check that etcd runs and has a leader, and the section '" + etcd.section() + "'", timeout));
         } catch (IOException e) {
             throw new CtlError("the section '" + etcd.section() + "' cannot be used: " + e.getMessage());

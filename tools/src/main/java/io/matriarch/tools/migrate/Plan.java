@@ -98,10 +98,12 @@ final class Plan {
         for (MemberName name : old.view().members().keySet()) {
             Optional<MemberDoor.Answer> answer = old.apiUrl(name).map(door::ask);
             if (answer.isPresent() && answer.get() instanceof MemberDoor.Answer.Document document) {
-                answers.put(name, document.fields());
                 Object state = document.fields().get("state");
-                add(Set.of("running", "streaming", "in archive recovery").contains(String.valueOf(state)), "member " + name,
-                        document.fields().get("role") + ", " + state, "its PostgreSQL is not running: " + state);
+                boolean runs = Set.of("running", "streaming", "in archive recovery").contains(String.valueOf(state));
+                if (runs) {
+                    answers.put(name, document.fields());
+                }
+                add(runs, "member " + name, document.fields().get("role") + ", " + state, "its PostgreSQL is not running: " + state);
             } else {
                 found.add(Check.bad("member " + name, "does not answer at " + old.apiUrl(name).orElse("(no URL published)")));
             }

@@ -69,7 +69,7 @@ public final class Patience {
             }
             if (now - said > SAID_EVERY.toNanos()) {
                 said = now;
-                say.accept("  waiting: " + what + why);
+                say.accept("  waiting until " + what + why);
             }
             pause.run();
         }

@@ -5,8 +5,8 @@ import io.matriarch.cluster.SyncState;
 import io.matriarch.postgres.CommitRule;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * From Patroni with any store to the embedded group, through Patroni's REST API.
@@ -149,16 +149,17 @@ final class RestHandOver {
     }
 
     private void awaitMasks(RestMembers members) {
-        for (MemberName member : members.progress().names()) {
-            String host = members.host(member);
-            BooleanSupplier isProven = () -> members().progress().masked().contains(member.value())
-                    || members.hosts().isMasked(member, host);
-            if (!isProven.getAsBoolean()) {
-                say.accept(member + ": Patroni may be able to start, so the cluster stays paused");
-                say.accept("  => on " + host + ": " + new PatroniUnit(members.progress().former().unit()).maskAdvice()
-                        + ". Without --masked-command, then run there: matriarch migrate confirm");
-                means.patience().until("Patroni is proven unable to start on " + member, isProven);
-            }
+        Predicate<MemberName> isProven = member -> members().progress().masked().contains(member.value())
+                || members.hosts().isMasked(member, members.host(member));
+        List<MemberName> unproven = members.progress().names().stream().filter(isProven.negate()).toList();
+        String advice = new PatroniUnit(members.progress().former().unit()).maskAdvice();
+        for (MemberName member : unproven) {
+            say.accept(member + ": Patroni may be able to start, so the cluster stays paused");
+            say.accept("  => on " + members.host(member) + ", unless done: " + advice
+                    + ". Without --masked-command, then run there: matriarch migrate confirm");
+        }
+        for (MemberName member : unproven) {
+            means.patience().until("Patroni is proven unable to start on " + member, () -> isProven.test(member));
         }
         say.accept("Patroni cannot start on any host. Its store stays paused; leave it so.");
     }

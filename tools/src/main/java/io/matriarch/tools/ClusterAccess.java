@@ -48,6 +48,11 @@ interface ClusterAccess extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Returns why the pause that was last read must not be ended. */
+    default Optional<String> reasonForPause() {
+        return Optional.empty();
+    }
+
     /** The store itself, for keys that only a command uses. It is closed with this. */
     ReplicatedStore replicated();
 

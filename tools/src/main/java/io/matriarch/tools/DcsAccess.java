@@ -9,6 +9,9 @@ import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.raft.RemoteStore;
+import io.matriarch.tools.migrate.MigrationException;
+import io.matriarch.tools.migrate.RestMigration;
+import io.matriarch.tools.migrate.Side;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +26,12 @@ final class DcsAccess implements ClusterAccess {
 
     private final ReplicatedStore store;
     private final StoreDcs dcs;
+    private final ClusterKeys keys;
     private final StoreWait wait;
     private final Supplier<Optional<StoppedCluster>> stopped;
     private Supplier<Optional<String>> remark = Optional::empty;
     private Supplier<List<JournalEvent>> events;
+    private boolean paused;
     /** Instead of the removal itself, once the cluster was found stopped. */
     private Optional<Supplier<WriteResult>> removal = Optional.empty();
 
@@ -45,13 +50,20 @@ final class DcsAccess implements ClusterAccess {
         this.stopped = stopped;
         this.wait = wait;
         this.store = store;
+        this.keys = keys;
         this.dcs = new StoreDcs(store, keys);
         this.events = () -> StoppedCluster.events(dcs);
     }
 
     @Override
     public ClusterView read() {
-        return wait.until(time -> dcs.view(Duration.ZERO, time));
+        return wait.until(this::current);
+    }
+
+    private Optional<ClusterView> current(Duration time) {
+        Optional<ClusterView> view = dcs.view(Duration.ZERO, time);
+        paused = view.isPresent() && view.get().isPaused();
+        return view;
     }
 
     @Override
@@ -88,7 +100,7 @@ final class DcsAccess implements ClusterAccess {
     /** Only a read that fails after a peer has answered shows that the majority is missing: the first may just be slow. */
     private Optional<Known> known(Duration time) {
         Duration half = time.dividedBy(2);
-        Optional<ClusterView> current = dcs.view(Duration.ZERO, half);
+        Optional<ClusterView> current = current(half);
         if (current.isPresent()) {
             return Optional.of(new Known(current.get(), true));
         }
@@ -96,7 +108,7 @@ final class DcsAccess implements ClusterAccess {
         if (last.isEmpty()) {
             return Optional.empty();
         }
-        return wait.timeout().reporting(StoreWait.SUBJECT, () -> dcs.view(Duration.ZERO, wait.timeout().orElse(half)))
+        return wait.timeout().reporting(StoreWait.SUBJECT, () -> current(wait.timeout().orElse(half)))
                 .map(view -> new Known(view, true))
                 .or(() -> last.filter(view -> !view.members().isEmpty()).map(view -> new Known(view, false)));
     }
@@ -108,7 +120,16 @@ final class DcsAccess implements ClusterAccess {
 
     @Override
     public Optional<String> remark() {
-        return remark.get();
+        return reasonForPause().or(remark);
+    }
+
+    @Override
+    public Optional<String> reasonForPause() {
+        try {
+            return paused ? RestMigration.reasonForPause(new Side("the store", store, keys)) : Optional.empty();
+        } catch (MigrationException e) {
+            return Optional.of("It is unknown whether a migration is unfinished: " + e.getMessage());
+        }
     }
 
     @Override

@@ -26,6 +26,10 @@ final class PauseSwitch {
     void turn(boolean paused, boolean wait) {
         ClusterView before = session.store().read();
         refuseSame(before, paused);
+        Optional<String> reason = session.store().reasonForPause();
+        if (reason.isPresent()) {
+            throw new CtlError(reason.get());
+        }
         MemberApi.Reply reply = ask(before, paused);
         if (reply.status() != 200) {
             session.terminal().line("Failed: " + (paused ? "pause" : "resume")

@@ -67,6 +67,17 @@ public final class RestMigration {
         return note.get().rest().map(progress -> new PatroniUnit(progress.former().unit()));
     }
 
+    /** Returns why the new cluster must stay paused, if a migration or its rollback is unfinished. */
+    public static Optional<String> reasonForPause(Side fresh) {
+        Optional<Note> note = Note.of(fresh.read());
+        if (note.isEmpty() || note.get().rest().isEmpty() || note.get().finished()) {
+            return Optional.empty();
+        }
+        String verb = note.get().direction() == Note.Direction.FORWARD ? "run" : "rollback";
+        return Optional.of("Do not resume the cluster: a migration is unfinished, so Patroni may still manage a member."
+                + " Finish it with 'matriarch migrate " + verb + "'; if a host is lost, see migration.md.");
+    }
+
     /** Checks the cluster and changes nothing. */
     public List<Check> plan() {
         Picture target = fresh.read();
@@ -82,6 +93,9 @@ public final class RestMigration {
         }
         if (state.status().has("matriarch") || !file.client().scope().orElse(state.scope()).equals(state.scope())) {
             return List.of(Check.bad("Patroni", entry().url() + " is not a Patroni of this cluster; check --from"));
+        }
+        if (!state.status().has("database_system_identifier")) {
+            return List.of(Check.bad("Patroni", "the member at " + entry().url() + " has no database yet"));
         }
         List<Check> all = new ArrayList<>(
                 new Plan(means.door(), target).checks(state.picture(fresh.keys(), Optional.empty())));

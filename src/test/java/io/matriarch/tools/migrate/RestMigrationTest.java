@@ -139,6 +139,23 @@ class RestMigrationTest {
     }
 
     @Test
+    void managedBackupsNeedAnotherArchiveCommandBeforeARollback() {
+        world.config.put("backup", Map.of("repository", "/mnt/backup"));
+        world.run();
+        assertRefused("WAL then fills the disk", world::rollback);
+        assertMoved(world);
+    }
+
+    @Test
+    void withAnotherArchiveCommandTheRollbackRuns() {
+        world.config.put("backup", Map.of("repository", "/mnt/backup"));
+        world.config.put("postgresql", Map.of("parameters", Map.of("archive_command", "/bin/true")));
+        world.run();
+        world.rollback();
+        assertBack(world);
+    }
+
+    @Test
     void aStandbyClusterKeepsItsLeader() {
         world.config.put("standby_cluster", Map.of("host", "remote"));
         world.run();

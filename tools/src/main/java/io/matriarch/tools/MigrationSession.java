@@ -158,6 +158,9 @@ final class MigrationSession implements AutoCloseable {
         if (etcd.isPresent()) {
             throughEtcd().rollback();
         } else {
+            if (agent(root).router().isPresent()) {
+                say.accept("WARNING: each router stops with its agent. Its clients need another way to the primary.");
+            }
             throughRest().rollback(
                     () -> StoreChecks.beforeRollback(from.file, agent(root).postgresql().authentication()));
         }

@@ -4,7 +4,6 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
-import io.matriarch.config.BackupSettings;
 import io.matriarch.store.KeyValue;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -80,9 +79,6 @@ final class RestRollback {
         // A pause would stop a failover that is under way.
         means.patience().retry("the cluster has a leader, and every registered member answers",
                 () -> fresh.settle(this::turn));
-        if (before.view().config().document().containsKey(BackupSettings.KEY)) {
-            say.accept("WARNING: managed backups and their WAL archiving end with the agents.");
-        }
         for (MemberName absent : absent()) {
             say.accept("WARNING: " + absent + " is not registered and is left out. If its host returns, disable"
                     + " the agent there and start Patroni.");
@@ -94,6 +90,10 @@ final class RestRollback {
         if (!now.equals(former.systemId())) {
             throw new MigrationException("the system identifier is " + now + ", but Patroni's store has "
                     + former.systemId() + ", so Patroni would refuse the data. Nothing was changed");
+        }
+        if (EndOfArchiving.retainsWal(view.config())) {
+            throw new MigrationException(EndOfArchiving.DANGER + ". Nothing was changed. "
+                    + EndOfArchiving.cure("matriarch"));
         }
         if (DerivedSync.isQuorum(view.config()) && former.lacksQuorumMode()) {
             throw new MigrationException("Patroni 3 takes synchronous_mode: quorum for off. Nothing was changed."
@@ -255,5 +255,6 @@ final class RestRollback {
         }
         NewStore.update(fresh, Note::finish);
         say.accept(note.lastWords());
+        say.accept("  => on every host: stop the waiting peer, disable the agent, and enable Patroni");
     }
 }

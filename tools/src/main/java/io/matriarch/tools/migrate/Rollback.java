@@ -128,5 +128,9 @@ final class Rollback {
         }
         NewStore.update(fresh, Note::finish);
         say.accept(note.lastWords());
+        // Not a refusal: the old side may be agents, which continue the backups.
+        if (EndOfArchiving.retainsWal(old.read().view().config())) {
+            say.accept("WARNING: " + EndOfArchiving.DANGER + ". " + EndOfArchiving.cure("patronictl"));
+        }
     }
 }

@@ -1,0 +1,29 @@
+package io.matriarch.tools.migrate;
+
+import io.matriarch.cluster.DynamicConfig;
+import io.matriarch.config.BackupSettings;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Patroni drops the {@code archive_command} of managed backups, while {@code archive_mode} stays on. Pure. */
+final class EndOfArchiving {
+
+    static final String DANGER = "managed backups end under Patroni, but archive_mode stays on until a restart."
+            + " Without an archive_command, WAL then fills the disk";
+
+    private EndOfArchiving() {
+    }
+
+    static boolean retainsWal(DynamicConfig config) {
+        boolean hasOwnArchiver = config.document().get("postgresql") instanceof Map<?, ?> postgresql
+                && postgresql.get("parameters") instanceof Map<?, ?> parameters
+                && Stream.of("archive_command", "archive_library")
+                        .anyMatch(name -> !Objects.toString(parameters.get(name), "").isBlank());
+        return config.document().get(BackupSettings.KEY) != null && !hasOwnArchiver;
+    }
+
+    static String cure(String program) {
+        return "Set your own, or /bin/true to archive nothing: " + program + " edit-config -p archive_command=COMMAND";
+    }
+}

@@ -8,6 +8,8 @@ matriarch:
     ansible_user: admin
     # Faster, and keeps secrets out of temporary files on the hosts.
     ansible_pipelining: true
+    # Ansible cannot discover it if a login profile prints. On RHEL 8: /usr/libexec/platform-python
+    ansible_python_interpreter: /usr/bin/python3
     matriarch_package: /tmp/matriarch.deb
     matriarch_postgres_version: 15
     matriarch_clients: [10.0.0.0/24]

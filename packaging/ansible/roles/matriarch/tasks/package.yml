@@ -4,14 +4,14 @@
   changed_when: false
   when: matriarch_uses_apt and not matriarch_node.configured
 
-- name: Install Matriarch with apt
+- name: Install Matriarch with apt{{ matriarch_remark | default('') }}
   ansible.builtin.apt:
     deb: "{{ matriarch_package_copy }}"
     install_recommends: false
   register: matriarch_apt
   when: matriarch_uses_apt
 
-- name: Install Matriarch with dnf
+- name: Install Matriarch with dnf{{ matriarch_remark | default('') }}
   ansible.builtin.dnf:
     name: "{{ matriarch_package_copy }}"
     disable_gpg_check: "{{ not matriarch_package_is_signed | bool }}"

@@ -1,6 +1,8 @@
 - name: Find out whether the package is newer
   ansible.builtin.import_tasks: package.yml
   check_mode: true
+  vars:
+    matriarch_remark: " (dry run)"
 
 - name: Remember the answer
   ansible.builtin.set_fact:

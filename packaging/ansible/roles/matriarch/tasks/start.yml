@@ -1,5 +1,7 @@
 - name: Check the host
-  ansible.builtin.command: matriarch -c {{ matriarch_file }} setup --check
+  ansible.builtin.command: >-
+    matriarch -c {{ matriarch_file }} setup --check
+    {% for node in matriarch_nodes if node.witness %} --witness {{ node.argument | quote }} {% endfor %}
   changed_when: false
   when: not matriarch_node.configured
 

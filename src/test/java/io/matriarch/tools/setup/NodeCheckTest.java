@@ -168,6 +168,17 @@ class NodeCheckTest {
     }
 
     @Test
+    void aWitnessNeedsOnlyTheRaftPort() throws Exception {
+        String file = files().ofNode(new Node("node1", List.of("10.0.0.11")));
+        AgentConfig config = ConfigLoader.load(Optional.empty(), Map.of("PATRONI_CONFIGURATION", file)).config();
+        around.answers.put("10.0.0.13:5432", Machine.Answer.SILENT);
+        assertFound("10.0.0.13:5432 does not respond");
+        assertEquals(List.of(), new NodeCheck(around, Set.of("10.0.0.13")).agent(config, FILE));
+        around.answers.put("10.0.0.13:2380", Machine.Answer.SILENT);
+        assertEquals(1, new NodeCheck(around, Set.of("10.0.0.13")).agent(config, FILE).size());
+    }
+
+    @Test
     void theOthers() throws Exception {
         around.answers.put("10.0.0.13:2380", Machine.Answer.SILENT);
         around.answers.put("db2:5432", Machine.Answer.SILENT);

@@ -219,7 +219,7 @@ final class Adoption {
             hosts.send(files.directory(), node, List.of());
             String peer = peerUnit(node);
             String checking = node.equals(source) ? "runuser -u postgres -- matriarch agent --validate-config --ignore-listen-port " + node.file() + " >&2\n"
-                    : check ? "matriarch -c " + node.file() + " setup --check >&2\n" : "";
+                    : check ? node.checkCommand(nodes) : "";
             hosts.run(node, (node.isWitness() || node.equals(source) ? "" : needs.prepare(server.dataDirectory())) + (node.isWitness() ? "" : dropIn.install())
                     + "if ! systemctl -q is-active " + node.unit() + " " + peer + "; then\n" + (checking + "systemctl start " + peer).indent(2) + "fi");
         }

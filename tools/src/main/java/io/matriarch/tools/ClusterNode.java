@@ -4,6 +4,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HostPort;
 import io.matriarch.tools.setup.ClusterFiles;
 import io.matriarch.tools.setup.ClusterPlan.Node;
+import java.util.List;
 
 /**
  * A machine of a cluster that {@code setup} has configured.
@@ -42,6 +43,12 @@ record ClusterNode(Node node, HostPort raft, Kind kind) {
     /** Returns the path of its configuration file on the machine itself. */
     String file() {
         return ClusterFiles.PLACE + "/" + fileName();
+    }
+
+    /** Returns the line of a script that fails if this machine is unfit for a cluster of these nodes. */
+    String checkCommand(List<ClusterNode> all) {
+        List<Node> witnesses = all.stream().filter(ClusterNode::isWitness).map(ClusterNode::node).toList();
+        return "matriarch -c " + file() + " " + SetupSteps.checking(witnesses) + " >&2\n";
     }
 
     /** Returns the command that makes a running agent read its files again. A witness needs none. */

@@ -144,7 +144,7 @@ final class NodeChanges {
         procedure.step("Copy the files to " + added.name() + (check ? ", and check it with setup --check" : ""), () -> {
             deployment.hosts().send(directory.path(), added, List.of());
             inheritance.ifPresent(Inheritance::copy);
-            String checking = "systemctl -q is-active " + added.unit() + " || matriarch -c " + added.file() + " setup --check >&2\n";
+            String checking = "systemctl -q is-active " + added.unit() + " || " + added.checkCommand(directory.nodes());
             deployment.hosts().run(added, needs.map(found -> found.prepare(data)).orElse("") + (check ? checking : ""));
         });
         needs.ifPresent(found -> admit(added, found));

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** {@code setup --check}: what stands in the way of a node. */
 final class SetupCheck {
@@ -30,8 +31,10 @@ final class SetupCheck {
     private final MatriarchCommand root;
     private final Terminal terminal;
     private final Map<String, String> environment;
+    private final Set<String> witnesses;
 
-    SetupCheck(MatriarchCommand root) {
+    SetupCheck(MatriarchCommand root, Set<String> witnesses) {
+        this.witnesses = witnesses;
         this.root = root;
         this.terminal = root.context().terminal();
         this.environment = root.context().environment();
@@ -74,7 +77,7 @@ final class SetupCheck {
         boolean namesBackups = config.bootstrap().dcs().get(BackupSettings.KEY) != null || !config.postgresql().backup().equals(BackupAccess.NONE);
         Optional<ClusterView> cluster = namesBackups || hasRunningPartner(config, machine) ? cluster() : Optional.empty();
         Map<String, Object> dynamic = cluster.map(view -> view.config().document()).orElse(config.bootstrap().dcs());
-        List<String> findings = new ArrayList<>(new NodeCheck(machine).agent(config, file, dynamic));
+        List<String> findings = new ArrayList<>(new NodeCheck(machine, witnesses).agent(config, file, dynamic));
         BackupSettings.of(dynamic).ifPresent(settings -> {
             ServerAccount account = ServerAccount.choose();
             new RepositoryProbe(account.dropTo(), account.prefix(), ofService).problem(config, settings, cluster)

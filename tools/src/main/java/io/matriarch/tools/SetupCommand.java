@@ -12,8 +12,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -90,7 +92,7 @@ final class SetupCommand implements Callable<Integer> {
     private boolean skipCheck;
 
     @Option(names = "--check", description = {"On a configured node: check for problems that prevent the agent from starting or",
-        "the other nodes from reaching it, and suggest fixes. Changes nothing."})
+        "the other nodes from reaching it, and suggest fixes. Changes nothing.", "Of each --witness, only the Raft port is checked."})
     private boolean check;
 
     @Mixin
@@ -114,7 +116,8 @@ final class SetupCommand implements Callable<Integer> {
             throw new UsageError("--bin-dir and --data-dir cannot be combined with --adopt or --check, which use the existing directories.");
         }
         if (check) {
-            return new SetupCheck(root).run(root.file());
+            Set<String> hosts = witnesses.stream().flatMap(typed -> node("--witness", typed).hosts().stream()).collect(Collectors.toSet());
+            return new SetupCheck(root, hosts).run(root.file());
         }
         if (nodes.isEmpty()) {
             ask(root.context().terminal());

@@ -60,8 +60,14 @@ final class SetupSteps {
         return out.toString();
     }
 
+    /** Returns the arguments that check a node. Its file does not say which partners are witnesses. */
+    static String checking(List<Node> witnesses) {
+        return witnesses.stream().map(witness -> " --witness " + ShellWord.of(witness.name() + "=" + witness.hosts().get(0)))
+                .collect(Collectors.joining("", "setup --check", ""));
+    }
+
     String toStart() {
-        return "\nThen on each node, as root:\n\n  matriarch setup --check\n  systemctl enable --now matriarch\n"
+        return "\nThen on each node, as root:\n\n  matriarch " + checking(plan.witnesses()) + "\n  systemctl enable --now matriarch\n"
                 + (plan.witnesses().isEmpty() ? "" : "\nand on a witness:\n\n  systemctl enable --now matriarch-witness\n")
                 + "\nhaproxy.cfg is for the machine with HAProxy. Certificates are valid for a year; renew them with matriarch rotate certificates.\n";
     }

@@ -52,9 +52,16 @@ public final class NodeCheck {
 
     private final Machine machine;
     private final Platform platform;
+    private final Set<String> witnesses;
     private final Set<String> findings = new LinkedHashSet<>();
 
     public NodeCheck(Machine machine) {
+        this(machine, Set.of());
+    }
+
+    /** Of the hosts in {@code witnesses}, only the Raft port is checked. */
+    public NodeCheck(Machine machine, Set<String> witnesses) {
+        this.witnesses = witnesses;
         this.machine = machine;
         platform = machine.platform();
     }
@@ -246,8 +253,8 @@ public final class NodeCheck {
     private void others(RaftConfig raft, int rest, int postgres, Optional<Path> binDir, OptionalInt version) {
         for (HostPort partner : partners(raft)) {
             for (int port : new int[] {rest, postgres}) {
-                if (machine.reach(new HostPort(partner.host(), port)) == Answer.SILENT) {
-                    closed(new HostPort(partner.host(), port), ". A witness does not need this port");
+                if (!witnesses.contains(partner.host()) && machine.reach(new HostPort(partner.host(), port)) == Answer.SILENT) {
+                    closed(new HostPort(partner.host(), port), ". A witness does not need this port: add --witness NAME=ADDRESS to this command");
                 }
             }
             machine.neighbour(new HostPort(partner.host(), rest)).ifPresent(neighbour -> compare(neighbour, binDir, version));

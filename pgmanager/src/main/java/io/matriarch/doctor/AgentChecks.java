@@ -80,7 +80,7 @@ final class AgentChecks {
                 : Remedy.run("Run the backup tool on the primary, as the owner of the data directory, to see its output", backups.listing());
         if (backups.tool().isEmpty()) {
             found.add(Check.BACKUP_OLD, Severity.HINT, "No backup tool was detected. Replicas are not backups: they replay a DROP TABLE immediately.",
-                    "Set archive_command for pgBackRest or WAL-G, and test a restore");
+                    "Enable managed backups (backup.md), or set archive_command for pgBackRest or WAL-G and test a restore");
         } else if (!backups.problem().isEmpty()) {
             found.add(Check.BACKUP_OLD, Severity.WARNING, "It is unknown whether a backup exists: " + backups.problem() + ".", see);
         } else if (backups.age().isEmpty() || backups.age().get() > OLD_BACKUP) {

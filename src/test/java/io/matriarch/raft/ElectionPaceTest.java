@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ElectionPaceTest {
@@ -23,6 +25,30 @@ class ElectionPaceTest {
         assertEquals(1, factorAfter(40, 1));
         assertEquals(1, factorAfter(47, 2));
         assertEquals(1, factorAfter(48, 63));
+    }
+
+    @Test
+    void aLongTimeWithoutALeaderLengthensTheWaitWithoutANewTerm() {
+        pace.observeLeader(false, 0);
+        pace.observeLeader(false, 9 * SECOND);
+        assertEquals(1, pace.factor());
+        pace.observeLeader(false, 10 * SECOND);
+        assertEquals(5, pace.factor());
+        pace.observeLeader(true, 11 * SECOND);
+        assertEquals(1, pace.factor());
+    }
+
+    @Test
+    void thePausesBetweenReopeningsGrowUntilThereIsALeader() {
+        List<Integer> reopened = new ArrayList<>();
+        for (int second = 0; second < 220; second++) {
+            pace.observeLeader(second == 200, second * SECOND);
+            boolean isDue = second % 8 == 4;
+            if (isDue && pace.permitsReopening(second * SECOND)) {
+                reopened.add(second);
+            }
+        }
+        assertEquals(List.of(4, 28, 68, 132, 196, 204), reopened);
     }
 
     @Test

@@ -22,7 +22,7 @@ final class ElectionTimeouts {
     private volatile int factor = 1;
 
     /** To be called about once a second, with the group as it is open now. */
-    synchronized void adjust(RaftServer.Division division) {
+    synchronized void adjust(RaftServer.Division division, boolean hearsLeader) {
         if (!division.equals(adjusted)) {
             adjusted = division;
             sleepThreshold = FinalField.of(division.getClass(), "sleepDeviationThreshold", CONSEQUENCE);
@@ -30,6 +30,7 @@ final class ElectionTimeouts {
                     .set(division, new Lengthened(division, division.properties()));
         }
         pace.observe(division.getInfo().getCurrentTerm(), System.nanoTime());
+        pace.observeLeader(hearsLeader, System.nanoTime());
         factor = pace.factor();
         // A follower that wakes up later than this does not stand for election, and on a busy machine it always does.
         sleepThreshold.set(division, RaftServerConfigKeys.SLEEP_DEVIATION_THRESHOLD_DEFAULT.multiply(factor));
@@ -40,6 +41,10 @@ final class ElectionTimeouts {
 
     synchronized boolean isElecting() {
         return pace.isElecting(System.nanoTime());
+    }
+
+    synchronized boolean permitsReopening() {
+        return pace.permitsReopening(System.nanoTime());
     }
 
     /** Until it has seen a leader, a peer that has just started uses shorter timeouts of another setting. */

@@ -71,7 +71,7 @@ final class Lookout implements AutoCloseable {
 
     private void helpElections() {
         server.division().filter(division -> !closed && division.getInfo().isAlive()).ifPresent(division -> {
-            elections.adjust(division);
+            elections.adjust(division, !standing.isDoubtful());
             if (!division.getInfo().isLeader()) {
                 VoteChannels.endBackoff(division);
             }
@@ -170,7 +170,7 @@ final class Lookout implements AutoCloseable {
                 LOG.debug("The peers are slow, not stuck; reopening would set the election back.");
             } else if (verdict == Standing.Verdict.REACHABLE) {
                 server.division().ifPresent(division -> VoteChannels.reconnect(division, executor));
-            } else if (verdict == Standing.Verdict.LEADERLESS) {
+            } else if (verdict == Standing.Verdict.LEADERLESS && elections.permitsReopening()) {
                 reopen("No Raft leader has been elected for several seconds although enough peers are running");
             }
         }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,21 +28,22 @@ import java.util.regex.Pattern;
 final class PatroniSite implements AutoCloseable {
 
     static final Duration PATIENCE = Duration.ofSeconds(150);
+    private static final String PROGRAM = System.getProperty("matriarch.home") + "/bin/matriarch";
     private static final Pattern ORDER = Pattern.compile("(node\\d): (stopping|starting) (Patroni|the agent)");
     private static final Pattern NO_STEP = Pattern.compile("(ok|notice| ) .*|Done.*|A migration is in progress.*");
 
     final LocalCluster cluster;
     private final LocalCluster.Plan plan;
     private final List<String> patroni;
+    private final boolean throughRest;
     private final Map<LocalAgent, Process> patronis = new HashMap<>();
     private final Map<LocalAgent, Process> waiting = new HashMap<>();
 
     /** Writes the files and starts nothing; {@code patroni} is the command of that program. */
     PatroniSite(Path dir, PatroniStore store, Replication mode, List<String> patroni) throws IOException {
         this.patroni = patroni;
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(),
-                AgentLaunch.find(usual.account(), dir, text -> { }), LocalNetwork.loopback(), mode, "");
+        throughRest = store.kind != PatroniStore.Kind.ETCD_3;
+        plan = plan(3, dir, mode);
         cluster = LongLease.cluster(plan);
         for (LocalAgent agent : cluster.agents()) {
             String text = Files.readString(agent.site().configFile()).replace("loop_wait: 10", "loop_wait: 1")
@@ -52,6 +54,26 @@ final class PatroniSite implements AutoCloseable {
                     .replace("\npostgresql:\n", "\npostgresql:\n  basebackup:\n  - checkpoint: fast\n"));
             plan.account().give(oldFile(agent));
         }
+    }
+
+    static LocalCluster.Plan plan(int size, Path dir, Replication mode) throws IOException {
+        LocalCluster.Plan usual = LocalCluster.Plan.usual(size, dir);
+        return new LocalCluster.Plan(size, dir, usual.binDir(), usual.account(),
+                AgentLaunch.find(usual.account(), dir, text -> { }), LocalNetwork.loopback(), mode, "");
+    }
+
+    void startAsStandbyOf(LocalAgent source) throws IOException {
+        String standby = "  dcs:\n    standby_cluster: {host: %s, port: %d}\n"
+                .formatted(source.site().host(), source.site().postgresPort());
+        for (LocalAgent agent : cluster.agents()) {
+            Files.writeString(oldFile(agent), Files.readString(oldFile(agent)).replace("  dcs:\n", standby));
+            startPatroni(agent);
+        }
+        await("the waiting peers have formed a group", () -> cluster.raftLeader().isPresent());
+    }
+
+    List<OptionalLong> postmasters() {
+        return cluster.agents().stream().map(LocalAgent::postmaster).toList();
     }
 
     /** Starts Patroni and the waiting peers, and returns the primary. */
@@ -82,8 +104,10 @@ final class PatroniSite implements AutoCloseable {
         }
     }
 
+    /** Linux shares the CPU among sessions, and the agents and each process of PostgreSQL have their own. */
     private Process launch(LocalAgent agent, List<String> program, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(plan.account().prefix());
+        List<String> command = new ArrayList<>(List.of("setsid"));
+        command.addAll(plan.account().prefix());
         command.addAll(program);
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).directory(agent.site().dir().toFile())
@@ -99,6 +123,9 @@ final class PatroniSite implements AutoCloseable {
         if (line.contains(": Patroni's raft.data_dir should be moved aside")) {
             Path home = cluster.agent(line.substring(0, line.indexOf(':'))).site().dir();
             Files.move(home.resolve("patroni-raft"), home.resolve("patroni-raft.old"));
+        }
+        if (line.endsWith(": streams") && !patronis.isEmpty() && throughRest) {
+            assertResumeIsRefused();
         }
         Matcher order = ORDER.matcher(line);
         if (!order.matches()) {
@@ -121,6 +148,13 @@ final class PatroniSite implements AutoCloseable {
         }
     }
 
+    private void assertResumeIsRefused() throws IOException {
+        Process resume = new ProcessBuilder(PROGRAM, "-c", cluster.agent(0).site().configFile().toString(), "resume")
+                .redirectErrorStream(true).start();
+        String said = new String(resume.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertTrue(said.contains("a migration is unfinished"), said);
+    }
+
     private static void end(Process process) {
         process.destroy();
         process.onExit().join();
@@ -129,8 +163,7 @@ final class PatroniSite implements AutoCloseable {
     /** Runs a command of {@code migrate} to its end; with {@code kills}, it is killed once after each step. */
     String migrate(String verb, boolean kills) throws IOException, InterruptedException {
         LocalAgent here = cluster.agent(1);
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("matriarch.home"), "bin", "matriarch").toString(),
+        List<String> command = new ArrayList<>(List.of(PROGRAM,
                 "-c", here.site().configFile().toString(), "migrate", verb, "--from", oldFile(here).toString(),
                 "--masked-command", "test -e '" + plan.dir() + "'/masked-\"$1\""));
         if (!verb.equals("plan")) {

@@ -1,10 +1,14 @@
 package io.matriarch.process;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
 import io.matriarch.etcd.RealEtcd;
 import io.matriarch.harness.Program;
 import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,12 +16,11 @@ import java.util.List;
 /** A real store for Patroni, on loopback. */
 final class PatroniStore implements AutoCloseable {
 
-    /** The stores that a migration reaches only through Patroni. */
-    enum Kind { ETCD_2, CONSUL, ZOOKEEPER, RAFT }
+    enum Kind { ETCD_2, ETCD_3, CONSUL, ZOOKEEPER, RAFT }
 
     private static final Path ZOOKEEPER_JAR = Path.of("/usr/share/java/zookeeper.jar");
 
-    private final Kind kind;
+    final Kind kind;
     private final List<HostPort> addresses = List.of(FreeAddresses.address(), FreeAddresses.address(),
             FreeAddresses.address());
     private RealEtcd etcd;
@@ -25,12 +28,27 @@ final class PatroniStore implements AutoCloseable {
 
     PatroniStore(Kind kind, Path dir) throws Exception {
         this.kind = kind;
-        if (kind == Kind.ETCD_2) {
+        if (kind == Kind.ETCD_2 || kind == Kind.ETCD_3) {
             etcd = RealEtcd.start(dir, 1, "--enable-v2");
             etcd.awaitReady();
         } else if (kind != Kind.RAFT) {
             server = new ProcessBuilder(kind == Kind.CONSUL ? consul() : zookeeper(dir)).redirectErrorStream(true)
                     .redirectOutput(dir.resolve("store.log").toFile()).start();
+        }
+        while (kind == Kind.ZOOKEEPER && !zookeeperServes()) {
+            assertTrue(server.isAlive(), Files.readString(dir.resolve("store.log")));
+            Thread.sleep(200);
+        }
+    }
+
+    /** A connection made during ZooKeeper's startup may never get an answer, and Patroni then exits. */
+    private boolean zookeeperServes() {
+        try (Socket socket = new Socket(addresses.get(0).host(), addresses.get(0).port())) {
+            socket.setSoTimeout(2000);
+            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8).contains("Mode:");
+        } catch (IOException starting) {
+            return false;
         }
     }
 
@@ -60,6 +78,7 @@ final class PatroniStore implements AutoCloseable {
     String section(int member, Path home) {
         return switch (kind) {
             case ETCD_2 -> "etcd: {hosts: '" + etcd.address(0) + "'}\n";
+            case ETCD_3 -> "etcd3: {hosts: '" + etcd.address(0) + "'}\n";
             case CONSUL -> "consul: {host: '" + addresses.get(0) + "', register_service: true}\n";
             case ZOOKEEPER -> "zookeeper: {hosts: ['" + addresses.get(0) + "']}\n";
             case RAFT -> "raft: {data_dir: %s, self_addr: '%s', partner_addrs: ['%s', '%s']}\n".formatted(

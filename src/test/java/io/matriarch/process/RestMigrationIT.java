@@ -16,8 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Live migrations through Patroni's REST API, under a writer that has one connection and no second try. */
@@ -36,6 +38,7 @@ class RestMigrationIT {
     Path storeDir;
 
     @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES) // it starts the command about 40 times
     void fromEtcd2AndBackKilledAtEachStep() throws Exception {
         migrate(PatroniStore.Kind.ETCD_2, Replication.SYNC, installed(), Set.of(Also.ROLLBACK, Also.KILLS));
     }
@@ -113,11 +116,11 @@ class RestMigrationIT {
 
     private static void unnoticed(PatroniSite site, UnbrokenWriter writer, String verb, boolean kills)
             throws Exception {
-        List<OptionalLong> before = site.cluster.agents().stream().map(LocalAgent::postmaster).toList();
+        List<OptionalLong> before = site.postmasters();
         awaitWrite(site, writer);
         site.migrate(verb, kills);
         awaitWrite(site, writer);
-        assertEquals(before, site.cluster.agents().stream().map(LocalAgent::postmaster).toList(), "the postmasters");
+        assertEquals(before, site.postmasters(), "the postmasters");
     }
 
     private static void awaitWrite(PatroniSite site, UnbrokenWriter writer) {

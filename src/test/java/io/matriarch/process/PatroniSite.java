@@ -124,7 +124,7 @@ final class PatroniSite implements AutoCloseable {
             Path home = cluster.agent(line.substring(0, line.indexOf(':'))).site().dir();
             Files.move(home.resolve("patroni-raft"), home.resolve("patroni-raft.old"));
         }
-        if (line.endsWith(": streams") && !patronis.isEmpty() && throughRest) {
+        if (line.matches("node\\d: streams") && !patronis.isEmpty() && throughRest) {
             assertResumeIsRefused();
         }
         Matcher order = ORDER.matcher(line);

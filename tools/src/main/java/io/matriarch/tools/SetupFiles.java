@@ -64,7 +64,7 @@ final class SetupFiles {
 
     /** Writes the files, and tells whether the passwords are those of before. */
     boolean write(ClusterPlan plan, Path dataDirectory) {
-        return write(plan, Optional.empty(), (node, text) -> new YamlEdit(text).set(SetupPaths.DATA_DIR, dataDirectory.toString()).text());
+        return write(plan, Optional.empty(), (node, text) -> new YamlEdit(text).setPath(SetupPaths.DATA_DIR, dataDirectory).text());
     }
 
     /** Writes the files for the adoption of a data directory, or rewrites those of an earlier attempt. */

@@ -1,6 +1,7 @@
 package io.matriarch.tools;
 
 import java.io.StringReader;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,15 @@ final class YamlEdit {
             return replace(key, present.get().getKeyNode().getEndMark(), end(present.get().getValueNode()), written);
         }
         return replace(key, last.getStartMark(), last.getStartMark(), name(key) + written + (isFlow(section) ? ", " : "\n" + indent));
+    }
+
+    /** Replaces a path, without quotes if it needs none. */
+    YamlEdit setPath(String key, Path path) {
+        Optional<Node> present = find(key);
+        if (present.isEmpty() || !path.toString().matches("/[\\w./-]*")) {
+            return set(key, path.toString());
+        }
+        return replace(key, present.get().getStartMark(), end(present.get()), path.toString());
     }
 
     /** Removes a key, if it is present. A section that has no other key is removed with it. */

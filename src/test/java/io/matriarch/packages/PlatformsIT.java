@@ -33,7 +33,7 @@ class PlatformsIT {
                 printf '#!/bin/sh\\nexec qemu-aarch64 -cpu cortex-a72 -L /tmp/arm64 %s "$@"\\n' $program.arm64 >$program
                 chmod 755 $program
             done
-            install -d -o postgres /var/lib/matriarch
+            install -d -o postgres /var/lib/matriarch /run/postgresql
             install -o postgres -m 600 /run/packages/matriarch.yml /tmp/
             """;
 

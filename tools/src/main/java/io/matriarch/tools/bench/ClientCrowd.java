@@ -110,7 +110,9 @@ public final class ClientCrowd implements AutoCloseable {
     }
 
     private long onPrimary(String sql) {
-        try (Connection connection = DriverManager.getConnection(cluster.jdbcUrl(), login); Statement statement = connection.createStatement()) {
+        // By default, the driver skips a new primary for 10 s after it saw it as a replica.
+        String url = cluster.jdbcUrl() + "&hostRecheckSeconds=0";
+        try (Connection connection = DriverManager.getConnection(url, login); Statement statement = connection.createStatement()) {
             return statement.execute(sql) && statement.getResultSet().next() ? statement.getResultSet().getLong(1) : 0;
         } catch (SQLException e) {
             throw cluster.failure("the primary does not answer: " + e.getMessage());

@@ -65,8 +65,11 @@ public final class V2Members {
             HttpResponse<String> answer = gateway.send(gateway.endpoints().current(), "/v2/keys" + directory, "",
                             request -> logIn(request.GET(), config), HttpResponse.BodyHandlers.ofString())
                     .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
-            if (answer.statusCode() != 200) {
+            if (answer.statusCode() == 404) { // no such directory, or the v2 API is off
                 return false;
+            }
+            if (answer.statusCode() != 200) {
+                throw new IOException("etcd answered with status " + answer.statusCode());
             }
             JsonNode members = Json.parse(answer.body()).path("node").path("nodes");
             return !members.isEmpty();

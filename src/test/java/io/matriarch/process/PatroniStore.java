@@ -37,7 +37,7 @@ final class PatroniStore implements AutoCloseable {
         }
         while (kind == Kind.ZOOKEEPER && !zookeeperServes()) {
             assertTrue(server.isAlive(), Files.readString(dir.resolve("store.log")));
-            Thread.sleep(200);
+            Poll.pause();
         }
     }
 

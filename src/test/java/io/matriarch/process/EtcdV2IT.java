@@ -31,9 +31,8 @@ class EtcdV2IT {
         try (RealEtcd etcd = RealEtcd.start(store, 1, "--enable-v2");
              LocalCluster cluster = OnEtcd.create(OnEtcd.plan(dir, 1, Replication.ASYNC), etcd.addresses())) {
             etcd.awaitReady();
-            LocalAgent agent = cluster.agent(0);
+            LocalAgent agent = agentWithV2Section(cluster);
             Path file = agent.site().configFile();
-            Files.writeString(file, Files.readString(file).replace("etcd3:", "etcd:"));
             assertEquals(201, changeMemberInV2(etcd, "PUT"));
             agent.start();
             while (!agent.awaitExit(200)) {
@@ -50,9 +49,60 @@ class EtcdV2IT {
         }
     }
 
+    @Test
+    void etcdThatReturnsAfterTheStartIsChecked(@TempDir Path dir, @TempDir Path store) throws Exception {
+        try (RealEtcd etcd = RealEtcd.start(store, 1, "--enable-v2");
+             LocalCluster cluster = OnEtcd.create(OnEtcd.plan(dir, 1, Replication.ASYNC), etcd.addresses())) {
+            etcd.awaitReady();
+            LocalAgent agent = agentWithV2Section(cluster);
+            assertEquals(201, changeMemberInV2(etcd, "PUT"));
+            etcd.signal(0, "STOP");
+            agent.start();
+            awaitLineWithoutPrimary(agent, "Can not get cluster from dcs");
+            etcd.signal(0, "CONT");
+            awaitLineWithoutPrimary(agent, REFUSAL);
+            assertEquals("", etcd.etcdctl("get", "--prefix", "/service/").strip());
+
+            assertEquals(200, changeMemberInV2(etcd, "DELETE"));
+            cluster.awaitPrimary(PatroniSite.PATIENCE);
+        }
+    }
+
+    @Test
+    void rejectedQuestionDoesNotCountAsNoMembers(@TempDir Path dir, @TempDir Path store) throws Exception {
+        try (RealEtcd etcd = RealEtcd.start(store, 1, "--enable-v2");
+             LocalCluster cluster = OnEtcd.create(OnEtcd.plan(dir, 1, Replication.ASYNC), etcd.addresses())) {
+            etcd.awaitReady();
+            LocalAgent agent = agentWithV2Section(cluster);
+            assertEquals(201, sendV2(etcd, "PUT", "auth/users/root", "{\"user\":\"root\",\"password\":\"test\"}"));
+            assertEquals(201, sendV2(etcd, "PUT", "auth/roles/guest", "{\"role\":\"guest\"}"));
+            assertEquals(200, sendV2(etcd, "PUT", "auth/enable", ""));
+            agent.start();
+            awaitLineWithoutPrimary(agent, "status 401. If it does not, rename the section to 'etcd3'");
+            assertEquals("", etcd.etcdctl("get", "--prefix", "/service/").strip());
+        }
+    }
+
+    private static LocalAgent agentWithV2Section(LocalCluster cluster) throws Exception {
+        Path file = cluster.agent(0).site().configFile();
+        Files.writeString(file, Files.readString(file).replace("etcd3:", "etcd:"));
+        return cluster.agent(0);
+    }
+
+    private static void awaitLineWithoutPrimary(LocalAgent agent, String line) throws Exception {
+        while (!Files.readString(agent.site().log()).contains(line)) {
+            assertFalse(agent.sql().isWritable(), "a second primary");
+            Poll.pause();
+        }
+    }
+
     private static int changeMemberInV2(RealEtcd etcd, String method) throws Exception {
-        URI key = URI.create("http://" + etcd.address(0) + "/v2/keys/service/demo/members/other?value=running");
-        HttpRequest request = HttpRequest.newBuilder(key).method(method, HttpRequest.BodyPublishers.noBody()).build();
+        return sendV2(etcd, method, "keys/service/demo/members/other?value=running", "");
+    }
+
+    private static int sendV2(RealEtcd etcd, String method, String path, String body) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + etcd.address(0) + "/v2/" + path))
+                .method(method, HttpRequest.BodyPublishers.ofString(body)).build();
         return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
     }
 

@@ -82,9 +82,11 @@ ansible_repeat() {
     check 'and keeps the new passwords and settings' [ "$(ansible_state)" = "$before" ]
 }
 
-ansible_took_turns() { # no two installations overlap in dpkg's logs
-    grep -E ' (upgrade|status installed) matriarch:.*next' "$work"/node[1-3]/root/var/log/dpkg.log |
-        sort -t : -k 2 | cut -d : -f 1 | uniq | wc -l | grep -x 3
+ansible_took_turns() { # no two installations overlap in dpkg's logs; a dry run logs "upgrade", but no status
+    local steps
+    steps=$(grep -E ' status [a-z-]+ matriarch:.*next' "$work"/node[1-3]/root/var/log/dpkg.log | sort -t : -k 2)
+    echo "$steps"
+    [ "$(cut -d : -f 1 <<<"$steps" | uniq | wc -l)" = 3 ]
 }
 
 ansible_upgrade() {

@@ -82,11 +82,14 @@ ansible_repeat() {
     check 'and keeps the new passwords and settings' [ "$(ansible_state)" = "$before" ]
 }
 
-ansible_took_turns() { # no two installations overlap in dpkg's logs; a dry run logs "upgrade", but no status
-    local steps
-    steps=$(grep -E ' status [a-z-]+ matriarch:.*next' "$work"/node[1-3]/root/var/log/dpkg.log | sort -t : -k 2)
+ansible_took_turns() { # no two installations overlap in dpkg's logs; dry runs before them also log "upgrade"
+    local log steps
+    steps=$(for log in "$work"/node[1-3]/root/var/log/dpkg.log; do
+        grep -H ' upgrade matriarch:.*next' "$log" | tail -n 1
+        grep -H ' status installed matriarch:.*next' "$log"
+    done | sort -t : -k 2)
     echo "$steps"
-    [ "$(cut -d : -f 1 <<<"$steps" | uniq | wc -l)" = 3 ]
+    [ "$(grep -c installed <<<"$steps")" -ge 3 ] && [ "$(cut -d : -f 1 <<<"$steps" | uniq | wc -l)" = 3 ]
 }
 
 ansible_upgrade() {

@@ -97,7 +97,7 @@ final class BackupWorld {
     }
 
     String journal() {
-        return StoppedCluster.events(world.dcs).stream().map(event -> event.text()).collect(Collectors.joining("\n"));
+        return world.journal().stream().map(event -> event.text()).collect(Collectors.joining("\n"));
     }
 
     void act() {

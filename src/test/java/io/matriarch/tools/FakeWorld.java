@@ -5,6 +5,7 @@ import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.FailoverRequest;
+import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Lsn;
@@ -167,6 +168,10 @@ final class FakeWorld {
             requests.add("snapshot " + of);
             return new TreeMap<>(Map.of("a:1", new SnapshotResult(true, "at index 7"), "b:1", new SnapshotResult(false, "refused")));
         }
+    }
+
+    List<JournalEvent> journal() {
+        return StoppedCluster.events(dcs);
     }
 
     String out() {

@@ -374,7 +374,7 @@ class MatriarchCommandTest {
         String before = System.setProperty("user.home", home.toString());
         try {
             CtlContext bare = new CtlContext(null, Map.of(), null, null, null, null, null, null);
-            assertEquals(Optional.of(usual), new MatriarchCommand(bare).file());
+            assertEquals(Optional.of(usual), new Invocation(bare).file());
         } finally {
             System.setProperty("user.home", before);
         }    }

@@ -23,12 +23,12 @@ final class BackupCommand implements Runnable {
 
     private static final String EXAMPLE = "%nExample: ${COMMAND-FULL-NAME}";
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Mixin
     HelpOption help;
 
-    BackupCommand(MatriarchCommand root) {
+    BackupCommand(Invocation root) {
         this.root = root;
     }
 

@@ -64,7 +64,7 @@ final class BenchCommand implements Callable<Integer> {
 
     private static final int PLANS = 20;
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(paramLabel = "WHAT", description = "What to measure: store, tick, probe, version, console, failover, load, router, clients or plan.")
     private String what;
@@ -128,7 +128,7 @@ final class BenchCommand implements Callable<Integer> {
     @Mixin
     private HelpOption help;
 
-    BenchCommand(MatriarchCommand root) {
+    BenchCommand(Invocation root) {
         this.root = root;
     }
 

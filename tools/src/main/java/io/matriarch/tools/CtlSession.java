@@ -18,12 +18,12 @@ final class CtlSession implements AutoCloseable {
 
     private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSS");
 
-    private final MatriarchCommand root;
+    private final Invocation root;
     private final ClientConfig config;
     private final String cluster;
     private final ClusterAccess store;
 
-    private CtlSession(MatriarchCommand root, ClientConfig config, String cluster) {
+    private CtlSession(Invocation root, ClientConfig config, String cluster) {
         this.root = root;
         this.config = config;
         this.cluster = cluster;
@@ -36,7 +36,7 @@ final class CtlSession implements AutoCloseable {
      * @param named the cluster of the command line; by default the {@code scope} of the configuration
      * @throws UsageError when there is neither
      */
-    static CtlSession open(MatriarchCommand root, Optional<String> named) {
+    static CtlSession open(Invocation root, Optional<String> named) {
         ClientConfig config = root.config();
         String cluster = named.or(config::scope).orElseThrow(UsageError::noCluster);
         return new CtlSession(root, config, cluster);

@@ -33,7 +33,7 @@ final class CutSessions {
             return plan;
         }
         MemberName primary = view.leader().get().holder();
-        Optional<List<OpenTransaction>> open = ask(primary, "doctor", DoctorCommand.FACTS).flatMap(ServerAnswer::read).flatMap(ServerFacts::transactions);
+        Optional<List<OpenTransaction>> open = ask(primary, "doctor", ServerAnswer.PATIENCE).flatMap(ServerAnswer::read).flatMap(ServerFacts::transactions);
         List<String> remarks = new ArrayList<>(plan.remarks());
         if (open.isEmpty()) {
             remarks.add("The open transactions of " + primary + " are unknown: its agent does not report them.");

@@ -31,7 +31,7 @@ final class DemoCommand implements Callable<Integer> {
 
     private static final int AGENTS = 3;
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Option(names = "--keep", description = "Leave the cluster up after the drill, until Ctrl-C.")
     private boolean keep;
@@ -45,7 +45,7 @@ final class DemoCommand implements Callable<Integer> {
     @Mixin
     private HelpOption help;
 
-    DemoCommand(MatriarchCommand root) {
+    DemoCommand(Invocation root) {
         this.root = root;
     }
 

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
         footer = "%nExample: ${COMMAND-FULL-NAME} main --host 198.51.100.7 --port 5432")
 final class DemoteClusterCommand implements Callable<Integer> {
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
@@ -41,7 +41,7 @@ final class DemoteClusterCommand implements Callable<Integer> {
     @Mixin
     private HelpOption help;
 
-    DemoteClusterCommand(MatriarchCommand root) {
+    DemoteClusterCommand(Invocation root) {
         this.root = root;
     }
 

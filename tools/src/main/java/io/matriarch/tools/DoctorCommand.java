@@ -37,10 +37,8 @@ final class DoctorCommand implements Callable<Integer> {
 
     /** For the status of members; one that takes longer is no successor now. */
     private static final Duration STATUS = Duration.ofSeconds(2);
-    /** Their own looks end before it. */
-    static final Duration FACTS = Duration.ofMillis(4200);
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster = Optional.empty();
@@ -52,7 +50,7 @@ final class DoctorCommand implements Callable<Integer> {
     @Mixin
     HelpOption help;
 
-    DoctorCommand(MatriarchCommand root) {
+    DoctorCommand(Invocation root) {
         this.root = root;
     }
 
@@ -77,7 +75,7 @@ final class DoctorCommand implements Callable<Integer> {
         MemberApi api = session.api();
         MemberAnswers askedFacts = new MemberAnswers(view, api, "doctor");
         Map<MemberName, String> status = new MemberAnswers(view, api, "patroni").patiently(STATUS, session.timeout());
-        Map<MemberName, String> facts = askedFacts.patiently(FACTS, session.timeout());
+        Map<MemberName, String> facts = askedFacts.patiently(ServerAnswer.PATIENCE, session.timeout());
         if (!known.current() && !status.isEmpty()) {
             return first ? examined(session, false)
                     : new DiagnosisText(session.cluster(), Diagnosis.withoutStore("no reachable Raft peer has a majority"), List.of());

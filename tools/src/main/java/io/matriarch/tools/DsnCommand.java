@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
         footer = "%nExample: ${COMMAND-FULL-NAME} --role replica")
 final class DsnCommand implements Runnable {
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
@@ -54,7 +54,7 @@ final class DsnCommand implements Runnable {
     @Mixin
     private HelpOption help;
 
-    DsnCommand(MatriarchCommand root) {
+    DsnCommand(Invocation root) {
         this.root = root;
     }
 

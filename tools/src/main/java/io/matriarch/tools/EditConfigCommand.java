@@ -27,7 +27,7 @@ final class EditConfigCommand implements Callable<Integer> {
     private static final String STANDARD_INPUT = "-";
     private static final String REFUSAL = "Nothing was changed: ";
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
@@ -60,7 +60,7 @@ final class EditConfigCommand implements Callable<Integer> {
     @Mixin
     private HelpOption help;
 
-    EditConfigCommand(MatriarchCommand root) {
+    EditConfigCommand(Invocation root) {
         this.root = root;
     }
 

@@ -27,7 +27,7 @@ final class EventsCommand implements Runnable {
     /** The clocks of the members may differ, and one that was silent tells its events later. */
     private static final Duration LATE = Duration.ofMinutes(2);
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster = Optional.empty();
@@ -45,7 +45,7 @@ final class EventsCommand implements Runnable {
     @Mixin
     HelpOption help;
 
-    EventsCommand(MatriarchCommand root) {
+    EventsCommand(Invocation root) {
         this.root = root;
     }
 

@@ -46,7 +46,7 @@ final class ExplainCommand implements Callable<Integer> {
     private static final Logger LOG = LoggerFactory.getLogger(ExplainCommand.class);
     private static final String FAILOVER = "failover";
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..2", paramLabel = "WHAT", description = {"failover [N]: the last leader change, or the Nth most recent.",
         "NODE: the state of that member, and what prevents its promotion.", "CLUSTER_NAME: a cluster other than the 'scope' of the configuration."})
@@ -59,7 +59,7 @@ final class ExplainCommand implements Callable<Integer> {
     @Mixin
     HelpOption help;
 
-    ExplainCommand(MatriarchCommand root) {
+    ExplainCommand(Invocation root) {
         this.root = root;
     }
 
@@ -152,7 +152,7 @@ final class ExplainCommand implements Callable<Integer> {
         }
         if (!documents.isEmpty()) { // a full disk or a cut link shows in no status. Asked afterwards, since its looks would delay that
             MemberAnswers asked = new MemberAnswers(view, api, "doctor");
-            Map<MemberName, String> facts = new TreeMap<>(asked.patiently(DoctorCommand.FACTS, session.timeout()));
+            Map<MemberName, String> facts = new TreeMap<>(asked.patiently(ServerAnswer.PATIENCE, session.timeout()));
             seen.leader().filter(documents::containsKey).ifPresent(holder -> asked.of(holder, session.timeout().orElse(LONGEST)).ifPresent(late -> facts.put(holder, late)));
             facts.putAll(asked.within(Duration.ZERO));
             documents.putAll(status.within(Duration.ZERO)); // a member that has answered in the meantime is not unreachable

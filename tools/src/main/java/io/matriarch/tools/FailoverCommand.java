@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
         footer = "%nExample: ${COMMAND-FULL-NAME} --candidate node2")
 final class FailoverCommand implements Callable<Integer> {
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
@@ -37,7 +37,7 @@ final class FailoverCommand implements Callable<Integer> {
     @Mixin
     private HelpOption help;
 
-    FailoverCommand(MatriarchCommand root) {
+    FailoverCommand(Invocation root) {
         this.root = root;
     }
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         footer = "%nExample: ${COMMAND-FULL-NAME} main switchover")
 final class FlushCommand implements Runnable {
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(index = "0", paramLabel = "CLUSTER_NAME")
     private String cluster;
@@ -38,7 +38,7 @@ final class FlushCommand implements Runnable {
     @Mixin
     private HelpOption help;
 
-    FlushCommand(MatriarchCommand root) {
+    FlushCommand(Invocation root) {
         this.root = root;
     }
 

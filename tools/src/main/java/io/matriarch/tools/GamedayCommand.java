@@ -31,7 +31,7 @@ final class GamedayCommand implements Callable<Integer> {
     private static final int AGENTS = 3;
     private static final Path SHIPPED = Path.of(System.getProperty("matriarch.home", "."), "etc/haproxy.cfg");
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "Number of rounds; 5 by default.")
     private int rounds;
@@ -69,7 +69,7 @@ final class GamedayCommand implements Callable<Integer> {
     @Mixin
     private HelpOption help;
 
-    GamedayCommand(MatriarchCommand root) {
+    GamedayCommand(Invocation root) {
         this.root = root;
     }
 

@@ -20,7 +20,7 @@ final class HistoryCommand implements Runnable {
     private static final List<Column> COLUMNS = List.of(Column.right("TL"), Column.right("LSN"),
             Column.left("Reason"), Column.left("Timestamp"), Column.left("New Leader"));
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
@@ -35,7 +35,7 @@ final class HistoryCommand implements Runnable {
     @Mixin
     private HelpOption help;
 
-    HistoryCommand(MatriarchCommand root) {
+    HistoryCommand(Invocation root) {
         this.root = root;
     }
 

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
         footer = "%nExample: ${COMMAND-FULL-NAME} --extended")
 final class ListCommand implements Runnable {
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..*", paramLabel = "CLUSTER_NAME",
             description = "Clusters; by default the 'scope' of the configuration.")
@@ -36,7 +36,7 @@ final class ListCommand implements Runnable {
     @Mixin
     private HelpOption help;
 
-    ListCommand(MatriarchCommand root) {
+    ListCommand(Invocation root) {
         this.root = root;
     }
 

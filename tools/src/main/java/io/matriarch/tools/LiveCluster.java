@@ -32,10 +32,10 @@ final class LiveCluster implements ClusterControl, AutoCloseable {
     private static final String INVALID_PASSWORD = "28P01";
     private static final int READ_ATTEMPTS = 4;
 
-    private final MatriarchCommand root;
+    private final Invocation root;
     private CtlSession session;
 
-    LiveCluster(MatriarchCommand root) {
+    LiveCluster(Invocation root) {
         this.root = root;
     }
 

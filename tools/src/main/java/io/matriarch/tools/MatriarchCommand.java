@@ -1,17 +1,14 @@
 package io.matriarch.tools;
 
-import io.matriarch.config.ClientConfig;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -28,7 +25,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {"0:Success.", "1:Failure, or a prompt was not confirmed.", "2:Usage error."})
 public final class MatriarchCommand implements Runnable {
 
-    private static final Map<String, Function<MatriarchCommand, Object>> COMMANDS = commands();
+    private static final Map<String, Function<Invocation, Object>> COMMANDS = commands();
     /** The version of Patroni whose commands, interfaces and texts these are. */
     public static final String SURFACE = "4.1.4";
 
@@ -40,23 +37,11 @@ public final class MatriarchCommand implements Runnable {
     /** They have servers of their own, and Ctrl-C is a usual way to end them. */
     private static final Set<String> RUN_UNTIL_STOPPED = Set.of("demo", "gameday", "bench");
 
-    private final CtlContext context;
-
     @Spec
     private CommandSpec spec;
 
-    @Option(names = {"-c", "--config-file"}, paramLabel = "FILE",
-            description = {"Configuration file: an agent's file, or a file with only 'scope' and 'raft'.",
-                "Default: $PATRONICTL_CONFIG_FILE, $MATRIARCH_CONFIG_FILE,",
-                "~/.config/patroni/patronictl.yaml, /etc/matriarch/matriarch.yml"})
-    private Optional<Path> configFile = Optional.empty();
-
-    @Option(names = {"-d", "--dcs", "--dcs-url"}, paramLabel = "URL",
-            description = "etcd3://HOST:PORT[/NAMESPACE]: use this etcd, or etcd adapter instead of the configured store.")
-    private Optional<String> dcsUrl = Optional.empty();
-
-    @Option(names = {"-k", "--insecure"}, description = "Do not verify the certificates of REST APIs.")
-    private boolean insecure;
+    @Mixin
+    private final Invocation invocation;
 
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help and exit.")
     private boolean help;
@@ -65,7 +50,7 @@ public final class MatriarchCommand implements Runnable {
     private boolean version;
 
     MatriarchCommand(CtlContext context) {
-        this.context = context;
+        this.invocation = new Invocation(context);
     }
 
     /**
@@ -86,9 +71,9 @@ public final class MatriarchCommand implements Runnable {
         line.setCommandName(System.getProperty("matriarch.program", "matriarch"));
         Optional<String> verb = verb(arguments);
         if (verb.isPresent() && COMMANDS.containsKey(verb.get())) {
-            line.addSubcommand(verb.get(), COMMANDS.get(verb.get()).apply(root));
+            line.addSubcommand(verb.get(), COMMANDS.get(verb.get()).apply(root.invocation));
         } else if (verb.filter(OF_THE_PROCESS::contains).isEmpty()) {
-            COMMANDS.forEach((name, make) -> line.addSubcommand(name, make.apply(root)));
+            COMMANDS.forEach((name, make) -> line.addSubcommand(name, make.apply(root.invocation)));
         }
         CommandGroups.install(line);
         context.timeout().install(line);
@@ -104,53 +89,8 @@ public final class MatriarchCommand implements Runnable {
 
     @Override
     public void run() {
-        spec.commandLine().usage(context.terminal().out());
-        context.terminal().out().flush();
-    }
-
-    CtlContext context() {
-        return context;
-    }
-
-    boolean insecure() {
-        return insecure;
-    }
-
-    /** The command line of this call, the program first. */
-    List<String> typed() {
-        return Stream.concat(Stream.of(spec.name()), spec.commandLine().getParseResult().originalArgs().stream()).toList();
-    }
-
-    /** The configuration of this call. */
-    ClientConfig config() {
-        Optional<Path> named = named();
-        if (named.isPresent() && !Files.isReadable(named.get())) {
-            throw new CtlError("Provided config file " + named.get()
-                    + " not existing or no read rights. Check the -c/--config-file parameter");
-        }
-        ClientConfig config = context.configs().read(file(), context.environment());
-        return dcsUrl.or(() -> variable("DCS_URL")).map(url -> StoreUrl.over(config, url)).orElse(config);
-    }
-
-    /** Where the configuration of this call lies; empty when it is in the environment alone. */
-    Optional<Path> file() {
-        return named().or(this::usualFile);
-    }
-
-    private Optional<Path> named() {
-        return configFile.or(() -> variable("PATRONICTL_CONFIG_FILE").map(Path::of))
-                .or(() -> variable("MATRIARCH_CONFIG_FILE").map(Path::of));
-    }
-
-    private Optional<Path> usualFile() {
-        Path home = variable("XDG_CONFIG_HOME").map(Path::of)
-                .orElseGet(() -> Path.of(variable("HOME").orElseGet(() -> System.getProperty("user.home")), ".config"));
-        return List.of(home.resolve("patroni/patronictl.yaml"), Path.of("/etc/matriarch/matriarch.yml")).stream()
-                .filter(Files::isReadable).findFirst();
-    }
-
-    private Optional<String> variable(String name) {
-        return Optional.ofNullable(context.environment().get(name)).filter(v -> !v.isEmpty());
+        spec.commandLine().usage(invocation.context().terminal().out());
+        invocation.context().terminal().out().flush();
     }
 
     private static Optional<String> verb(String... arguments) {
@@ -215,13 +155,10 @@ public final class MatriarchCommand implements Runnable {
         }
     }
 
-    private static Map<String, Function<MatriarchCommand, Object>> commands() {
-        Map<String, Function<MatriarchCommand, Object>> all = new LinkedHashMap<>();
+    private static Map<String, Function<Invocation, Object>> commands() {
+        Map<String, Function<Invocation, Object>> all = new LinkedHashMap<>();
         all.put("list", ListCommand::new);
-        all.put("top", TopCommand::new);
-        all.put("explain", ExplainCommand::new);
-        all.put("doctor", DoctorCommand::new);
-        all.put("events", EventsCommand::new);
+        Diagnostics.addTo(all);
         all.put("topology", TopologyCommand::new);
         all.put("switchover", SwitchoverCommand::new);
         all.put("failover", FailoverCommand::new);

@@ -15,11 +15,11 @@ final class MemberListing {
 
     private static final DateTimeFormatter SECONDS = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
 
-    private final MatriarchCommand root;
+    private final Invocation root;
     private final List<String> named;
 
     /** @param named the clusters of the command line; when empty the {@code scope} of the configuration */
-    MemberListing(MatriarchCommand root, List<String> named) {
+    MemberListing(Invocation root, List<String> named) {
         this.root = root;
         this.named = List.copyOf(named);
     }

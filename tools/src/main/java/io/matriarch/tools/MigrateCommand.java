@@ -44,7 +44,7 @@ final class MigrateCommand implements Runnable {
 
     private static final int TIMES_ASKED = 4;
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Spec
     private CommandSpec spec;
@@ -52,7 +52,7 @@ final class MigrateCommand implements Runnable {
     @Mixin
     private HelpOption help;
 
-    MigrateCommand(MatriarchCommand root) {
+    MigrateCommand(Invocation root) {
         this.root = root;
     }
 

@@ -37,7 +37,7 @@ final class MigrationSession implements AutoCloseable {
 
     private static final Duration POLL = Duration.ofMillis(250);
 
-    private final MatriarchCommand root;
+    private final Invocation root;
     private final MigrateCommand.FromOption from;
     private final MigrateCommand.HowOptions how;
     private final Consumer<String> say;
@@ -46,7 +46,7 @@ final class MigrationSession implements AutoCloseable {
     /** Empty if the old state is reached through Patroni's REST API. */
     private final Optional<Side> etcd;
 
-    MigrationSession(MatriarchCommand root, MigrateCommand.FromOption from, MigrateCommand.HowOptions how) {
+    MigrationSession(Invocation root, MigrateCommand.FromOption from, MigrateCommand.HowOptions how) {
         this.root = root;
         this.from = from;
         this.how = how;
@@ -60,12 +60,12 @@ final class MigrationSession implements AutoCloseable {
         this.fresh = openNewStore(root);
     }
 
-    private static RaftConfig raft(MatriarchCommand root) {
+    private static RaftConfig raft(Invocation root) {
         return root.config().raft().orElseThrow(() -> new CtlError(
                 "the configuration given with -c has no raft section; specify the new configuration"));
     }
 
-    private static Side openNewStore(MatriarchCommand root) {
+    private static Side openNewStore(Invocation root) {
         RaftConfig raft = raft(root);
         ClientConfig config = root.config();
         ClusterKeys keys = ClusterKeys.of(config.namespace(), config.scope().orElseThrow(UsageError::noCluster));
@@ -93,7 +93,7 @@ final class MigrationSession implements AutoCloseable {
         return Optional.empty();
     }
 
-    private static AgentConfig agent(MatriarchCommand root) {
+    private static AgentConfig agent(Invocation root) {
         try {
             return ConfigLoader.load(root.file(), root.context().environment()).config();
         } catch (ConfigException e) {
@@ -102,7 +102,7 @@ final class MigrationSession implements AutoCloseable {
     }
 
     /** Records that Patroni's unit is masked on this host, and returns the member of this host. */
-    static MemberName confirm(MatriarchCommand root) {
+    static MemberName confirm(Invocation root) {
         MemberName member = new MemberName(agent(root).name());
         try (Side fresh = openNewStore(root)) {
             RestMigration.confirm(fresh, member, LivePatroniHosts::state);

@@ -20,7 +20,7 @@ final class NodeCommand implements Runnable {
     private static final String NODE = "NAME=ADDRESS";
     private static final String SKIP_CHECK = "Start the new node even if it lacks a program, mount or file, or fails setup --check.";
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Spec
     private CommandSpec spec;
@@ -29,7 +29,7 @@ final class NodeCommand implements Runnable {
     @SuppressWarnings("unused")
     private HelpOption help;
 
-    NodeCommand(MatriarchCommand root) {
+    NodeCommand(Invocation root) {
         this.root = root;
     }
 

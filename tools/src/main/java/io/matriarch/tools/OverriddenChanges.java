@@ -30,7 +30,7 @@ final class OverriddenChanges {
         if (changed.isEmpty()) {
             return List.of();
         }
-        Map<MemberName, String> answers = session.ask(view, "doctor", DoctorCommand.FACTS);
+        Map<MemberName, String> answers = session.ask(view, "doctor", ServerAnswer.PATIENCE);
         Predicate<SettingOverride> concerned = override -> changed.stream().anyMatch(key -> hides(override, key));
         List<String> remarks = new ArrayList<>();
         List<String> unknown = new ArrayList<>();

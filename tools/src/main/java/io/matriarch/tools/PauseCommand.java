@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
         footer = "%nExample: ${COMMAND-FULL-NAME} --wait")
 final class PauseCommand implements Callable<Integer> {
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
@@ -31,7 +31,7 @@ final class PauseCommand implements Callable<Integer> {
     @Mixin
     private HelpOption help;
 
-    PauseCommand(MatriarchCommand root) {
+    PauseCommand(Invocation root) {
         this.root = root;
     }
 
@@ -40,7 +40,7 @@ final class PauseCommand implements Callable<Integer> {
         try (CtlSession session = CtlSession.open(root, cluster)) {
             if (plan != null) {
                 return plan.show(root, session, ground -> PauseSwitch.plan(ground.withFacts(session.ask(ground.view(), "doctor",
-                        DoctorCommand.FACTS))), p -> List.of());
+                        ServerAnswer.PATIENCE))), p -> List.of());
             }
             new PauseSwitch(session).turn(true, wait);
             return 0;

@@ -25,7 +25,7 @@ final class PlanOption {
     private OutputFormat format;
 
     /** As the other one, in the format that was asked for. */
-    int show(MatriarchCommand root, CtlSession session, Function<PlanGround, Plan> planner, Function<Plan, List<List<String>>> exactly) {
+    int show(Invocation root, CtlSession session, Function<PlanGround, Plan> planner, Function<Plan, List<List<String>>> exactly) {
         return show(root, session, session.store().read(), format, planner, exactly);
     }
 
@@ -36,7 +36,7 @@ final class PlanOption {
      * @param exactly options that were not typed and make the command do just what was planned
      * @return the exit code
      */
-    static int show(MatriarchCommand root, CtlSession session, ClusterView view, OutputFormat format, Function<PlanGround, Plan> planner,
+    static int show(Invocation root, CtlSession session, ClusterView view, OutputFormat format, Function<PlanGround, Plan> planner,
                     Function<Plan, List<List<String>>> exactly) {
         if (format == OutputFormat.TSV) {
             throw new UsageError("Invalid value for '--format': a plan is not a table; choose 'pretty', 'json', 'yaml' or 'yml'.");

@@ -26,7 +26,7 @@ final class ProcedureOptions {
     private SshLogin login;
 
     /** Builds a procedure and runs it, while no other command uses the directory. */
-    void run(MatriarchCommand root, Optional<String> question, Function<Deployment, Procedure> planner) {
+    void run(Invocation root, Optional<String> question, Function<Deployment, Procedure> planner) {
         login.validate();
         Terminal terminal = root.context().terminal();
         ClusterDirectory files = new ClusterDirectory(directory);

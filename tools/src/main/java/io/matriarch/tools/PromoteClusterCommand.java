@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
         footer = "%nExample: ${COMMAND-FULL-NAME} main")
 final class PromoteClusterCommand implements Callable<Integer> {
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
@@ -27,7 +27,7 @@ final class PromoteClusterCommand implements Callable<Integer> {
     @Mixin
     private HelpOption help;
 
-    PromoteClusterCommand(MatriarchCommand root) {
+    PromoteClusterCommand(Invocation root) {
         this.root = root;
     }
 

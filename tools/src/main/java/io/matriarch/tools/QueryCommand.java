@@ -21,7 +21,7 @@ final class QueryCommand implements Runnable {
 
     private static final DateTimeFormatter SECONDS = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
@@ -69,7 +69,7 @@ final class QueryCommand implements Runnable {
     @Mixin
     private HelpOption help;
 
-    QueryCommand(MatriarchCommand root) {
+    QueryCommand(Invocation root) {
         this.root = root;
     }
 

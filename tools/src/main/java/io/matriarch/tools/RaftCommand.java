@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         footer = "%nExample: ${COMMAND-FULL-NAME} status")
 final class RaftCommand implements Runnable {
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Spec
     private CommandSpec spec;
@@ -31,7 +31,7 @@ final class RaftCommand implements Runnable {
     @Mixin
     private HelpOption help;
 
-    RaftCommand(MatriarchCommand root) {
+    RaftCommand(Invocation root) {
         this.root = root;
     }
 

@@ -21,7 +21,7 @@ final class ReinitCommand implements Callable<Integer> {
 
     private static final long POLL_MILLIS = 2000;
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(index = "0", paramLabel = "CLUSTER_NAME")
     private String cluster;
@@ -47,7 +47,7 @@ final class ReinitCommand implements Callable<Integer> {
     @Mixin
     private HelpOption help;
 
-    ReinitCommand(MatriarchCommand root) {
+    ReinitCommand(Invocation root) {
         this.root = root;
     }
 
@@ -58,7 +58,7 @@ final class ReinitCommand implements Callable<Integer> {
                 MemberOrder asked = new MemberOrder(session, "reinitialize", true);
                 return plan.show(root, session, ground -> ReinitPlan.of(ground, asked.planned(ground.view(), names, MemberRole.REPLICA, true)
                         .stream().map(Member::name).toList(), force, fromLeader,
-                        session.ask(ground.view(), "doctor", DoctorCommand.FACTS)), p -> List.of()); // --force would end what a member has begun since
+                        session.ask(ground.view(), "doctor", ServerAnswer.PATIENCE)), p -> List.of()); // --force would end what a member has begun since
             }
             MemberOrder order = new MemberOrder(session, "reinitialize", force);
             List<Member> members = order.choose(session.store().read(), names, MemberRole.REPLICA, true);

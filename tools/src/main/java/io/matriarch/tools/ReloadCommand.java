@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         footer = "%nExample: ${COMMAND-FULL-NAME} main")
 final class ReloadCommand implements Runnable {
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(index = "0", paramLabel = "CLUSTER_NAME")
     private String cluster;
@@ -37,7 +37,7 @@ final class ReloadCommand implements Runnable {
     @Mixin
     private HelpOption help;
 
-    ReloadCommand(MatriarchCommand root) {
+    ReloadCommand(Invocation root) {
         this.root = root;
     }
 

@@ -19,7 +19,7 @@ final class RemoveCommand implements Callable<Integer> {
 
     private static final String AWARE = "Yes I am aware";
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(paramLabel = "CLUSTER_NAME")
     private String cluster;
@@ -37,7 +37,7 @@ final class RemoveCommand implements Callable<Integer> {
     @Mixin
     private HelpOption help;
 
-    RemoveCommand(MatriarchCommand root) {
+    RemoveCommand(Invocation root) {
         this.root = root;
     }
 

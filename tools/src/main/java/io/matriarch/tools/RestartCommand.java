@@ -35,7 +35,7 @@ final class RestartCommand implements Callable<Integer> {
     private static final int OK = 200;
     private static final int ACCEPTED = 202;
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(index = "0", paramLabel = "CLUSTER_NAME")
     private String cluster;
@@ -77,7 +77,7 @@ final class RestartCommand implements Callable<Integer> {
     @Mixin
     private HelpOption help;
 
-    RestartCommand(MatriarchCommand root) {
+    RestartCommand(Invocation root) {
         this.root = root;
     }
 

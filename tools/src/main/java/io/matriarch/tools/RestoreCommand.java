@@ -45,7 +45,7 @@ final class RestoreCommand implements Callable<Integer> {
     private static final String FORCE = "Confirm the copy without a prompt, unless it has unusable databases.";
     private static final String EXAMPLE = "%nExample: ${COMMAND-FULL-NAME}";
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> clusterName = Optional.empty();
@@ -72,7 +72,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Mixin
     HelpOption help;
 
-    RestoreCommand(MatriarchCommand root) {
+    RestoreCommand(Invocation root) {
         this.root = root;
     }
 

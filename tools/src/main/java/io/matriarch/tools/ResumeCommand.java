@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
         footer = "%nExample: ${COMMAND-FULL-NAME} --wait")
 final class ResumeCommand implements Runnable {
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
@@ -25,7 +25,7 @@ final class ResumeCommand implements Runnable {
     @Mixin
     private HelpOption help;
 
-    ResumeCommand(MatriarchCommand root) {
+    ResumeCommand(Invocation root) {
         this.root = root;
     }
 

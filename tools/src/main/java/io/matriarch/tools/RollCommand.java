@@ -29,12 +29,12 @@ final class RollCommand implements Runnable {
 
     private static final String SHELL = " Run by sh on this machine, once for each member, with $MATRIARCH_ROLL_MEMBER and $MATRIARCH_ROLL_HOST.";
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Mixin
     HelpOption help;
 
-    RollCommand(MatriarchCommand root) {
+    RollCommand(Invocation root) {
         this.root = root;
     }
 

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false, footer = "%nExample: ${COMMAND-FULL-NAME} certificates")
 final class RotateCommand implements Runnable {
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Spec
     private CommandSpec spec;
@@ -24,7 +24,7 @@ final class RotateCommand implements Runnable {
     @SuppressWarnings("unused")
     private HelpOption help;
 
-    RotateCommand(MatriarchCommand root) {
+    RotateCommand(Invocation root) {
         this.root = root;
     }
 

@@ -5,11 +5,15 @@ import io.matriarch.doctor.MemberFacts;
 import io.matriarch.doctor.ServerFacts;
 import io.matriarch.rest.JsonText;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
 /** Reads what a member's route {@code /doctor} says of its PostgreSQL. Pure. */
 final class ServerAnswer {
+
+    /** How long to wait for that route. A member's own checks end before it. */
+    static final Duration PATIENCE = Duration.ofMillis(4200);
 
     private ServerAnswer() {
     }

@@ -28,12 +28,12 @@ final class SetupCheck {
     private static final Path OF_AGENT = Path.of("/etc/matriarch/matriarch.yml");
     private static final Path OF_WITNESS = Path.of("/etc/matriarch/witness.yml");
 
-    private final MatriarchCommand root;
+    private final Invocation root;
     private final Terminal terminal;
     private final Map<String, String> environment;
     private final Set<String> witnesses;
 
-    SetupCheck(MatriarchCommand root, Set<String> witnesses) {
+    SetupCheck(Invocation root, Set<String> witnesses) {
         this.witnesses = witnesses;
         this.root = root;
         this.terminal = root.context().terminal();

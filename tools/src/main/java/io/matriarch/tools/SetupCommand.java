@@ -36,7 +36,7 @@ final class SetupCommand implements Callable<Integer> {
     /** Digits and dots alone are a mistyped address. With a leading dot, {@code pg_hba.conf} matches a whole domain. */
     private static final Pattern HOST_NAME = Pattern.compile("(?![0-9.]+$)\\.?[\\w-]+(?:\\.[\\w-]+)*\\.?");
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Option(names = "--node", paramLabel = "NAME=ADDRESS[,ADDRESS]",
             description = "A database node, and the address or host name at which the other nodes reach it; may be repeated.")
@@ -99,7 +99,7 @@ final class SetupCommand implements Callable<Integer> {
     @SuppressWarnings("unused")
     private HelpOption help;
 
-    SetupCommand(MatriarchCommand root) {
+    SetupCommand(Invocation root) {
         this.root = root;
     }
 
@@ -163,7 +163,7 @@ final class SetupCommand implements Callable<Integer> {
     private void adopt(ClusterPlan plan, SetupFiles files, Terminal terminal) {
         // The new cluster is reached with the file that is installed here, whichever other one the environment names.
         CtlContext own = root.context();
-        try (LiveCluster cluster = new LiveCluster(new MatriarchCommand(new CtlContext(terminal, Map.of("MATRIARCH_CONFIG_FILE", ClusterFiles.PLACE + "/matriarch.yml"),
+        try (LiveCluster cluster = new LiveCluster(new Invocation(new CtlContext(terminal, Map.of("MATRIARCH_CONFIG_FILE", ClusterFiles.PLACE + "/matriarch.yml"),
                 own.configs(), own.store(), own.api(), own.clock(), own.group(), own.timeout())))) {
             new Adoption(LocalServer.find(adopt.orElseThrow()), plan, files, new ShellHosts(terminal, send, login), cluster, Waiting.of(terminal))
                     .plan(!skipCheck).run(terminal, planOnly, force ? Optional.empty() : Optional.of("Adopt the server, and restart it once?"));

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
         footer = "%nExample: ${COMMAND-FULL-NAME}")
 final class ShowConfigCommand implements Runnable {
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
@@ -22,7 +22,7 @@ final class ShowConfigCommand implements Runnable {
     @Mixin
     private HelpOption help;
 
-    ShowConfigCommand(MatriarchCommand root) {
+    ShowConfigCommand(Invocation root) {
         this.root = root;
     }
 

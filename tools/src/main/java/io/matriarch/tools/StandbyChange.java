@@ -19,11 +19,11 @@ final class StandbyChange {
     private static final long POLL_MILLIS = 1000;
 
     private final CtlSession session;
-    private final MatriarchCommand root;
+    private final Invocation root;
     private final Optional<Map<String, Object>> source;
 
     /** @param source what to follow; empty to stand on its own */
-    StandbyChange(CtlSession session, MatriarchCommand root, Optional<Map<String, Object>> source) {
+    StandbyChange(CtlSession session, Invocation root, Optional<Map<String, Object>> source) {
         this.session = session;
         this.root = root;
         this.source = source;

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
         footer = "%nExample: ${COMMAND-FULL-NAME} --candidate node2")
 final class SwitchoverCommand implements Callable<Integer> {
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster;
@@ -42,7 +42,7 @@ final class SwitchoverCommand implements Callable<Integer> {
     @Mixin
     private HelpOption help;
 
-    SwitchoverCommand(MatriarchCommand root) {
+    SwitchoverCommand(Invocation root) {
         this.root = root;
     }
 

@@ -22,7 +22,7 @@ final class TlsCommand implements Runnable {
 
     private static final String DEPLOYED = "/etc/matriarch/tls";
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Spec
     private CommandSpec spec;
@@ -30,7 +30,7 @@ final class TlsCommand implements Runnable {
     @Mixin
     private HelpOption help;
 
-    TlsCommand(MatriarchCommand root) {
+    TlsCommand(Invocation root) {
         this.root = root;
     }
 

@@ -33,7 +33,7 @@ final class TopCommand implements Callable<Integer> {
     private static final String ENTER = "\033[?1049h\033[?25l\033[?7l";
     private static final String LEAVE = "\033[?7h\033[?25h\033[?1049l";
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME", description = "Default: the 'scope' of the configuration.")
     private Optional<String> cluster = Optional.empty();
@@ -50,7 +50,7 @@ final class TopCommand implements Callable<Integer> {
     private record Size(int rows, int columns) {
     }
 
-    TopCommand(MatriarchCommand root) {
+    TopCommand(Invocation root) {
         this.root = root;
     }
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
         footer = "%nExample: ${COMMAND-FULL-NAME}")
 final class TopologyCommand implements Runnable {
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(arity = "0..*", paramLabel = "CLUSTER_NAME",
             description = "Clusters; by default the 'scope' of the configuration.")
@@ -25,7 +25,7 @@ final class TopologyCommand implements Runnable {
     @Mixin
     private HelpOption help;
 
-    TopologyCommand(MatriarchCommand root) {
+    TopologyCommand(Invocation root) {
         this.root = root;
     }
 

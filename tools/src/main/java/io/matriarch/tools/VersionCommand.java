@@ -21,7 +21,7 @@ final class VersionCommand implements Runnable {
     private static final int HUNDRED = 100;
     private static final int MAJOR = 10_000;
 
-    private final MatriarchCommand root;
+    private final Invocation root;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster = Optional.empty();
@@ -38,7 +38,7 @@ final class VersionCommand implements Runnable {
     @Mixin
     private HelpOption help;
 
-    VersionCommand(MatriarchCommand root) {
+    VersionCommand(Invocation root) {
         this.root = root;
     }
 

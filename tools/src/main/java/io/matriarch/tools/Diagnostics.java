@@ -1,0 +1,19 @@
+package io.matriarch.tools;
+
+import java.util.Map;
+import java.util.function.Function;
+
+/** The commands of this package. */
+final class Diagnostics {
+
+    private Diagnostics() {
+    }
+
+    /** Adds them by name, in the order of the help. */
+    static void addTo(Map<String, Function<Invocation, Object>> commands) {
+        commands.put("top", TopCommand::new);
+        commands.put("explain", ExplainCommand::new);
+        commands.put("doctor", DoctorCommand::new);
+        commands.put("events", EventsCommand::new);
+    }
+}

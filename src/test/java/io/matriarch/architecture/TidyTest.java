@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,8 +43,13 @@ class TidyTest {
             Map.entry("router", Set.of("loop", "ha", "dcs", "cluster", "config")),
             Map.entry("etcdapi", Set.of("tls", "dcs", "store", "cluster", "config")),
             Map.entry("tools", Set.of("platform", "backup", "tls", "tools.drill", "tools.bench", "tools.migrate", "tools.roll", "tools.setup", "explain", "doctor", "postgres",
+                    "tools.cli", "tools.backup", "tools.deploy", "tools.diagnose",
                     "rest.console", "rest", "raft", "etcd", "dcs",
                     "store", "cluster", "config")),
+            Map.entry("tools.cli", Set.of("tools.setup", "cluster", "config", "dcs", "doctor", "raft", "rest", "store", "tls")),
+            Map.entry("tools.backup", Set.of("tools.cli", "tools.roll", "tools.setup", "backup", "cluster", "config", "dcs", "doctor", "rest")),
+            Map.entry("tools.deploy", Set.of("tools.cli", "tools.drill", "tools.setup", "cluster", "config", "dcs", "doctor", "platform", "postgres", "raft", "rest", "tls")),
+            Map.entry("tools.diagnose", Set.of("tools.cli", "tools.roll", "cluster", "config", "dcs", "doctor", "explain", "rest")),
             Map.entry("tools.bench", Set.of("platform", "tools.drill", "config")),
             Map.entry("tools.roll", Set.of("doctor", "rest", "raft", "dcs", "store", "cluster", "config")),
             Map.entry("tools.setup", Set.of("platform", "config")),
@@ -70,8 +76,8 @@ class TidyTest {
             "org\\.apache\\.ratis\\.thirdparty\\.io\\.grpc", Set.of("raft", "tools.bench"),
             "org\\.apache\\.ratis\\.thirdparty\\.io\\.netty", Set.of("raft", "router", "etcdapi", "agent"),
             "io\\.javalin", Set.of("rest"),
-            "org\\.yaml\\.snakeyaml", Set.of("config", "tools", "tools.drill"),
-            "picocli", Set.of("tools", "tools.drill", "agent"));
+            "org\\.yaml\\.snakeyaml", Set.of("config", "tools.cli", "tools.deploy", "tools.drill"),
+            "picocli", Set.of("tools", "tools.cli", "tools.backup", "tools.deploy", "tools.diagnose", "tools.drill", "agent"));
 
     private static final Pattern VAGUE = Pattern.compile(
             "\\b(?:class|interface|record|enum)\\s+((?:Abstract|Default)\\w+|\\w*(?:Manager|Service|Handler|Processor|Helper|Utils?|Impl|Common))\\b");
@@ -91,6 +97,15 @@ class TidyTest {
                         file.room() + " may not import " + imported);
             }
         });
+    }
+
+    @Test
+    void theFloorsHaveNoCycle() {
+        Set<String> left = new TreeSet<>(FLOORS.keySet());
+        for (int floor = 0; floor < FLOORS.size(); floor++) {
+            left.removeIf(room -> Collections.disjoint(FLOORS.get(room), left));
+        }
+        assertEquals(Set.of(), left, "these packages are in a cycle, or import one");
     }
 
     @Test
@@ -159,7 +174,7 @@ class TidyTest {
         found.addAll(Wording.inScripts("api/src/main/resources/io/matriarch/rest/console", "packaging/archives", "packaging/deb",
                 "packaging/guard/matriarch-guard.sh", "packaging/scriptlets", "tools/matriarch"));
         found.addAll(Wording.inDocuments("config/samples", "packaging/container", "packaging/haproxy", "packaging/monitoring", "packaging/systemd",
-                "packaging/src/main/resources", "tools/src/main/resources/io/matriarch/tools/setup", "tools/src/main/resources/io/matriarch/tools/recipes"));
+                "packaging/src/main/resources", "tools/src/main/resources/io/matriarch/tools/setup", "tools/src/main/resources/io/matriarch/tools/deploy/recipes"));
         assertEquals(List.of(), found);
     }
 

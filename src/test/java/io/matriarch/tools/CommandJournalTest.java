@@ -7,6 +7,7 @@ import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
+import io.matriarch.tools.cli.Operator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

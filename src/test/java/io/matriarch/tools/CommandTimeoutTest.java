@@ -7,6 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
+import io.matriarch.tools.cli.CommandTimeout;
+import io.matriarch.tools.cli.CtlContext;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.HttpMemberApi;
+import io.matriarch.tools.cli.MemberAnswers;
+import io.matriarch.tools.cli.MemberApi;
+import io.matriarch.tools.cli.Pause;
+import io.matriarch.tools.cli.PortState;
+import io.matriarch.tools.cli.Terminal;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;

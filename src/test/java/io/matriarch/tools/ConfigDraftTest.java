@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.tools.cli.YamlText;
+import io.matriarch.tools.deploy.RunningServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

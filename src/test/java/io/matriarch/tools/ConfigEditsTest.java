@@ -3,6 +3,9 @@ package io.matriarch.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.matriarch.tools.cli.ConfigEdits;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.YamlText;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -8,6 +8,7 @@ import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.ha.Drained;
 import io.matriarch.ha.Rule;
+import io.matriarch.tools.cli.MemberApi;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -27,6 +27,12 @@ import io.matriarch.raft.ChangeReport;
 import io.matriarch.raft.GroupChange;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.raft.SnapshotResult;
+import io.matriarch.tools.cli.ClusterAccess;
+import io.matriarch.tools.cli.CommandTimeout;
+import io.matriarch.tools.cli.CtlContext;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.MemberApi;
+import io.matriarch.tools.cli.Terminal;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -46,60 +52,60 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** A cluster of three, a store, an API and an operator, all in memory. */
-final class FakeWorld {
+public final class FakeWorld {
 
     /** The end of the log. */
-    static final long POSITION = 0x3000060;
-    static final Instant NOW = Instant.parse("2026-11-20T06:02:26.123456Z");
+    public static final long POSITION = 0x3000060;
+    public static final Instant NOW = Instant.parse("2026-11-20T06:02:26.123456Z");
 
-    final Map<String, Object> config = new TreeMap<>(Map.of("ttl", 30, "loop_wait", 10));
-    final List<String> requests = Collections.synchronizedList(new ArrayList<>());
-    final List<String> writes = new ArrayList<>();
-    final List<String> nofailover = new ArrayList<>();
+    public final Map<String, Object> config = new TreeMap<>(Map.of("ttl", 30, "loop_wait", 10));
+    public final List<String> requests = Collections.synchronizedList(new ArrayList<>());
+    public final List<String> writes = new ArrayList<>();
+    public final List<String> nofailover = new ArrayList<>();
     final List<String> paused = new ArrayList<>();
-    Optional<String> leader = Optional.of("a");
-    PostgresRole leaderRole = PostgresRole.PRIMARY;
-    Optional<SyncState> sync = Optional.empty();
+    public Optional<String> leader = Optional.of("a");
+    public PostgresRole leaderRole = PostgresRole.PRIMARY;
+    public Optional<SyncState> sync = Optional.empty();
     TimelineHistory history = TimelineHistory.ABSENT;
     MemberApi.Reply reply = new MemberApi.Reply(200, "ok");
     /** Of single members, by name, or by name and path. */
-    final Map<String, MemberApi.Reply> replies = new TreeMap<>();
+    public final Map<String, MemberApi.Reply> replies = new TreeMap<>();
     /** What single members say to {@code GET /events}. */
-    final Map<String, MemberApi.Reply> journals = new TreeMap<>();
+    public final Map<String, MemberApi.Reply> journals = new TreeMap<>();
     /** Before each answer. */
-    Runnable onRequest = () -> { };
+    public Runnable onRequest = () -> { };
     /** Before each read of the store. */
-    Runnable onRead = () -> { };
-    final Map<String, String> environment = new TreeMap<>();
+    public Runnable onRead = () -> { };
+    public final Map<String, String> environment = new TreeMap<>();
     /** Members without a data directory. */
-    final List<String> empty = new ArrayList<>();
-    Timeline timeline = new Timeline(1);
-    boolean streaming = true;
+    public final List<String> empty = new ArrayList<>();
+    public Timeline timeline = new Timeline(1);
+    public boolean streaming = true;
     /** Without one the store has what it had last. */
-    boolean majority = true;
+    public boolean majority = true;
     /** The address of the own REST API in the configuration. */
-    Optional<HostPort> restapi = Optional.empty();
-    boolean apiDown;
-    boolean storeDown;
+    public Optional<HostPort> restapi = Optional.empty();
+    public boolean apiDown;
+    public boolean storeDown;
     /** Whether members write their keys anew between two looks. */
     boolean renewing;
     private long looks;
     /** Namespace and hosts of the store that was opened last. */
     String opened = "";
     Optional<FailoverRequest> failover = Optional.empty();
-    final Map<String, Map<String, Object>> published = new TreeMap<>();
+    public final Map<String, Map<String, Object>> published = new TreeMap<>();
     WriteResult write = new WriteResult.Applied(new Revision(9));
     ChangeReport changed;
     GroupStatus group = new GroupStatus("/service", GroupStatus.Formation.FORMED, List.of(), "", List.of());
     SortedMap<String, String> objections = new TreeMap<>(Map.of("a:1", "", "b:1", ""));
     Optional<String> scope = Optional.of("batman");
-    final ReplicatedStore replicated = new MemoryReplicatedStore();
+    public final ReplicatedStore replicated = new MemoryReplicatedStore();
     /** Holds the keys of backups and restores. */
-    final StoreDcs dcs = new StoreDcs(replicated, ClusterKeys.of("/service", "batman"));
+    public final StoreDcs dcs = new StoreDcs(replicated, ClusterKeys.of("/service", "batman"));
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
-    int run(String input, String... arguments) {
+    public int run(String input, String... arguments) {
         Terminal terminal = new Terminal(new PrintWriter(out), new PrintWriter(err),
                 new BufferedReader(new StringReader(input)), false);
         CtlContext context = new CtlContext(terminal, environment, (file, variables) -> new ClientConfig(scope, "/service",
@@ -170,26 +176,26 @@ final class FakeWorld {
         }
     }
 
-    List<JournalEvent> journal() {
+    public List<JournalEvent> journal() {
         return StoppedCluster.events(dcs);
     }
 
-    String out() {
+    public String out() {
         return out.toString();
     }
 
-    String err() {
+    public String err() {
         return err.toString();
     }
 
     /** Members a, b and c say to {@code GET /patroni} that all is well, and that the two replicas have all of the log. */
-    void allAnswer() {
+    public void allAnswer() {
         replies.put("a", status("\"role\": \"primary\", \"server_version\": 170002, \"xlog\": {\"location\": " + POSITION + "}"));
         replies.put("b", replica(POSITION, POSITION, ""));
         replies.put("c", replica(POSITION, POSITION, ""));
     }
 
-    static MemberApi.Reply replica(long received, long replayed, String more) {
+    public static MemberApi.Reply replica(long received, long replayed, String more) {
         return status("\"role\": \"replica\", \"server_version\": 170002, \"xlog\": {\"received_location\": " + received
                 + ", \"replayed_location\": " + replayed + "}" + more);
     }
@@ -199,12 +205,12 @@ final class FakeWorld {
     }
 
     /** The last line of the output. */
-    String lastLine() {
+    public String lastLine() {
         List<String> lines = out().lines().toList();
         return lines.isEmpty() ? "" : lines.get(lines.size() - 1);
     }
 
-    ClusterView view() {
+    public ClusterView view() {
         TreeMap<MemberName, Member> members = new TreeMap<>();
         List.of("a", "b", "c").forEach(name -> members.put(new MemberName(name), member(name)));
         ClusterView stored = dcs.view(Duration.ZERO, Duration.ofSeconds(5)).orElseThrow();

@@ -2,6 +2,8 @@ package io.matriarch.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.matriarch.tools.cli.CtlContext;
+import io.matriarch.tools.cli.Terminal;
 import java.io.BufferedReader;
 import java.io.PrintWriter;
 import java.io.Reader;

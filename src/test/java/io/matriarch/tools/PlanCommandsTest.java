@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.tools.cli.MemberApi;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;

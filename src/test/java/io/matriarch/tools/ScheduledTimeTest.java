@@ -3,6 +3,7 @@ package io.matriarch.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.matriarch.tools.cli.CtlError;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.matriarch.contract.HardTexts;
 import io.matriarch.rest.JsonText;
+import io.matriarch.tools.cli.ConfigEdits;
+import io.matriarch.tools.cli.YamlText;
+import io.matriarch.tools.deploy.RunningServer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,6 +1,9 @@
 package io.matriarch.tools;
 
 import io.matriarch.config.TrustedLogins;
+import io.matriarch.tools.cli.Terminal;
+import io.matriarch.tools.cli.YamlText;
+import io.matriarch.tools.deploy.RunningServer;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -9,6 +9,8 @@ import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.raft.RemoteStore;
+import io.matriarch.tools.cli.ClusterAccess;
+import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.migrate.MigrationException;
 import io.matriarch.tools.migrate.RestMigration;
 import io.matriarch.tools.migrate.Side;

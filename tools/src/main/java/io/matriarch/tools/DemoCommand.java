@@ -1,5 +1,9 @@
 package io.matriarch.tools;
 
+import io.matriarch.tools.cli.HelpOption;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.MemberTable;
+import io.matriarch.tools.cli.OutputFormat;
 import io.matriarch.tools.drill.Drill;
 import io.matriarch.tools.drill.DrillException;
 import io.matriarch.tools.drill.FigureTable;

@@ -1,5 +1,10 @@
 package io.matriarch.tools;
 
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.HelpOption;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.PlanOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

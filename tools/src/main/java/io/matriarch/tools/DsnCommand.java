@@ -2,6 +2,15 @@ package io.matriarch.tools;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.rest.ClusterDocument;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.HelpOption;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.UsageError;
+import io.matriarch.tools.deploy.ClientDriver;
+import io.matriarch.tools.deploy.ClientTargets;
+import io.matriarch.tools.deploy.ClientTls;
+import io.matriarch.tools.deploy.PoolRecipe;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;

@@ -1,5 +1,7 @@
 package io.matriarch.tools;
 
+import io.matriarch.tools.cli.AbortedError;
+import io.matriarch.tools.cli.CtlError;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,14 @@
 package io.matriarch.tools;
 
 import io.matriarch.cluster.TimelineHistory;
-import io.matriarch.tools.TextTable.Column;
+import io.matriarch.tools.cli.TextTable.Column;
+import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.HelpOption;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.OutputFormat;
+import io.matriarch.tools.cli.PythonJson;
+import io.matriarch.tools.cli.TextTable;
+import io.matriarch.tools.cli.YamlText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.matriarch.tools;
 
+import io.matriarch.tools.cli.AbortedError;
+import io.matriarch.tools.cli.Terminal;
 import java.io.IOException;
 
 /** Ctrl-C during a command: {@code Aborted!} and exit code 1. There is one for the process, as there is one terminal. */

@@ -3,6 +3,8 @@ package io.matriarch.tools;
 import io.matriarch.config.HostPort;
 import io.matriarch.raft.LoneSurvivor;
 import io.matriarch.raft.RaftStartException;
+import io.matriarch.tools.cli.CtlContext;
+import io.matriarch.tools.cli.CtlError;
 import java.util.List;
 
 /** The storage of this node's peer. */

@@ -1,5 +1,18 @@
 package io.matriarch.tools;
 
+import io.matriarch.tools.backup.BackupCommand;
+import io.matriarch.tools.backup.RestoreCommand;
+import io.matriarch.tools.cli.AbortedError;
+import io.matriarch.tools.cli.CommandTimeout;
+import io.matriarch.tools.cli.CtlContext;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.Terminal;
+import io.matriarch.tools.cli.UsageError;
+import io.matriarch.tools.deploy.NodeCommand;
+import io.matriarch.tools.deploy.RotateCommand;
+import io.matriarch.tools.deploy.SetupCommand;
+import io.matriarch.tools.diagnose.Diagnostics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.matriarch.tools;
 
 import io.matriarch.config.Credentials;
 import io.matriarch.config.Secret;
+import io.matriarch.tools.cli.CommandTimeout;
 import java.math.BigDecimal;
 import java.net.SocketTimeoutException;
 import java.sql.Connection;

@@ -2,6 +2,9 @@ package io.matriarch.tools;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.raft.GroupStatus;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.HelpOption;
+import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.migrate.Check;
 import io.matriarch.tools.migrate.MigrationException;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.matriarch.tools;
 
+import io.matriarch.tools.cli.Terminal;
 import java.util.Locale;
 
 /** Tells people what happens, with the seconds since the beginning. Any thread. */

@@ -7,6 +7,8 @@ import io.matriarch.doctor.ServerFacts;
 import io.matriarch.doctor.SettingOverride;
 import io.matriarch.rest.ConfigChange;
 import io.matriarch.rest.Plan;
+import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.ServerAnswer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

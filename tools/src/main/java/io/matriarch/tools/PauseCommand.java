@@ -1,5 +1,10 @@
 package io.matriarch.tools;
 
+import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.HelpOption;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.PlanOption;
+import io.matriarch.tools.cli.ServerAnswer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;

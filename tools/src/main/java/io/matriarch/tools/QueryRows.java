@@ -1,6 +1,10 @@
 package io.matriarch.tools;
 
-import io.matriarch.tools.TextTable.Column;
+import io.matriarch.tools.cli.TextTable.Column;
+import io.matriarch.tools.cli.OutputFormat;
+import io.matriarch.tools.cli.PythonJson;
+import io.matriarch.tools.cli.TextTable;
+import io.matriarch.tools.cli.YamlText;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

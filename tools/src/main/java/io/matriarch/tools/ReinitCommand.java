@@ -2,6 +2,15 @@ package io.matriarch.tools;
 
 import io.matriarch.cluster.Member;
 import io.matriarch.rest.ReinitPlan;
+import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.HelpOption;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.MemberApi;
+import io.matriarch.tools.cli.Pause;
+import io.matriarch.tools.cli.PlanOption;
+import io.matriarch.tools.cli.ServerAnswer;
+import io.matriarch.tools.cli.Terminal;
+import io.matriarch.tools.cli.YamlText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

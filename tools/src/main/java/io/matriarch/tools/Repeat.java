@@ -1,5 +1,6 @@
 package io.matriarch.tools;
 
+import io.matriarch.tools.cli.Terminal;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 

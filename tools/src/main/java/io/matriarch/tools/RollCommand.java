@@ -2,6 +2,14 @@ package io.matriarch.tools;
 
 import io.matriarch.config.UnitText;
 import io.matriarch.rest.Plan;
+import io.matriarch.tools.cli.AbortedError;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.HelpOption;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.PlanOption;
+import io.matriarch.tools.cli.Terminal;
+import io.matriarch.tools.cli.UsageError;
 import io.matriarch.tools.roll.Roll;
 import io.matriarch.tools.roll.RollException;
 import io.matriarch.tools.roll.RollMember;

@@ -1,6 +1,7 @@
 package io.matriarch.tools;
 
 import io.matriarch.cluster.TypedTime;
+import io.matriarch.tools.cli.CtlError;
 import java.time.Clock;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;

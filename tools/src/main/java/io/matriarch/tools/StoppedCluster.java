@@ -9,6 +9,7 @@ import io.matriarch.dcs.StoreDcs;
 import io.matriarch.raft.OpenPort;
 import io.matriarch.raft.RatisPeer;
 import io.matriarch.raft.StoredState;
+import io.matriarch.tools.cli.CtlError;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

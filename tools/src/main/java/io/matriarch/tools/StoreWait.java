@@ -1,6 +1,10 @@
 package io.matriarch.tools;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.tools.cli.CommandTimeout;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.Pause;
+import io.matriarch.tools.cli.PortState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,12 @@ package io.matriarch.tools;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.HelpOption;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.MemberApi;
+import io.matriarch.tools.cli.YamlText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

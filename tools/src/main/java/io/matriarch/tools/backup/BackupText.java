@@ -1,0 +1,85 @@
+package io.matriarch.tools.backup;
+
+import io.matriarch.cluster.BackupReport.Activity;
+import io.matriarch.cluster.BackupReport.Fault;
+import io.matriarch.cluster.BackupReport.Problem;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RestoreOperation;
+import io.matriarch.config.Internal;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.ChronoField;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Phrases that the commands for backups and restores share. Pure. */
+@Internal
+public final class BackupText {
+
+    private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder().appendPattern("yyyy-MM-dd HH:mm:ss")
+            .appendFraction(ChronoField.NANO_OF_SECOND, 0, 6, true).appendLiteral("+00").toFormatter(Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private BackupText() {
+    }
+
+    /** Returns the time in UTC, in a form that {@code restore --to} and PostgreSQL accept. */
+    static String time(Instant time) {
+        return TIME.format(time);
+    }
+
+    static String second(Instant time) {
+        return time(time.truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    static String activity(Activity activity) {
+        String phase = switch (activity.phase()) {
+            case BACKING_UP -> "backing up";
+            case RESTORING -> "restoring the backup";
+            case RECOVERING -> "replaying WAL";
+            case CHECKING -> "checking the copy";
+        };
+        return (activity.test() ? "restore test, " : "") + phase + activity.percent().map(percent -> ", " + percent + "%").orElse("");
+    }
+
+    static String damage(String label, List<String> files) {
+        return "backup " + label + " has pages with a wrong checksum, at least in " + String.join(", ", files) + ". See: matriarch doctor";
+    }
+
+    static String problem(Problem problem) {
+        String fault = switch (problem.fault()) {
+            case NOT_INSTALLED -> "pgBackRest cannot be run";
+            case UNREACHABLE -> "the repository is unreachable";
+            case UNREADABLE -> "the repository cannot be read";
+            case OTHER_REPOSITORY -> "the repository lacks this cluster's backups";
+            case OTHER_CLUSTER -> "the repository belongs to another cluster";
+            case OTHER_TIMELINE -> "the archive has WAL from outside the cluster";
+            case OWN_ARCHIVE_COMMAND -> "another archive_command or archive_library is in effect";
+            case ARCHIVE_MODE -> "archive_mode is not on";
+        };
+        boolean namesFault = problem.fault() == Fault.ARCHIVE_MODE || problem.fault() == Fault.OWN_ARCHIVE_COMMAND;
+        return problem.detail().isBlank() ? fault : namesFault ? problem.detail() : fault + " (" + problem.detail() + ")";
+    }
+
+    /** Returns the line below the table of members; empty unless a restore is open. */
+    public static Optional<String> openRestore(ClusterView view) {
+        return view.operation().value().filter(RestoreOperation::isOpen).map(restore -> " " + status(restore) + " (see: matriarch restore show)");
+    }
+
+    static String status(RestoreOperation restore) {
+        MemberName member = restore.order().member();
+        String state = switch (restore.step()) {
+            case PREPARING -> restore.error().isPresent() ? "failed on " + member : member + " is preparing the copy";
+            case READY -> "the copy on " + member + (restore.order().beside() ? " can be read" : restore.confirmed() ? " is confirmed" : " awaits confirmation");
+            case CONFIRMED, STOPPING -> "confirmed, " + member + " is taking over";
+            case COMMITTED -> "committed, not finished";
+            case ABORTED -> "aborted" + (restore.kept().isPresent() ? "; an earlier restore is not finished" : "");
+            case FINISHED -> "finished";
+        };
+        return "Restore to " + RestoreTargets.describe(restore.order().target()) + ": " + state;
+    }
+}

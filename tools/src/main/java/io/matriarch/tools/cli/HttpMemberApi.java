@@ -1,0 +1,131 @@
+package io.matriarch.tools.cli;
+
+import io.matriarch.config.CtlConfig;
+import io.matriarch.config.HostPort;
+import io.matriarch.config.HumanUnits;
+import io.matriarch.config.Internal;
+import io.matriarch.dcs.Background;
+import io.matriarch.tls.ChainTrust;
+import io.matriarch.tls.Refusals;
+import io.matriarch.tls.TlsException;
+import io.matriarch.tls.TlsIdentity;
+import io.matriarch.tls.UrlHosts;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import javax.net.ssl.SSLHandshakeException;
+
+/** The REST API over HTTP, with the login of the section {@code ctl}. One thread. */
+@Internal
+public final class HttpMemberApi implements MemberApi {
+
+    /** If these requests cannot be delivered, the command turns to the store or to another member without delay. */
+    private static final Set<String> URGENT = Set.of("failover", "switchover", "config");
+    /** A restart is answered when it has ended, which may take {@code primary_start_timeout}. */
+    private static final Duration ANSWER = Duration.ofMinutes(15);
+
+    private final UrlHosts hosts = new UrlHosts();
+    private final CtlConfig config;
+    private final boolean insecure;
+    private final CommandTimeout timeout;
+
+    /** @param insecure server certificates are {@linkplain ChainTrust#lenient hardly verified} */
+    public HttpMemberApi(CtlConfig config, boolean insecure) {
+        this(config, insecure, new CommandTimeout(progress -> { }));
+    }
+
+    public HttpMemberApi(CtlConfig config, boolean insecure, CommandTimeout timeout) {
+        this.timeout = timeout;
+        this.config = config;
+        this.insecure = insecure || config.insecure();
+    }
+
+    @Override
+    public Reply send(String method, String apiUrl, String path, Map<String, Object> body) throws IOException {
+        boolean reads = method.equals("GET");
+        Duration patience = reads ? timeout.limit() : ANSWER;
+        Duration connect = timeout.orElse(CommandTimeout.BRIEF);
+        while (true) {
+            // Reads run side by side, so their progress is reported by whoever collects them.
+            Background.Repetition reports = reads || connect.equals(CommandTimeout.BRIEF) ? null : timeout.reporting(apiUrl);
+            try (reports) {
+                HttpResponse<String> response = exchange(method, apiUrl, path, body, connect, patience);
+                return new Reply(response.statusCode(), response.body());
+            } catch (ConnectException | HttpConnectTimeoutException e) { // nothing has been sent
+                Optional<HostPort> address = HostPort.of(URI.create(apiUrl), apiUrl.startsWith("https") ? 443 : 80);
+                if (URGENT.contains(path) || address.isEmpty()) {
+                    throw new IOException("no agent responds at " + apiUrl, e);
+                }
+                PortState port = PortState.probe(address.get()).join();
+                if (port != PortState.OPEN) {
+                    throw new IOException("no agent responds at " + apiUrl + ", which " + port.text(), e);
+                }
+                if (connect.equals(timeout.limit())) {
+                    throw slow(apiUrl, connect, e);
+                }
+                connect = timeout.limit(); // it includes the TLS handshake
+            } catch (HttpTimeoutException e) {
+                throw reads ? slow(apiUrl, patience, e) : e;
+            }
+        }
+    }
+
+    private static IOException slow(String apiUrl, Duration waited, IOException cause) {
+        return new IOException(apiUrl + " accepts connections, but did not answer within " + HumanUnits.duration(waited)
+                + ". " + CommandTimeout.ADVICE, cause);
+    }
+
+    /** The same with the headers, within a time. */
+    public HttpResponse<String> exchange(String method, String apiUrl, String path, Map<String, Object> body, Duration patience) throws IOException {
+        try {
+            return exchange(method, apiUrl, path, body, CommandTimeout.BRIEF, patience);
+        } catch (ConnectException e) {
+            throw new IOException("no agent responds at " + apiUrl, e);
+        }
+    }
+
+    private HttpResponse<String> exchange(String method, String apiUrl, String path, Map<String, Object> body, Duration connect,
+                                          Duration patience) throws IOException {
+        try {
+            URI uri = hosts.reachable(URI.create(apiUrl).resolve("/" + path));
+            HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(patience)
+                    .method(method, body.isEmpty() ? HttpRequest.BodyPublishers.noBody()
+                            : HttpRequest.BodyPublishers.ofString(PythonJson.write(body)));
+            config.authentication().ifPresent(login -> request.header("Authorization", "Basic "
+                    + Base64.getEncoder().encodeToString((login.username() + ":"
+                    + login.password().map(p -> p.reveal()).orElse("")).getBytes(StandardCharsets.UTF_8))));
+            return client(uri, connect).send(request.build(), HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+        } catch (SSLHandshakeException e) {
+            throw new IOException("TLS handshake with " + apiUrl + " failed: " + Refusals.reason(e)
+                    + ". Check that ctl.cacert is the CA of the member's certificate, and ctl.certfile if the member requires one", e);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("not a URL: " + apiUrl, e);
+        } catch (TlsException e) {
+            throw new IOException("no TLS: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
+
+    private HttpClient client(URI uri, Duration connect) throws TlsException {
+        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(connect);
+        if ("https".equals(uri.getScheme())) {
+            TlsIdentity identity = TlsIdentity.open("ctl", config.tls().own(), config.tls().authority());
+            builder.sslContext(insecure ? ChainTrust.lenient(identity, config.strictMembers()) : hosts.context(identity));
+        }
+        return builder.build();
+    }
+}

@@ -1,0 +1,86 @@
+package io.matriarch.tools.cli;
+
+import io.matriarch.config.ClientConfig;
+import io.matriarch.config.Internal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** One call of the command line: the options before the command, and the configuration that they select. */
+@Internal
+public final class Invocation {
+
+    private final CtlContext context;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(names = {"-c", "--config-file"}, paramLabel = "FILE",
+            description = {"Configuration file: an agent's file, or a file with only 'scope' and 'raft'.",
+                "Default: $PATRONICTL_CONFIG_FILE, $MATRIARCH_CONFIG_FILE,",
+                "~/.config/patroni/patronictl.yaml, /etc/matriarch/matriarch.yml"})
+    private Optional<Path> configFile = Optional.empty();
+
+    @Option(names = {"-d", "--dcs", "--dcs-url"}, paramLabel = "URL",
+            description = "etcd3://HOST:PORT[/NAMESPACE]: use this etcd, or etcd adapter"
+                    + " instead of the configured store.")
+    private Optional<String> dcsUrl = Optional.empty();
+
+    @Option(names = {"-k", "--insecure"}, description = "Do not verify the certificates of REST APIs.")
+    private boolean insecure;
+
+    public Invocation(CtlContext context) {
+        this.context = context;
+    }
+
+    public CtlContext context() {
+        return context;
+    }
+
+    public boolean insecure() {
+        return insecure;
+    }
+
+    /** The command line of this call, the program first. */
+    List<String> typed() {
+        List<String> arguments = spec.commandLine().getParseResult().originalArgs();
+        return Stream.concat(Stream.of(spec.name()), arguments.stream()).toList();
+    }
+
+    /** The configuration of this call. */
+    public ClientConfig config() {
+        Optional<Path> named = named();
+        if (named.isPresent() && !Files.isReadable(named.get())) {
+            throw new CtlError("Provided config file " + named.get()
+                    + " not existing or no read rights. Check the -c/--config-file parameter");
+        }
+        ClientConfig config = context.configs().read(file(), context.environment());
+        return dcsUrl.or(() -> variable("DCS_URL")).map(url -> StoreUrl.over(config, url)).orElse(config);
+    }
+
+    /** Where the configuration of this call lies; empty when it is in the environment alone. */
+    public Optional<Path> file() {
+        return named().or(this::usualFile);
+    }
+
+    private Optional<Path> named() {
+        return configFile.or(() -> variable("PATRONICTL_CONFIG_FILE").map(Path::of))
+                .or(() -> variable("MATRIARCH_CONFIG_FILE").map(Path::of));
+    }
+
+    private Optional<Path> usualFile() {
+        Path home = variable("XDG_CONFIG_HOME").map(Path::of)
+                .orElseGet(() -> Path.of(variable("HOME").orElse(System.getProperty("user.home")), ".config"));
+        return List.of(home.resolve("patroni/patronictl.yaml"), Path.of("/etc/matriarch/matriarch.yml")).stream()
+                .filter(Files::isReadable).findFirst();
+    }
+
+    private Optional<String> variable(String name) {
+        return Optional.ofNullable(context.environment().get(name)).filter(v -> !v.isEmpty());
+    }
+}

@@ -1,0 +1,64 @@
+package io.matriarch.tools.cli;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.config.Internal;
+import io.matriarch.rest.Plan;
+import io.matriarch.rest.PlanGround;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import picocli.CommandLine.Option;
+
+/** The options {@code --plan} and {@code --format} of a command that changes something: they are there only when a plan is asked for. */
+@Internal
+public final class PlanOption {
+
+    /** What {@code exactly} is where the command would only ask what the plan has answered. */
+    public static final List<List<String>> FORCE = List.of(List.of("--force"));
+    /** A member that takes longer counts as silent. */
+    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    public static final String DESCRIPTION = "Show the predicted result and change nothing. Exit code 1 if the request would be refused.";
+
+    @Option(names = "--plan", required = true, description = DESCRIPTION)
+    private boolean ignored; // true wherever there is a plan
+
+    @Option(names = "--format", paramLabel = "FORMAT", converter = OutputFormat.Converter.class, defaultValue = "pretty",
+            description = "Format of the plan: pretty, json, yaml or yml.")
+    private OutputFormat format;
+
+    /** As the other one, in the format that was asked for. */
+    public int show(Invocation root, CtlSession session, Function<PlanGround, Plan> planner, Function<Plan, List<List<String>>> exactly) {
+        return show(root, session, session.store().read(), format, planner, exactly);
+    }
+
+    /**
+     * Prints what the command would do. Nothing is asked and nothing is written.
+     *
+     * @param planner may throw the {@link CtlError} with which the command itself would end
+     * @param exactly options that were not typed and make the command do just what was planned
+     * @return the exit code
+     */
+    public static int show(Invocation root, CtlSession session, ClusterView view, OutputFormat format, Function<PlanGround, Plan> planner,
+                    Function<Plan, List<List<String>>> exactly) {
+        if (format == OutputFormat.TSV) {
+            throw new UsageError("Invalid value for '--format': a plan is not a table; choose 'pretty', 'json', 'yaml' or 'yml'.");
+        }
+        PlanGround ground = PlanGround.of(session.cluster(), view, session.ask(view, "patroni", PATIENCE), root.context().clock().instant());
+        Plan plan = plan(ground, planner);
+        String command = plan.isRefused() ? "" : TypedCommand.of(root.typed(), exactly.apply(plan));
+        switch (format) {
+            case JSON -> session.terminal().line(PythonJson.write(plan.document(command)));
+            case YAML, YML -> session.terminal().print(YamlText.block(plan.document(command)));
+            default -> plan.lines(command).forEach(session.terminal()::line);
+        }
+        return plan.isRefused() ? 1 : 0;
+    }
+
+    private static Plan plan(PlanGround ground, Function<PlanGround, Plan> planner) {
+        try {
+            return planner.apply(ground);
+        } catch (CtlError e) {
+            return Plan.refused(e.getMessage(), List.of());
+        }
+    }
+}

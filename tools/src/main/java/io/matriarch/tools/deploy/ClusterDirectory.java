@@ -1,0 +1,184 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.config.AgentConfig;
+import io.matriarch.config.ConfigException;
+import io.matriarch.config.ConfigLoader;
+import io.matriarch.config.HostPort;
+import io.matriarch.config.RaftConfig;
+import io.matriarch.tls.CertificateNames;
+import io.matriarch.tls.TlsException;
+import io.matriarch.tools.deploy.ClusterNode.Kind;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.setup.ClusterFiles;
+import io.matriarch.tools.setup.ClusterPlan.Node;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The directory that {@code setup} wrote, as the later commands read and update it. A node exists once its configuration file does. */
+final class ClusterDirectory {
+
+    private final Path path;
+
+    /** @throws CtlError if the directory does not contain the CAs */
+    ClusterDirectory(Path path) {
+        if (!ClusterCertificates.areIn(path)) {
+            throw new CtlError(path + " does not contain the CA keys that matriarch setup wrote, or this user cannot read them. Run the command on the"
+                    + " node that has that directory, and name it with --dir. If that node is lost, restore your backup of the directory on another"
+                    + " database node; the CA keys cannot be recreated");
+        }
+        this.path = path;
+    }
+
+    Path path() {
+        return path;
+    }
+
+    /** Returns the nodes and witnesses, sorted by name. */
+    List<ClusterNode> nodes() {
+        List<ClusterNode> nodes = new ArrayList<>();
+        try (Stream<Path> entries = Files.list(path)) {
+            for (Path entry : entries.sorted().toList()) {
+                boolean witness = !Files.exists(entry.resolve("matriarch.yml"));
+                Path file = entry.resolve(witness ? "witness.yml" : "matriarch.yml");
+                if (Files.exists(file)) {
+                    RaftConfig raft = ConfigLoader.loadWitness(Optional.of(file), Map.of()).config().raft();
+                    HostPort self = raft.selfAddr().orElseThrow();
+                    List<String> hosts = Stream.concat(Stream.of(self.host()), names(entry.resolve("raft.crt"), List.of(self.host())).stream()).toList();
+                    nodes.add(new ClusterNode(new Node(entry.getFileName().toString(), hosts), self,
+                            witness ? Kind.WITNESS : raft.part().listener() ? Kind.LISTENER : Kind.VOTER));
+                }
+            }
+        } catch (IOException | ConfigException e) {
+            throw new CtlError("cannot read " + path + ": " + e.getMessage());
+        }
+        return nodes;
+    }
+
+    Path file(ClusterNode node) {
+        return file(node, node.fileName());
+    }
+
+    Path file(ClusterNode node, String name) {
+        return path.resolve(node.name()).resolve(name);
+    }
+
+    AgentConfig config(ClusterNode node) {
+        try {
+            return ConfigLoader.load(Optional.of(file(node)), Map.of()).config();
+        } catch (ConfigException e) {
+            throw new CtlError(e.getMessage());
+        }
+    }
+
+    static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new CtlError("cannot read " + file + ": " + e);
+        }
+    }
+
+    static void write(Path file, String text) {
+        try {
+            SetupFiles.put(file, text);
+        } catch (IOException e) {
+            throw new CtlError("cannot write " + file + ": " + e);
+        }
+    }
+
+    /** Writes files of a node's {@code conf.d}, which may contain secrets. */
+    void writeAdditions(ClusterNode node, Map<Path, String> files) {
+        Path additions = file(node, "conf.d");
+        try {
+            for (Map.Entry<Path, String> file : files.entrySet()) {
+                Files.createDirectories(additions);
+                Files.move(Files.writeString(Files.createTempFile(additions, ".new", ""), file.getValue()), file.getKey(), StandardCopyOption.ATOMIC_MOVE);
+            }
+        } catch (IOException e) {
+            throw new CtlError("cannot write " + additions + ": " + e);
+        }
+    }
+
+    /** Returns the names in a node's certificate that are not its own: those of proxies and virtual addresses. */
+    List<String> proxyNames(ClusterNode node) {
+        return names(file(node, "node.crt"), Stream.concat(node.node().hosts().stream(), ClusterCertificates.LOOPBACK.stream()).toList());
+    }
+
+    private static List<String> names(Path certificate, List<String> except) {
+        List<String> known = except.stream().map(CertificateNames::plain).toList();
+        return !Files.exists(certificate) ? List.of()
+                : CertificateNames.hosts(certificate(certificate)).stream().filter(name -> !known.contains(name)).sorted().toList();
+    }
+
+    static X509Certificate certificate(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+        } catch (IOException | CertificateException e) {
+            throw new CtlError("cannot read the certificate " + file + ": " + e);
+        }
+    }
+
+    /** Issues new keys and certificates for a node. */
+    void issue(ClusterNode node, List<String> proxyNames, int days) {
+        try {
+            ClusterCertificates certificates = ClusterCertificates.open(path.toAbsolutePath());
+            if (node.isWitness()) {
+                certificates.peer(node.name(), node.node().hosts(), days);
+            } else {
+                certificates.node(node.name(), node.node().hosts(), proxyNames, days);
+            }
+        } catch (TlsException | IOException e) {
+            throw new CtlError("cannot issue the certificates of " + node.name() + ": " + e.getMessage());
+        }
+    }
+
+    void delete(ClusterNode node) {
+        try {
+            Files.deleteIfExists(file(node));
+            try (Stream<Path> files = Files.walk(path.resolve(node.name()))) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        } catch (IOException e) {
+            throw new CtlError("cannot delete " + path.resolve(node.name()) + ": " + e);
+        }
+    }
+
+    Path haproxy() {
+        return path.resolve("haproxy.cfg");
+    }
+
+    /** Replaces the routers in {@code pgbouncer.ini}, unless the operator has put in hosts that are not nodes. */
+    void writePgbouncer(List<ClusterNode> remaining) {
+        Path file = path.resolve(PoolRecipe.PGBOUNCER.file());
+        Matcher hosts = Pattern.compile("(?m)(?<=^\\* = host=)\\S+").matcher(Files.exists(file) ? read(file) : "");
+        if (hosts.find() && nodes().stream().map(ClusterNode::host).toList().containsAll(List.of(hosts.group().split(",")))) {
+            write(file, hosts.replaceFirst(String.join(",", remaining.stream().filter(node -> !node.isWitness()).map(ClusterNode::host).toList())));
+        }
+    }
+
+    /** Replaces the server lines of {@code haproxy.cfg}. */
+    void writeHaproxy(List<ClusterNode> nodes) {
+        Map<String, HostPort> servers = new LinkedHashMap<>();
+        nodes.stream().filter(node -> !node.isWitness()).forEach(node -> servers.put(node.name(), config(node).postgresql().connectAddress()));
+        if (Files.exists(haproxy())) {
+            write(haproxy(), ClusterFiles.withServers(read(haproxy()), servers));
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.tools.setup.ShellWord;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * A file of a machine, with the shell scripts that read and create it. Its content may be secret. Pure.
+ *
+ * @param owner the names of its user and group, with a colon between them
+ */
+record HostFile(Path path, String mode, String owner, String base64) {
+
+    /** Returns a script that prints the regular files that match. In a pattern, only {@code *} is special. */
+    static String reading(Collection<String> patterns) {
+        String words = patterns.stream().map(pattern -> ShellWord.of(pattern).replace("*", "'*'"))
+                .collect(Collectors.joining(" "));
+        return """
+                for f in %s; do
+                  test -f "$f" || continue
+                  content=$(base64 -w0 "$f")
+                  printf 'file %%s %%s %%s\\n' "$(stat -Lc '%%a %%U:%%G' "$f")" "$content" "$f"
+                done
+                """.formatted(words);
+    }
+
+    /** Parses the output of {@link #reading}, and ignores other lines. */
+    static List<HostFile> parse(String output) {
+        return output.lines().filter(line -> line.startsWith("file ")).map(line -> line.split(" ", 5))
+                .map(fields -> new HostFile(Path.of(fields[4]), fields[1], fields[2], fields[3])).distinct().toList();
+    }
+
+    /** Returns a script that creates the file from {@link #base64} on its standard input, unless that ends early. */
+    String creating() {
+        return """
+                f=%s
+                umask 022
+                mkdir -p "${f%%/*}"
+                new=$(mktemp "$f.XXXXXX")
+                trap 'rm -f "$new"' EXIT
+                base64 -d >"$new"
+                test "$(wc -c <"$new")" -eq %d
+                chmod %s "$new"
+                chown -h %s "$new"
+                sync "$new"
+                mv -T "$new" "$f"
+                """.formatted(ShellWord.of(path.toString()), Base64.getDecoder().decode(base64).length,
+                ShellWord.of(mode), ShellWord.of(owner));
+    }
+
+    String text() {
+        return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
+    }
+
+    /** Omits the content. */
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+}

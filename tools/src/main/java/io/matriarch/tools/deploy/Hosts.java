@@ -1,0 +1,34 @@
+package io.matriarch.tools.deploy;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** Port: acts as root on the machines of a cluster. Every method throws a {@link CtlError} that names the machine if it fails. */
+interface Hosts {
+
+    /** Runs a shell script, which must not contain secrets. */
+    void run(ClusterNode node, String script);
+
+    /** Runs a script that changes nothing, and returns its output; empty if the operator runs the commands for this machine. */
+    Optional<String> query(ClusterNode node, String script);
+
+    /** Returns the files that match, as for {@link HostFile#reading}; none if the operator runs the commands for this machine. */
+    default List<HostFile> read(ClusterNode node, List<String> patterns) {
+        return patterns.isEmpty() ? List.of() : HostFile.parse(query(node, HostFile.reading(patterns)).orElse(""));
+    }
+
+    /** Creates a file that was read on another machine. */
+    void copy(HostFile file, ClusterNode from, ClusterNode to);
+
+    /** Copies files from the node's subdirectory to its {@code /etc/matriarch}; all of them if none is named. */
+    void send(Path directory, ClusterNode node, List<String> files);
+
+    /**
+     * Changes the node's configuration file atomically.
+     *
+     * @param instruction the same change, for an operator to make
+     */
+    void edit(ClusterNode node, UnaryOperator<YamlEdit> change, String instruction);
+}

@@ -1,0 +1,196 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.config.BackupSettings;
+import io.matriarch.config.ToolSettings;
+import io.matriarch.tools.cli.ConfigEdits;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.YamlText;
+import io.matriarch.tools.setup.ClusterFiles;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The member on which a new node is modeled: the files that it runs with, and what else it uses on its machine. */
+final class ModelNode {
+
+    private static final String ADDITIONS = ClusterFiles.PLACE + "/conf.d/";
+    private static final String WAL_OPTION = "--waldir=";
+    private static final Pattern ISSUED =
+            Pattern.compile(ClusterFiles.PLACE + "/((node|raft)\\.(crt|key)|(raft-)?ca\\.crt|matriarch\\.yml)");
+    /** The keys of files that identify one machine. */
+    private static final Pattern IDENTITY = Pattern.compile("(?i).*(certfile|keyfile|ssl_(cert|key)_file)");
+    private static final Pattern TRANSIENT = Pattern.compile("/(dev|proc|sys|tmp|run|var/(run|lock))(/.*)?");
+    private static final String OF_SERVER = """
+            SELECT json_build_object(
+              'sharedir', (SELECT setting FROM pg_config WHERE name = 'SHAREDIR'),
+              'databases', ARRAY(SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2),
+              'settings', (SELECT json_object_agg(name, setting) FROM pg_settings
+                WHERE name ~ '_command$|^krb_server_keyfile$'))""";
+    private static final String OF_DATABASE =
+            "SELECT json_build_object('extensions', ARRAY(SELECT extname FROM pg_extension))";
+
+    private final Hosts hosts;
+    private final ClusterNode node;
+    private final String configuration;
+    private final List<HostFile> additions;
+    private final ServiceFiles service;
+    private final Map<String, Object> dynamic;
+    private final References references;
+    private final Map<String, Path> extensions = new TreeMap<>();
+    private final List<HostFile> copied;
+    private final Path dataDirectory;
+
+    private ModelNode(Deployment deployment, ClusterNode node, String configuration) {
+        this.node = node;
+        this.configuration = configuration;
+        hosts = deployment.hosts();
+        dynamic = deployment.cluster().view().config().document();
+        additions = read(List.of(ADDITIONS + "*.yml", ADDITIONS + "*.yaml")).stream()
+                .sorted(Comparator.comparing(HostFile::path)).toList();
+        service = ServiceFiles.read(this::read);
+        references = new References(Set.copyOf(query("ls /").lines().toList()));
+        references.addSettings("", settings());
+        references.addSettings("", dynamic);
+        references.addSettings("environment.", service.environment());
+        service.commands().forEach(command -> references.addCommand("matriarch.service", command));
+        askServer(deployment);
+        dataDirectory = path("postgresql.data_dir", deployment.directory().config(node).postgresql().dataDir());
+        references.paths().keySet().removeIf(this::needsNoProvision);
+        List<String> shared = references.paths().entrySet().stream()
+                .filter(named -> isShared(named.getKey(), named.getValue())).map(named -> named.getKey().toString())
+                .toList();
+        copied = Stream.concat(service.all().stream(), read(shared).stream()).distinct().toList();
+    }
+
+    /** Reads the primary, or without ssh this machine. Returns empty if that is no database node. */
+    static Optional<ModelNode> find(Deployment deployment, List<ClusterNode> members) {
+        List<ClusterNode> candidates = new ArrayList<>(List.of(deployment.primary()));
+        members.stream().filter(member -> !member.isWitness()).forEach(candidates::add);
+        for (ClusterNode node : candidates) {
+            Optional<String> configuration = deployment.hosts().query(node, "cat " + node.file());
+            if (configuration.isPresent()) {
+                return Optional.of(new ModelNode(deployment, node, configuration.get()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    ClusterNode node() {
+        return node;
+    }
+
+    /** Returns the text of {@code matriarch.yml}. */
+    String configuration() {
+        return configuration;
+    }
+
+    /** Returns the files of {@code conf.d}. */
+    List<HostFile> additions() {
+        return additions;
+    }
+
+    ServiceFiles service() {
+        return service;
+    }
+
+    /** Returns the files that a new node gets unchanged. */
+    List<HostFile> copied() {
+        return copied;
+    }
+
+    /** Returns the value that is in effect for a key such as {@code raft.data_dir}. */
+    Path path(String key, Path otherwise) {
+        for (String prefix : List.of("MATRIARCH_", "PATRONI_")) {
+            String variable = service.environment().get(prefix + key.toUpperCase(Locale.ROOT).replace('.', '_'));
+            if (variable != null) {
+                return Path.of(variable);
+            }
+        }
+        return new YamlEdit(YamlText.block(settings())).get(key).map(Path::of).orElse(otherwise);
+    }
+
+    /** Returns where a clone puts its WAL, if that is outside the data directory. */
+    Optional<Path> walDirectory() {
+        Object merged = ConfigEdits.merge(dynamic, settings()).get("postgresql");
+        return ToolSettings.STANDARD.over(merged instanceof Map<?, ?> section ? section : Map.of()).basebackupOptions()
+                .stream().filter(option -> option.startsWith(WAL_OPTION))
+                .map(option -> Path.of(option.substring(WAL_OPTION.length()))).findFirst();
+    }
+
+    /** Returns a script that fails if a machine lacks something that this member uses, and that is not copied. */
+    String check(ServerNeeds server) {
+        HostNeeds needs = new HostNeeds(node.name());
+        Map<String, String> programs = new TreeMap<>(references.programs());
+        Optional<BackupSettings> backup = BackupSettings.of(dynamic);
+        if (backup.isPresent()) {
+            programs.put(path("backup.program", Path.of("pgbackrest")).toString(), "backup");
+            if (backup.get().isDirectory()) {
+                needs.repository(Path.of(backup.get().storage().path()));
+            }
+        }
+        programs.forEach(needs::program);
+        needs.service("pgbouncer");
+        Map<Path, String> paths = new TreeMap<>(references.paths());
+        copied.forEach(file -> paths.remove(file.path()));
+        paths.forEach(needs::path);
+        extensions.forEach(needs::extension);
+        server.directories().forEach(directory -> needs.volume(Path.of(directory)));
+        return needs.check(this::query);
+    }
+
+    /** The server also has settings from {@code ALTER SYSTEM} and from its own files. */
+    private void askServer(Deployment deployment) {
+        ClusterNode primary = deployment.primary();
+        Map<?, ?> server = RunningServer.json(deployment.sql(primary, "postgres", OF_SERVER));
+        references.addSettings("", (Map<?, ?>) server.get("settings"));
+        for (Object database : (List<?>) server.get("databases")) {
+            Map<?, ?> answer = RunningServer.json(deployment.sql(primary, database.toString(), OF_DATABASE));
+            for (Object name : (List<?>) answer.get("extensions")) {
+                extensions.put(name.toString(), Path.of(server.get("sharedir") + "/extension/" + name + ".control"));
+            }
+        }
+    }
+
+    private Map<String, Object> settings() {
+        Map<String, Object> merged = parse(node.file(), configuration);
+        for (HostFile file : additions) {
+            merged = ConfigEdits.merge(merged, parse(file.path().toString(), file.text()));
+        }
+        return merged;
+    }
+
+    private Map<String, Object> parse(String file, String text) {
+        try {
+            return YamlText.parse(text) instanceof Map<?, ?> settings ? ConfigEdits.map(settings) : Map.of();
+        } catch (CtlError mayQuoteASecret) {
+            throw new CtlError(file + " on " + node.name() + " is not valid YAML. To find the line, run there:"
+                    + " matriarch agent --validate-config " + node.file());
+        }
+    }
+
+    /** The agent's own directories are named after the data directory. */
+    private boolean needsNoProvision(Path path) {
+        boolean ofAgent = path.startsWith(dataDirectory) || path.toString().startsWith(dataDirectory + ".");
+        return ofAgent || ISSUED.matcher(path.toString()).matches() || TRANSIENT.matcher(path.toString()).matches();
+    }
+
+    private static boolean isShared(Path path, String key) {
+        return key.startsWith("backup.") || (path.startsWith(ClusterFiles.PLACE) && !IDENTITY.matcher(key).matches());
+    }
+
+    private List<HostFile> read(List<String> patterns) {
+        return hosts.read(node, patterns);
+    }
+
+    private String query(String script) {
+        return hosts.query(node, script).orElseThrow();
+    }
+}

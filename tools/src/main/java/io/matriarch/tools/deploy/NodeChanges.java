@@ -1,0 +1,291 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.config.AgentConfig;
+import io.matriarch.config.HostPort;
+import io.matriarch.raft.ChangeReport;
+import io.matriarch.raft.GroupChange;
+import io.matriarch.raft.GroupStatus;
+import io.matriarch.tools.deploy.ClusterNode.Kind;
+import io.matriarch.tools.cli.ChangeText;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.PythonJson;
+import io.matriarch.tools.cli.Waiting;
+import io.matriarch.tools.setup.ClusterFiles;
+import io.matriarch.tools.setup.ClusterPlan;
+import io.matriarch.tools.setup.ClusterPlan.Node;
+import io.matriarch.tools.setup.LoginRules;
+import io.matriarch.tools.setup.Passwords;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/** Plans the addition, replacement or removal of a node. Each step reads the cluster again, so no progress is stored. One instance builds one plan. */
+final class NodeChanges {
+
+    private static final LoginRules LOGIN_RULES = new LoginRules(SetupFiles::addresses);
+
+    private final Deployment deployment;
+    private final ClusterDirectory directory;
+    private final ClusterControl cluster;
+    private final Optional<HostPort> here;
+    private final Procedure procedure = new Procedure();
+    private final GroupStatus group;
+    private final List<ClusterNode> members;
+    private final ClusterNode primary;
+    private final AgentConfig model;
+
+    /** @param here the Raft address of the machine on which the command runs */
+    NodeChanges(Deployment deployment, Optional<HostPort> here) {
+        this.deployment = deployment;
+        this.here = here;
+        directory = deployment.directory();
+        cluster = deployment.cluster();
+        group = cluster.group();
+        members = deployment.members(group);
+        primary = deployment.primary();
+        model = directory.config(primary);
+    }
+
+    /** @param check whether {@code setup --check} must pass on the new node */
+    Procedure add(Node node, Kind kind, boolean check) {
+        ClusterNode added = new ClusterNode(node, new HostPort(node.hosts().get(0), primary.raft().port()), kind);
+        join(added, Optional.empty(), check);
+        if (kind != Kind.LISTENER) {
+            noteQuorum(cluster.change(new GroupChange.Expect(added.raft(), false), true));
+        }
+        updateFiles(Optional.empty(), !added.isWitness());
+        return procedure;
+    }
+
+    Procedure replace(String name, Node node, boolean check) {
+        ClusterNode removed = NodeRules.named(directory.nodes(), name);
+        if (removed.name().equals(node.name()) && removed.host().equals(node.hosts().get(0))) {
+            return add(node, removed.kind(), check);
+        }
+        NodeRules.requireRemovable(removed, cluster.view(), here);
+        Kind kind = directory.nodes().stream().filter(known -> known.name().equals(node.name())).findFirst().map(ClusterNode::kind)
+                .orElse(removed.kind() == Kind.LISTENER && NodeRules.isVoter(group, removed) ? Kind.VOTER : removed.kind());
+        ClusterNode added = new ClusterNode(node, new HostPort(node.hosts().get(0), primary.raft().port()), kind);
+        if (!NodeRules.isRunning(group, removed)) {
+            procedure.note(removed.name() + " is unreachable, so it is removed from the Raft group just before " + added.name() + " starts.");
+        }
+        join(added, Optional.of(removed), check);
+        retire(removed);
+        return procedure;
+    }
+
+    Procedure remove(String name, boolean acceptRisk) {
+        ClusterNode removed = NodeRules.named(directory.nodes(), name);
+        NodeRules.requireRemovable(removed, cluster.view(), here);
+        if (NodeRules.peer(group, removed).isPresent()) {
+            ChangeReport plan = accepted(cluster.change(new GroupChange.Remove(removed.raft()), true));
+            Optional<String> risk = NodeRules.risk(removed, plan, cluster.view());
+            if (risk.isPresent() && !acceptRisk) {
+                throw new CtlError(risk.get() + ". Add a node first, use matriarch node replace, or pass --accept-risk");
+            }
+            noteQuorum(plan);
+        }
+        retire(removed);
+        return procedure;
+    }
+
+    private void noteQuorum(ChangeReport plan) {
+        if (!plan.isRefused()) {
+            procedure.note(new ChangeText(plan).plan().strip());
+        }
+    }
+
+    /** Adds the steps after which the node is a Raft peer and streams from the primary. */
+    private void join(ClusterNode added, Optional<ClusterNode> replaced, boolean check) {
+        NodeRules.requireAddable(added, directory.nodes(), cluster.view());
+        if (!NodeRules.isRunning(group, added)) {
+            install(added, replaced, check);
+        }
+        procedure.step("Wait until " + added.name() + " has joined the Raft group" + (added.isWitness() ? "" : " and cloned the primary"), () -> {
+            deployment.waiting().until(Deployment.logAdvice(added), () -> NodeRules.isRunning(cluster.group(), added) ? Optional.empty()
+                    : Waiting.pending(added.name() + " has not joined the Raft group"));
+            if (!added.isWitness()) {
+                deployment.awaitStreaming(added);
+            }
+        });
+    }
+
+    private void install(ClusterNode added, Optional<ClusterNode> replaced, boolean check) {
+        deployment.requireLogin(primary);
+        Optional<ServerNeeds> needs = added.isWitness() ? Optional.empty()
+                : Optional.of(ServerNeeds.ask((database, sql) -> deployment.sql(primary, database, sql)));
+        Optional<ModelNode> live = added.isWitness() ? Optional.empty() : ModelNode.find(deployment, members);
+        Path data = path(live, "postgresql.data_dir", model.postgresql().dataDir());
+        Optional<Path> wal = live.flatMap(ModelNode::walDirectory);
+        wal.ifPresent(found -> needs.orElseThrow().directories().add(found.toString()));
+        Path certificate = directory.file(added, "raft.crt");
+        String requirements = ServerNeeds.unlessConfigured(certificate, Files.exists(certificate) ? ClusterDirectory.read(certificate) : "",
+                ServerNeeds.requireEmpty(path(live, "raft.data_dir", model.raft().orElseThrow().dataDir())) + (added.isWitness() ? "" : ServerNeeds.requireEmpty(data))
+                        + wal.map(ServerNeeds::requireEmpty).orElse(""))
+                + needs.map(ServerNeeds::check).orElse("") + (check && live.isPresent() ? live.get().check(needs.orElseThrow()) : "");
+        if (deployment.hosts().query(added, requirements).isEmpty()) {
+            procedure.step("Check the requirements on " + added.name(), () -> deployment.hosts().run(added, requirements));
+        }
+        Optional<Inheritance> inheritance = live.map(found -> new Inheritance(deployment, found, added));
+        inheritance.ifPresent(files -> files.describe(procedure));
+        if (live.isEmpty() && !added.isWitness()) {
+            procedure.note("The members' files cannot be read from this machine, so " + added.name() + " gets only what " + directory.path()
+                    + " contains. To give it the configuration that they run with, run this command on a database node, or with ssh.");
+        }
+        if (live.isPresent() || !Files.exists(directory.file(added))) {
+            procedure.step("Write the certificates and the configuration of " + added.name() + " to " + directory.path(), () -> {
+                if (!Files.exists(directory.file(added))) {
+                    directory.issue(added, directory.proxyNames(primary), SetupFiles.DAYS);
+                }
+                inheritance.ifPresent(Inheritance::write);
+                write(added, replaced, live);
+            });
+        }
+        procedure.step("Copy the files to " + added.name() + (check ? ", and check it with setup --check" : ""), () -> {
+            deployment.hosts().send(directory.path(), added, List.of());
+            inheritance.ifPresent(Inheritance::copy);
+            String checking = "systemctl -q is-active " + added.unit() + " || " + added.checkCommand(directory.nodes());
+            deployment.hosts().run(added, needs.map(found -> found.prepare(data)).orElse("") + (check ? checking : ""));
+        });
+        needs.ifPresent(found -> admit(added, found));
+        procedure.step("Start " + added.unit() + " on " + added.name(), () -> {
+            GroupStatus now = cluster.group();
+            // An additional voter raises the quorum, so a failed voter is removed first, as in raft replace.
+            replaced.filter(old -> !NodeRules.isRunning(now, old)).ifPresent(this::removePeer);
+            if (!NodeRules.isKnown(now, added)) {
+                accepted(cluster.change(new GroupChange.Expect(added.raft(), added.kind() == Kind.LISTENER), false));
+            }
+            deployment.hosts().run(added, "systemctl enable --now " + added.unit());
+        });
+    }
+
+    private static Path path(Optional<ModelNode> live, String key, Path inDirectory) {
+        return live.isPresent() ? live.get().path(key, inDirectory) : inDirectory;
+    }
+
+    private String derive(ClusterNode added, List<String> partners, Optional<ModelNode> live) {
+        String text = live.isEmpty() ? ClusterDirectory.read(directory.file(primary))
+                : NodeFiles.withOptionalAddresses(live.get().configuration(), live.get().node(), added);
+        String derived = NodeFiles.derive(text, added, partners);
+        return Files.exists(directory.file(added)) ? NodeFiles.withTagsOf(ClusterDirectory.read(directory.file(added)), derived) : derived;
+    }
+
+    private void write(ClusterNode added, Optional<ClusterNode> replaced, Optional<ModelNode> live) {
+        List<ClusterNode> voters = members.stream().filter(node -> NodeRules.isVoter(group, node) && !replaced.equals(Optional.of(node))).toList();
+        List<String> partners = Deployment.partners(added, voters.stream().map(ClusterNode::raft).toList());
+        ClusterDirectory.write(directory.file(added), !added.isWitness() ? derive(added, partners, live)
+                : new YamlEdit(new ClusterFiles(new ClusterPlan(model.scope(), List.of(), List.of(added.node()), List.of(), Optional.empty()),
+                        Passwords.of(model).orElseThrow(), SetupFiles::addresses).ofWitness(added.node()))
+                        .set("raft.self_addr", added.raft().toString()).set("raft.partner_addrs", partners).text());
+    }
+
+    private void admit(ClusterNode added, ServerNeeds needs) {
+        if (NodeFiles.hba(cluster.view().config().document()).isEmpty()) {
+            procedure.note("The dynamic configuration has no postgresql.pg_hba. pg_hba.conf must admit " + added.name() + " on every member:\n"
+                    + String.join("\n", hbaLines(added)));
+        } else {
+            procedure.step("Add " + added.name() + " to postgresql.pg_hba", () -> cluster.editConfig(config ->
+                    withRouterRules(NodeFiles.admit(config, hbaLines(added), hbaLines(primary)), added, true)));
+        }
+        if (!needs.directories().isEmpty()) {
+            procedure.note("These directories are created on " + added.name() + " if they are missing, so mount their volumes first: "
+                    + String.join(", ", needs.directories()));
+        }
+    }
+
+    private Map<String, Object> withRouterRules(Map<String, Object> config, ClusterNode node, boolean joins) {
+        RouterRules rules = new RouterRules(members.stream().filter(other -> !other.isWitness() && !other.name().equals(node.name()))
+                .map(other -> LOGIN_RULES.from(other.node().hosts())).toList());
+        // The directory does not show routers that were added later, but a rule for each of several nodes does.
+        boolean mayHaveRouters = model.router().isPresent() || (joins && rules.nodes().size() > 1);
+        if (!mayHaveRouters) {
+            return config;
+        }
+        Set<String> addresses = LOGIN_RULES.from(node.node().hosts());
+        return NodeFiles.withHba(config, lines -> joins ? rules.with(lines, addresses) : rules.without(lines, addresses));
+    }
+
+    private List<String> hbaLines(ClusterNode node) {
+        return NodeFiles.hbaLines(LOGIN_RULES, node, model.postgresql().authentication());
+    }
+
+    private void removePeer(ClusterNode node) {
+        NodeRules.requireRemovable(node, cluster.view(), here);
+        if (NodeRules.isKnown(cluster.group(), node)) {
+            accepted(cluster.change(new GroupChange.Remove(node.raft()), false));
+        }
+    }
+
+    /** The peer is removed before its agent stops, since the group may need its vote until then. */
+    private void retire(ClusterNode removed) {
+        procedure.step("Remove " + removed.name() + " from the Raft group; this cannot be undone", () -> removePeer(removed));
+        String stop = "systemctl disable --now " + removed.unit();
+        procedure.step("Stop and disable " + removed.unit() + " on " + removed.name() + ", if it is reachable; its data is kept", () -> {
+            try {
+                deployment.hosts().run(removed, stop);
+            } catch (CtlError e) {
+                procedure.followUp(removed.name() + " was not stopped (" + e.getMessage().lines().findFirst().orElse("") + "). If it returns, run there: " + stop);
+            }
+        });
+        if (!removed.isWitness()) {
+            procedure.step("Remove " + removed.name() + " from postgresql.pg_hba", () -> cluster.editConfig(config ->
+                    withRouterRules(NodeFiles.dismiss(config, hbaLines(removed)), removed, false)));
+            procedure.step("Wait until the member key of " + removed.name() + " has expired", () -> awaitExpiry(removed));
+            procedure.note("The replication slot of " + removed.name() + " retains WAL until member_slots_ttl has passed (30 minutes by default).");
+            procedure.followUp("The files on " + removed.name() + " contain the cluster's passwords. Erase them, or run: matriarch rotate passwords");
+        }
+        updateFiles(Optional.of(removed), !removed.isWitness());
+    }
+
+    /** Until then, other commands take the node for a member that is down. */
+    private void awaitExpiry(ClusterNode removed) {
+        try {
+            deployment.waiting().until("Stop its agent, or wait for ttl.", () -> cluster.view().member(removed.member()).isEmpty() ? Optional.empty()
+                    : Waiting.pending(removed.name() + " is still listed"));
+        } catch (CtlError e) {
+            procedure.followUp(e.getMessage());
+        }
+    }
+
+    /** The files of a removed node are deleted last: until then, running the command again finds the node. */
+    private void updateFiles(Optional<ClusterNode> removed, boolean serversChange) {
+        procedure.step("Update raft.partner_addrs on all nodes, and the files in " + directory.path(), () -> {
+            GroupStatus now = cluster.group();
+            List<ClusterNode> remaining = deployment.members(now).stream().filter(node -> !removed.equals(Optional.of(node))).toList();
+            List<HostPort> voters = remaining.stream().filter(node -> NodeRules.isVoter(now, node)).map(ClusterNode::raft).toList();
+            remaining.forEach(node -> setPartners(node, Deployment.partners(node, voters)));
+            directory.writeHaproxy(remaining);
+            directory.writePgbouncer(remaining);
+            removed.ifPresent(directory::delete);
+        });
+        if (serversChange) {
+            procedure.followUp("Install " + directory.haproxy() + " on the HAProxy hosts, and reload HAProxy.");
+            procedure.followUp("Update what lists the nodes: connection strings (matriarch dsn --driver), the installed pgbouncer.ini, router.members and monitoring.");
+        }
+    }
+
+    private void setPartners(ClusterNode node, List<String> partners) {
+        UnaryOperator<YamlEdit> change = file -> file.set("raft.partner_addrs", partners);
+        String instruction = "set raft.partner_addrs to " + PythonJson.write(partners);
+        deployment.editCopy(node, change);
+        try {
+            deployment.hosts().edit(node, change, instruction);
+            if (!node.isWitness()) {
+                deployment.hosts().run(node, node.reloadCommand());
+            }
+        } catch (CtlError e) {
+            procedure.followUp("On " + node.name() + ", " + instruction + " (" + e.getMessage().lines().findFirst().orElse("") + ").");
+        }
+    }
+
+    private static ChangeReport accepted(ChangeReport report) {
+        if (report.isRefused()) {
+            throw new CtlError(report.refusal());
+        }
+        return report;
+    }
+}

@@ -1,0 +1,138 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.config.HostPort;
+import io.matriarch.config.Network;
+import io.matriarch.config.PostgresqlConfig;
+import io.matriarch.tools.deploy.ClusterNode.Kind;
+import io.matriarch.tools.cli.ConfigEdits;
+import io.matriarch.tools.cli.YamlText;
+import io.matriarch.tools.setup.LoginRules;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** Derives a new node's configuration from that of an existing node, and maintains the nodes' lines in {@code postgresql.pg_hba}. Pure. */
+final class NodeFiles {
+
+    private static final int POSTGRES_PORT = 5432;
+
+    private NodeFiles() {
+    }
+
+    /** Returns the model's file with the name and the addresses of the new node, and without tags. */
+    static String derive(String model, ClusterNode node, List<String> partners) {
+        YamlEdit file = new YamlEdit(model.replaceFirst("^# Matriarch on \\S+\\.", "# Matriarch on " + node.name() + "."))
+                .set("name", node.name()).set("raft.self_addr", node.raft().toString()).set("raft.partner_addrs", partners).remove("tags");
+        file = isAddress(node.host()) ? file.remove("raft.bind_addr") : file.set("raft.bind_addr", "*:" + node.raft().port());
+        file = node.kind() == Kind.LISTENER ? file.set("raft.role", "listener") : file.remove("raft.role");
+        return withAddresses(file, node);
+    }
+
+    /** Returns a file of the model's {@code conf.d} without the keys that {@link #derive} decides, and with the new node's addresses. */
+    static String deriveAddition(String text, ClusterNode model, ClusterNode node) {
+        YamlEdit file = new YamlEdit(withOptionalAddresses(text, model, node));
+        for (String key : List.of("name", "tags", "raft.self_addr", "raft.bind_addr", "raft.partner_addrs", "raft.role")) {
+            file = file.remove(key);
+        }
+        return withAddresses(file, node);
+    }
+
+    /** Replaces the model's address in the keys that may also name a loopback address or another machine. */
+    static String withOptionalAddresses(String text, ClusterNode model, ClusterNode node) {
+        YamlEdit file = new YamlEdit(text);
+        for (String key : List.of("etcd_adapter.listen", "etcd_adapter.connect_address", "postgresql.proxy_address")) {
+            for (String host : model.node().hosts()) {
+                String own = joined(List.of(host));
+                if (file.get(key).filter(value -> value.equals(own) || value.startsWith(own + ":")).isPresent()) {
+                    file = change(file, key, value -> joined(List.of(node.host())) + value.substring(own.length()));
+                }
+            }
+        }
+        return file.text();
+    }
+
+    /** Returns a derived file with the tags of the node's earlier file. */
+    static String withTagsOf(String earlier, String derived) {
+        return YamlText.parse(earlier) instanceof Map<?, ?> settings && settings.get("tags") != null
+                ? new YamlEdit(derived).set("tags", settings.get("tags")).text() : derived;
+    }
+
+    private static String withAddresses(YamlEdit model, ClusterNode node) {
+        YamlEdit file = model;
+        for (String key : List.of("restapi.connect_address", "postgresql.connect_address")) {
+            file = change(file, key, value -> new HostPort(node.host(), HostPort.parse(value, POSTGRES_PORT).port()).toString());
+        }
+        for (String key : List.of("restapi.listen", "postgresql.listen", "router.listen", "router.replicas")) {
+            file = change(file, key, value -> {
+                int colon = value.lastIndexOf(':');
+                return colon < 0 ? listen(value, node.host()) : listen(value.substring(0, colon), node.host()) + value.substring(colon);
+            });
+        }
+        return file.text();
+    }
+
+    private static YamlEdit change(YamlEdit file, String key, UnaryOperator<String> change) {
+        return file.get(key).map(value -> file.set(key, change.apply(value))).orElse(file);
+    }
+
+    /** Translates a list of listen addresses to another machine: a wildcard and loopback addresses stay, and its address replaces the others. */
+    static String listen(String addresses, String host) {
+        List<String> all = Arrays.stream(addresses.split(",")).map(String::strip).toList();
+        if (isWildcard(all) || !isAddress(host)) {
+            return "*";
+        }
+        List<String> moved = new ArrayList<>(all.stream().filter(address -> address.matches("localhost|127\\.0\\.0\\.1|\\[?::1]?")).toList());
+        if (moved.size() < all.size()) {
+            moved.add(0, host);
+        }
+        return joined(moved);
+    }
+
+    /** Returns listen addresses as they are written before a port. */
+    static String joined(List<String> addresses) {
+        return String.join(",", addresses.stream().map(address -> address.contains(":") && !address.startsWith("[") ? "[" + address + "]" : address).toList());
+    }
+
+    static boolean isWildcard(List<String> addresses) {
+        return addresses.stream().anyMatch(address -> address.matches("\\*|0\\.0\\.0\\.0|\\[?::]?"));
+    }
+
+    /** A host name may resolve to a loopback address on its own machine, so servers cannot listen on it. */
+    static boolean isAddress(String host) {
+        return Network.parse(host.replaceFirst("%.*", "")).isPresent();
+    }
+
+    /** Returns the lines that admit a node. In an adopted cluster they admit only the agents' roles, so that the existing rules decide on all others. */
+    static List<String> hbaLines(LoginRules rules, ClusterNode node, PostgresqlConfig.Authentication roles) {
+        String superuser = roles.superuser().username();
+        return node.isWitness() ? List.of() : rules.ofNode(node.node(), roles.replication().username(),
+                superuser.equals(AdoptedServer.SUPERUSER) ? superuser + "," + AdoptedServer.REWINDER : "all");
+    }
+
+    /** Returns {@code postgresql.pg_hba} of a dynamic configuration. */
+    static Optional<List<String>> hba(Map<String, Object> config) {
+        return config.get("postgresql") instanceof Map<?, ?> section && section.get("pg_hba") instanceof List<?> lines && !lines.isEmpty()
+                ? Optional.of(lines.stream().map(String::valueOf).toList()) : Optional.empty();
+    }
+
+    /** Inserts the missing lines before the lines of another node, or else at the top, where no {@code reject} line precedes them. */
+    static Map<String, Object> admit(Map<String, Object> config, List<String> added, List<String> ofOtherNode) {
+        return withHba(config, lines -> {
+            List<String> all = new ArrayList<>(lines);
+            int position = ofOtherNode.stream().mapToInt(lines::indexOf).filter(index -> index >= 0).min().orElse(0);
+            all.addAll(position, added.stream().filter(line -> !lines.contains(line)).toList());
+            return all;
+        });
+    }
+
+    static Map<String, Object> dismiss(Map<String, Object> config, List<String> removed) {
+        return withHba(config, lines -> lines.stream().filter(line -> !removed.contains(line)).toList());
+    }
+
+    static Map<String, Object> withHba(Map<String, Object> config, UnaryOperator<List<String>> change) {
+        return hba(config).map(lines -> ConfigEdits.merge(config, Map.of("postgresql", Map.of("pg_hba", change.apply(lines))))).orElse(config);
+    }
+}

@@ -1,0 +1,100 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.config.HostPort;
+import io.matriarch.raft.ChangeReport;
+import io.matriarch.raft.GroupStatus;
+import io.matriarch.raft.GroupStatus.Part;
+import io.matriarch.raft.GroupStatus.PeerStatus;
+import io.matriarch.raft.GroupStatus.Role;
+import io.matriarch.tools.cli.CtlError;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides which nodes may be added and removed. A refusal is a {@link CtlError}. Pure. */
+final class NodeRules {
+
+    private NodeRules() {
+    }
+
+    /** Returns the node's peer if it is a voter or a listener. */
+    static Optional<PeerStatus> peer(GroupStatus group, ClusterNode node) {
+        return group.peers().stream().filter(peer -> isInGroup(peer) && peer.address().equals(node.raft())).findFirst();
+    }
+
+    private static boolean isInGroup(PeerStatus peer) {
+        return peer.part() == Part.VOTER || peer.part() == Part.LISTENER;
+    }
+
+    /** Returns whether the group contains or expects the node. The status also lists a running peer that is outside the group. */
+    static boolean isKnown(GroupStatus group, ClusterNode node) {
+        return group.peers().stream().anyMatch(peer -> peer.part() != Part.OUTSIDE && peer.address().equals(node.raft()));
+    }
+
+    static boolean isRunning(GroupStatus group, ClusterNode node) {
+        return peer(group, node).filter(peer -> !List.of(Role.UNREACHABLE, Role.STOPPED, Role.UNKNOWN).contains(peer.role())).isPresent();
+    }
+
+    static boolean isVoter(GroupStatus group, ClusterNode node) {
+        return peer(group, node).filter(peer -> peer.part() == Part.VOTER).isPresent();
+    }
+
+    static List<HostPort> voters(GroupStatus group) {
+        return group.voters().stream().map(PeerStatus::address).toList();
+    }
+
+    /** Returns the nodes that are peers of the group, and refuses a directory that lacks a peer. */
+    static List<ClusterNode> members(List<ClusterNode> nodes, GroupStatus group) {
+        for (PeerStatus peer : group.peers()) {
+            if (isInGroup(peer) && nodes.stream().noneMatch(node -> node.raft().equals(peer.address()))) {
+                throw new CtlError("the directory has no files for the Raft peer " + peer.address() + ". Check --dir, or copy that node's /etc/matriarch"
+                        + " to a subdirectory with the node's name");
+            }
+        }
+        return nodes.stream().filter(node -> peer(group, node).isPresent()).toList();
+    }
+
+    static ClusterNode named(List<ClusterNode> nodes, String name) {
+        return nodes.stream().filter(node -> node.name().equals(name)).findFirst()
+                .orElseThrow(() -> new CtlError("there is no node " + name + "; the nodes are " + Deployment.names(nodes)));
+    }
+
+    /** Allows a node that is known with the same name, address and kind: its addition was interrupted, or its machine was reinstalled. */
+    static void requireAddable(ClusterNode added, List<ClusterNode> nodes, ClusterView view) {
+        for (ClusterNode known : nodes) {
+            boolean same = known.name().equals(added.name()) && known.raft().equals(added.raft());
+            if (!same && (known.name().equals(added.name()) || !Collections.disjoint(known.node().hosts(), added.node().hosts()))) {
+                throw new CtlError(known.name() + "=" + known.host() + " already has this name or address. Choose another; a name"
+                        + " and an address stay in use as long as their node belongs to the cluster");
+            }
+            if (same && known.kind() != added.kind()) {
+                throw new CtlError(known.name() + " was added with other options (--witness, --listener). Repeat those; a node"
+                        + " keeps its kind as long as it belongs to the cluster");
+            }
+        }
+        if (view.isPaused() && !added.isWitness()) {
+            throw new CtlError("the cluster is paused, so a new node would not be cloned. First run: matriarch resume");
+        }
+    }
+
+    /** @param here the Raft address in the command's own configuration, whose certificate the group rejects after the removal */
+    static void requireRemovable(ClusterNode removed, ClusterView view, Optional<HostPort> here) {
+        if (view.isLockedBy(removed.member())) {
+            throw new CtlError(removed.name() + " is the primary. First run: matriarch switchover");
+        }
+        if (here.filter(removed.raft()::equals).isPresent()) {
+            throw new CtlError(removed.name() + " is this machine. Move the directory to another node, and run the command there");
+        }
+    }
+
+    /** Returns what the cluster could tolerate before a removal, but not after it. */
+    static Optional<String> risk(ClusterNode removed, ChangeReport plan, ClusterView view) {
+        if (plan.after().mayFail() < 1 && plan.after().mayFail() < plan.before().mayFail()) {
+            return Optional.of("without " + removed.name() + ", the Raft group loses its majority if one more voter fails");
+        }
+        List<String> streaming = view.members().values().stream().filter(member -> member.record().replicationState().isPresent())
+                .map(member -> member.name().value()).toList();
+        return streaming.equals(List.of(removed.name())) ? Optional.of(removed.name() + " is the only working replica") : Optional.empty();
+    }
+}

@@ -1,0 +1,47 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.Terminal;
+import io.matriarch.tools.cli.Waiting;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.function.Function;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that {@code node} and {@code rotate} share. */
+final class ProcedureOptions {
+
+    @Option(names = "--dir", defaultValue = "matriarch-cluster", paramLabel = "DIR",
+            description = "The directory that setup wrote. Default: ${DEFAULT-VALUE}")
+    private Path directory;
+
+    @Option(names = "--plan", description = "Check the cluster, print the steps, and change nothing.")
+    private boolean plan;
+
+    @Option(names = "--no-ssh", description = "Print what to do on other machines and wait, instead of using ssh.")
+    private boolean noSsh;
+
+    @Mixin
+    private SshLogin login;
+
+    /** Builds a procedure and runs it, while no other command uses the directory. */
+    void run(Invocation root, Optional<String> question, Function<Deployment, Procedure> planner) {
+        login.validate();
+        Terminal terminal = root.context().terminal();
+        ClusterDirectory files = new ClusterDirectory(directory);
+        try (FileChannel lock = FileChannel.open(directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                LiveCluster cluster = new LiveCluster(root)) {
+            if (lock.tryLock() == null) {
+                throw new CtlError("another command is using " + directory + "; wait until it has finished");
+            }
+            planner.apply(new Deployment(files, new ShellHosts(terminal, !noSsh, login), cluster, Waiting.of(terminal))).run(terminal, plan, question);
+        } catch (IOException e) {
+            throw new CtlError("cannot lock " + directory + ": " + e);
+        }
+    }
+}

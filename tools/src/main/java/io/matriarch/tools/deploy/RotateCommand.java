@@ -1,0 +1,62 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.config.Internal;
+import io.matriarch.tools.cli.HelpOption;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.UsageError;
+import io.matriarch.tools.setup.Passwords;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code rotate}: replaces the secrets of a cluster that {@code setup} has configured. */
+@Command(name = "rotate", description = "Replace the agents' passwords or certificates without downtime.", synopsisSubcommandLabel = "COMMAND",
+        sortOptions = false, footer = "%nExample: ${COMMAND-FULL-NAME} certificates")
+@Internal
+public final class RotateCommand implements Runnable {
+
+    private final Invocation root;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    @SuppressWarnings("unused")
+    private HelpOption help;
+
+    public RotateCommand(Invocation root) {
+        this.root = root;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "Missing command.");
+    }
+
+    @Command(name = "passwords", description = "Replace the REST API, superuser, replication and rewind passwords.", sortOptions = false,
+            footer = "%nExample: ${COMMAND-FULL-NAME} --plan")
+    void passwords(@Mixin HelpOption passwordsHelp, @Mixin ProcedureOptions options,
+                   @Option(names = "--force", description = "Do not ask for confirmation.") boolean force) {
+        options.run(root, force ? Optional.empty() : Optional.of("Replace the passwords?"),
+                deployment -> new PasswordRotation(deployment).plan(Passwords.generated(SetupFiles::secret)));
+    }
+
+    @Command(name = "certificates", description = "Issue and install new keys and certificates for all nodes. The CAs are kept.", sortOptions = false,
+            footer = "%nExample: ${COMMAND-FULL-NAME} --proxy db.example.org")
+    void certificates(@Mixin HelpOption certificatesHelp, @Mixin ProcedureOptions options,
+                      @Option(names = "--proxy", paramLabel = "NAME", description = "Add this name or address, as with setup --proxy; may be repeated.")
+                      List<String> proxies,
+                      @Option(names = "--days", defaultValue = "365", description = "Validity of the certificates. Default: 365.") int days) {
+        List<String> names = proxies == null ? List.of() : proxies;
+        names.forEach(SetupCommand::requireProxy);
+        if (days < 1) {
+            throw new UsageError("Invalid value for option '--days': it must be at least 1");
+        }
+        options.run(root, Optional.empty(), deployment -> new CertificateRotation(deployment).plan(names, days, root.context().clock().instant()));
+    }
+}

@@ -1,0 +1,115 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.config.AgentConfig;
+import io.matriarch.config.BackupAccess;
+import io.matriarch.config.BackupSettings;
+import io.matriarch.config.ConfigException;
+import io.matriarch.config.ConfigLoader;
+import io.matriarch.config.CtlConfig;
+import io.matriarch.config.HostPort;
+import io.matriarch.config.LoadedConfig;
+import io.matriarch.config.WitnessConfig;
+import io.matriarch.postgres.RepositoryProbe;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.Terminal;
+import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.setup.NodeCheck;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** {@code setup --check}: what stands in the way of a node. */
+final class SetupCheck {
+
+    private static final Path OF_AGENT = Path.of("/etc/matriarch/matriarch.yml");
+    private static final Path OF_WITNESS = Path.of("/etc/matriarch/witness.yml");
+
+    private final Invocation root;
+    private final Terminal terminal;
+    private final Map<String, String> environment;
+    private final Set<String> witnesses;
+
+    SetupCheck(Invocation root, Set<String> witnesses) {
+        this.witnesses = witnesses;
+        this.root = root;
+        this.terminal = root.context().terminal();
+        this.environment = root.context().environment();
+    }
+
+    /** The exit code: 0 when nothing was found. */
+    int run(Optional<Path> configuration) {
+        Path file = configuration.or(() -> Optional.of(OF_WITNESS).filter(Files::isReadable)).orElseThrow(() -> new CtlError(
+                "/etc/matriarch/matriarch.yml does not exist or is not readable. Run this command as root on a configured node, or name the file"
+                + " with -c"));
+        boolean witness;
+        List<String> findings;
+        try {
+            witness = ConfigLoader.loadClient(Optional.of(file), environment).config().scope().isEmpty();
+            findings = witness ? witness(file) : agent(file);
+        } catch (ConfigException e) {
+            throw new CtlError(e.getMessage());
+        }
+        findings.forEach(terminal::line);
+        if (findings.isEmpty()) {
+            terminal.line("No problems found. If the agent is not running yet, run: systemctl enable --now "
+                    + (witness ? "matriarch-witness" : "matriarch"));
+        }
+        return findings.isEmpty() ? 0 : 1;
+    }
+
+    private List<String> witness(Path file) throws ConfigException {
+        WitnessConfig config = ConfigLoader.loadWitness(Optional.of(file), environment).config();
+        return new NodeCheck(new LocalMachine(new CtlConfig(Optional.empty(), false), false)).witness(config.raft());
+    }
+
+    private List<String> agent(Path file) throws ConfigException {
+        Map<String, String> ofService = file.equals(OF_AGENT) ? serviceEnvironment() : Map.of();
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.putAll(ofService);
+        LoadedConfig loaded = ConfigLoader.load(Optional.of(file), variables);
+        loaded.warnings().forEach(terminal::warning);
+        AgentConfig config = loaded.config();
+        LocalMachine machine = new LocalMachine(config.ctl(), config.restapi().tls().isPresent());
+        boolean namesBackups = config.bootstrap().dcs().get(BackupSettings.KEY) != null || !config.postgresql().backup().equals(BackupAccess.NONE);
+        Optional<ClusterView> cluster = namesBackups || hasRunningPartner(config, machine) ? cluster() : Optional.empty();
+        Map<String, Object> dynamic = cluster.map(view -> view.config().document()).orElse(config.bootstrap().dcs());
+        List<String> findings = new ArrayList<>(new NodeCheck(machine, witnesses).agent(config, file, dynamic));
+        BackupSettings.of(dynamic).ifPresent(settings -> {
+            ServerAccount account = ServerAccount.choose();
+            new RepositoryProbe(account.dropTo(), account.prefix(), ofService).problem(config, settings, cluster)
+                    .ifPresent(problem -> findings.add("backup.repository: " + settings.location() + " cannot be used: " + problem));
+        });
+        return findings;
+    }
+
+    private Map<String, String> serviceEnvironment() {
+        try {
+            return ServiceFiles.read(patterns -> HostFile.parse(ShellHosts.local(HostFile.reading(patterns), ""))).environment();
+        } catch (CtlError e) {
+            terminal.warning("The variables of matriarch.service are not checked (" + e.getMessage() + "). Run this command as root");
+            return Map.of();
+        }
+    }
+
+    private static boolean hasRunningPartner(AgentConfig config, LocalMachine machine) {
+        return config.raft().stream().flatMap(raft -> raft.partnerAddrs().stream())
+                .anyMatch(partner -> machine.neighbour(new HostPort(partner.host(), config.restapi().connectAddress().port())).isPresent());
+    }
+
+    /** Once the cluster runs, {@code bootstrap.dcs} in the node's file may be out of date. */
+    private Optional<ClusterView> cluster() {
+        try (CtlSession session = CtlSession.open(root, Optional.empty())) {
+            return Optional.of(session.store().read()).filter(view -> view.config().isPresent());
+        } catch (CtlError notRunning) {
+            return Optional.empty();
+        }
+    }
+}

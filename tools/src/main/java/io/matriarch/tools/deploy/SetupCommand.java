@@ -1,0 +1,262 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
+import io.matriarch.config.Network;
+import io.matriarch.platform.Platform;
+import io.matriarch.tools.cli.CtlContext;
+import io.matriarch.tools.cli.HelpOption;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.Terminal;
+import io.matriarch.tools.cli.UsageError;
+import io.matriarch.tools.cli.Waiting;
+import io.matriarch.tools.setup.ClusterFiles;
+import io.matriarch.tools.setup.ClusterPlan;
+import io.matriarch.tools.setup.ClusterPlan.Node;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code setup}: the files of a new cluster. */
+@Command(name = "setup", sortOptions = false, description = {
+    "Write the configuration files for a new cluster.",
+    "They include passwords, certificates and a configuration for HAProxy.",
+    "Without --node, the command prompts for the nodes."},
+        footer = "%nExample: ${COMMAND-FULL-NAME} --node node1=10.0.0.11 --node node2=10.0.0.12 --node node3=10.0.0.13")
+@Internal
+public final class SetupCommand implements Callable<Integer> {
+
+    private static final String NOBODY = "nobody";
+    private static final String NO_MORE = "no more";
+    private static final String NONE = "none";
+    private static final Pattern FILE = Pattern.compile(".*\\.(?:crt|key|cfg)");
+    /** Digits and dots alone are a mistyped address. With a leading dot, {@code pg_hba.conf} matches a whole domain. */
+    private static final Pattern HOST_NAME = Pattern.compile("(?![0-9.]+$)\\.?[\\w-]+(?:\\.[\\w-]+)*\\.?");
+
+    private final Invocation root;
+
+    @Option(names = "--node", paramLabel = "NAME=ADDRESS[,ADDRESS]",
+            description = "A database node, and the address or host name at which the other nodes reach it; may be repeated.")
+    private List<String> nodes = new ArrayList<>();
+
+    @Option(names = "--witness", paramLabel = "NAME=ADDRESS",
+            description = "A Raft voter without PostgreSQL, for two-node clusters.")
+    private List<String> witnesses = new ArrayList<>();
+
+    @Option(names = "--client", paramLabel = "ADDRESS[/BITS]",
+            description = "Clients that may connect to PostgreSQL, such as 10.0.0.0/24; include HAProxy's host. May be repeated.")
+    private List<String> clients = new ArrayList<>();
+
+    @Option(names = "--proxy", paramLabel = "NAME", description = {"A host name or address at which clients reach HAProxy or a virtual IP address.",
+        "The nodes' certificates get it, for sslmode=verify-full. May be repeated."})
+    private List<String> proxies = new ArrayList<>();
+
+    @Option(names = "--pgbouncer", description = "Start a router on each node, and write a pgbouncer.ini for the machines named by --client.")
+    private boolean pgbouncer;
+
+    @Mixin
+    private SetupBackup backup;
+
+    @Mixin
+    private SetupPaths paths;
+
+    @Option(names = "--scope", paramLabel = "NAME", description = "Name of the PostgreSQL cluster. Default: main")
+    private Optional<String> scope = Optional.empty();
+
+    @Option(names = "--dir", defaultValue = "matriarch-cluster", paramLabel = "DIR",
+            description = "The output directory, which must be new or empty. Default: ${DEFAULT-VALUE}")
+    private Path directory;
+
+    @Option(names = "--force", description = "Rewrite the files that this command wrote to the directory. Passwords and CAs are kept.")
+    private boolean force;
+
+    @Option(names = "--send", description = {"Also copy each node's files to its /etc/matriarch, over ssh for remote nodes.",
+        "Existing files are kept, with ~ appended to their names."})
+    private boolean send;
+
+    @Mixin
+    private SshLogin login;
+
+    @Option(names = "--adopt", paramLabel = "CLUSTER", description = {"Make the running server on this machine the primary, with one restart, and start all",
+        "nodes. CLUSTER is a data directory such as /var/lib/pgsql/16/data, or a Debian cluster such as 15/main.",
+        "Without --send, it prints the steps for the other nodes. With --force, it does not ask."})
+    private Optional<String> adopt = Optional.empty();
+
+    @Option(names = "--plan", description = "With --adopt: check the server and the nodes, print the steps, and change nothing.")
+    private boolean planOnly;
+
+    @Option(names = "--skip-check", description = "With --adopt: start the other nodes even if setup --check would report a problem there.")
+    private boolean skipCheck;
+
+    @Option(names = "--check", description = {"On a configured node: check for problems that prevent the agent from starting or",
+        "the other nodes from reaching it, and suggest fixes. Changes nothing.", "Of each --witness, only the Raft port is checked."})
+    private boolean check;
+
+    @Mixin
+    @SuppressWarnings("unused")
+    private HelpOption help;
+
+    public SetupCommand(Invocation root) {
+        this.root = root;
+    }
+
+    @Override
+    public Integer call() {
+        login.validate();
+        if (adopt.isEmpty() && (planOnly || skipCheck)) {
+            throw new UsageError("--plan and --skip-check need --adopt.");
+        }
+        if (adopt.isPresent() && backup.isGiven()) {
+            throw new UsageError("--backup cannot be combined with --adopt. Adopt the server first, then set backup.repository with matriarch edit-config.");
+        }
+        if (paths.isGiven() && (adopt.isPresent() || check)) {
+            throw new UsageError("--bin-dir and --data-dir cannot be combined with --adopt or --check, which use the existing directories.");
+        }
+        if (check) {
+            Set<String> hosts = witnesses.stream().flatMap(typed -> node("--witness", typed).hosts().stream()).collect(Collectors.toSet());
+            return new SetupCheck(root, hosts).run(root.file());
+        }
+        if (nodes.isEmpty()) {
+            ask(root.context().terminal());
+        }
+        clients.forEach(SetupCommand::requireClient);
+        proxies.forEach(SetupCommand::requireProxy);
+        if (pgbouncer && (clients.isEmpty() || clients.stream().anyMatch(client -> Network.parse(client).isEmpty()))) {
+            throw new UsageError("--pgbouncer needs --client with the addresses of PgBouncer's machines, as in 10.0.0.0/24. Routers cannot admit"
+                    + " clients by host name.");
+        }
+        ClusterPlan plan = new ClusterPlan(scope.orElse("main"), nodes.stream().map(typed -> node("--node", typed)).toList(),
+                witnesses.stream().map(typed -> node("--witness", typed)).toList(), clients,
+                paths.programs(root.context().environment().getOrDefault("PATH", "")));
+        requireDistinct(plan.voters());
+        Terminal terminal = root.context().terminal();
+        SetupFiles files = new SetupFiles(directory, force, pgbouncer, proxies);
+        if (adopt.isPresent()) {
+            adopt(plan, files, terminal);
+            return 0;
+        }
+        SetupSteps steps = new SetupSteps(directory, plan);
+        SetupBackup.Sections backups = backup.sections(directory, root.context().environment(), terminal);
+        Platform platform = Platform.local();
+        Path data = paths.dataDirectory(SetupBackup.earlier(directory), platform);
+        terminal.print(steps.written(files.write(plan, data), data));
+        backups.write(directory, plan);
+        terminal.print(backups.advice(directory.resolve(plan.nodes().get(0).name()).resolve("matriarch.yml")));
+        if (send) {
+            new SetupSending(steps, terminal).send(plan, login);
+        } else {
+            terminal.print(steps.toSend(login));
+        }
+        terminal.print(steps.toStart());
+        SetupSteps.systemAdvice(platform, SetupSteps.POSTGRES_PORT, pgbouncer).forEach(terminal::line);
+        if (pgbouncer) {
+            terminal.line("On each application's machine, copy pgbouncer.ini and ca.crt to /etc/pgbouncer, and list its roles in userlist.txt there.");
+            terminal.line("The routers use port 5000, as haproxy.cfg does, so do not run HAProxy on a node.");
+        }
+        terminal.print(steps.toConnect(proxies.stream().findFirst()));
+        return 0;
+    }
+
+    private void adopt(ClusterPlan plan, SetupFiles files, Terminal terminal) {
+        // The new cluster is reached with the file that is installed here, whichever other one the environment names.
+        CtlContext own = root.context();
+        try (LiveCluster cluster = new LiveCluster(new Invocation(new CtlContext(terminal, Map.of("MATRIARCH_CONFIG_FILE", ClusterFiles.PLACE + "/matriarch.yml"),
+                own.configs(), own.store(), own.api(), own.clock(), own.group(), own.timeout())))) {
+            new Adoption(LocalServer.find(adopt.orElseThrow()), plan, files, new ShellHosts(terminal, send, login), cluster, Waiting.of(terminal))
+                    .plan(!skipCheck).run(terminal, planOnly, force ? Optional.empty() : Optional.of("Adopt the server, and restart it once?"));
+        }
+    }
+
+    private void ask(Terminal terminal) {
+        scope = scope.or(() -> Optional.of(terminal.ask("Name of the PostgreSQL cluster", "main")));
+        String answer = "";
+        while (!answer.equals(NO_MORE)) {
+            int next = nodes.size() + 1;
+            String question = "Node " + next + ", such as node" + next + "=10.0.0.1" + next;
+            answer = next <= 2 ? terminal.ask(question) : terminal.ask(question, NO_MORE);
+            take(terminal, "--node", answer, NO_MORE, nodes);
+        }
+        while (witnesses.isEmpty() && nodes.size() % 2 == 0 && !answer.equals(NONE)) {
+            answer = terminal.ask("Witness (a Raft voter without PostgreSQL), such as witness=10.0.0.19", NONE);
+            take(terminal, "--witness", answer, NONE, witnesses);
+        }
+        while (clients.isEmpty() && !answer.equals(NOBODY)) {
+            answer = terminal.ask("Clients that may connect to PostgreSQL, such as 10.0.0.0/24", NOBODY);
+            take(terminal, "--client", answer, NOBODY, clients);
+        }
+    }
+
+    /** Adds an answer that can be used, and says what is wrong with any other. */
+    private static void take(Terminal terminal, String option, String answer, String nothing, List<String> to) {
+        if (answer.equals(nothing)) {
+            return;
+        }
+        try {
+            if (option.equals("--client")) {
+                requireClient(answer);
+            } else {
+                node(option, answer);
+            }
+            to.add(answer);
+        } catch (UsageError e) {
+            terminal.line(e.getMessage());
+        }
+    }
+
+    static Node node(String option, String typed) {
+        Map.Entry<String, List<String>> node = NodeOption.parse(option, List.of(typed)).entrySet().iterator().next();
+        String addresses = typed.substring(typed.indexOf('=') + 1).replaceAll("[\\[\\]\\s]", "");
+        if (!addresses.equals(String.join(",", node.getValue()))
+                || !node.getValue().stream().allMatch(host -> host.matches("[A-Za-z0-9_:][A-Za-z0-9_.:%-]*") && !new HostPort(host, 1).isWildcard()
+                        && isNetworkOrName(host.replaceFirst("%.*", "")))) {
+            throw new UsageError("Invalid value for option '" + option + "': '" + typed
+                    + "' needs an address or a host name that the other nodes can reach, without a port; ports can be changed in the files");
+        }
+        if (FILE.matcher(node.getKey()).matches()) {
+            throw new UsageError("Invalid value for option '" + option + "': '" + node.getKey()
+                    + "' is the name of a generated file; choose another name");
+        }
+        return new Node(node.getKey(), node.getValue());
+    }
+
+    private static void requireClient(String client) {
+        if (!client.equals(client.strip()) || !isNetworkOrName(client)) {
+            throw new UsageError("Invalid value for option '--client': '" + client + "' is not an address, a network or a host name,"
+                    + " as in 10.0.0.7, 10.0.0.0/24 or app.example.org, without a port");
+        }
+    }
+
+    static void requireProxy(String proxy) {
+        if (!proxy.matches("[A-Za-z0-9_:][A-Za-z0-9_.:-]*") || proxy.endsWith(".") || !isNetworkOrName(proxy)) {
+            throw new UsageError("Invalid value for option '--proxy': '" + proxy + "' is not a host name or an address, such as db.example.org, without a port");
+        }
+    }
+
+    private static boolean isNetworkOrName(String text) {
+        return Network.parse(text).isPresent() || HOST_NAME.matcher(text).matches();
+    }
+
+    private static void requireDistinct(List<Node> all) {
+        Map<String, String> taken = new HashMap<>();
+        for (Node node : all) {
+            for (String of : Stream.concat(Stream.of(node.name()), node.hosts().stream()).distinct().toList()) {
+                String other = taken.put(of, node.name());
+                if (other != null) {
+                    throw new UsageError("'" + of + "' is given for two machines, " + other + " and " + node.name()
+                            + "; each needs a unique name and address");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.config.AgentConfig;
+import io.matriarch.config.ConfigException;
+import io.matriarch.config.ConfigLoader;
+import io.matriarch.config.Credentials;
+import io.matriarch.tls.TlsException;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.setup.ClusterFiles;
+import io.matriarch.tools.setup.ClusterPlan;
+import io.matriarch.tools.setup.ClusterPlan.Node;
+import io.matriarch.tools.setup.NodeRouters;
+import io.matriarch.tools.setup.Passwords;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/**
+ * The directory that {@code setup} writes: what {@code tls init} makes, and beside the certificates of each node its
+ * configuration.
+ */
+final class SetupFiles {
+
+    static final int DAYS = 365;
+    private static final String CONFIGURATION = "matriarch.yml";
+    private static final String OF_WITNESS = "witness.yml";
+    private static final String HAPROXY = "haproxy.cfg";
+
+    private final Path directory;
+    private final boolean force;
+    private final boolean pgbouncer;
+    private final List<String> proxies;
+
+    /**
+     * @param pgbouncer whether the nodes run routers, with PgBouncer in front of them
+     * @param proxies   further names for the nodes' certificates
+     */
+    SetupFiles(Path directory, boolean force, boolean pgbouncer, List<String> proxies) {
+        this.directory = directory;
+        this.force = force;
+        this.pgbouncer = pgbouncer;
+        this.proxies = List.copyOf(proxies);
+    }
+
+    boolean hasRouters() {
+        return pgbouncer;
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    /** Writes the files, and tells whether the passwords are those of before. */
+    boolean write(ClusterPlan plan, Path dataDirectory) {
+        return write(plan, Optional.empty(), (node, text) -> new YamlEdit(text).setPath(SetupPaths.DATA_DIR, dataDirectory).text());
+    }
+
+    /** Writes the files for the adoption of a data directory, or rewrites those of an earlier attempt. */
+    void writeAdopted(ClusterPlan plan, Path dataDirectory, BiFunction<Node, String, String> adapt) {
+        write(plan, Optional.of(dataDirectory), adapt);
+    }
+
+    /** Refuses a directory that {@link #writeAdopted} would refuse. */
+    void requireUsable(Path dataDirectory) {
+        try {
+            if (isMadeBefore(true)) {
+                passwords(Optional.of(dataDirectory));
+            }
+        } catch (IOException e) {
+            throw new CtlError("cannot read " + directory + ": " + e.getMessage());
+        }
+    }
+
+    private boolean write(ClusterPlan plan, Optional<Path> adopted, BiFunction<Node, String, String> adapt) {
+        try {
+            boolean again = isMadeBefore(force || adopted.isPresent());
+            Optional<Passwords> kept = again ? passwords(adopted) : Optional.empty();
+            ClusterFiles files = new ClusterFiles(plan, kept.orElseGet(() -> Passwords.generated(SetupFiles::secret)), SetupFiles::addresses);
+            Map<Path, String> texts = texts(plan, files, adapt);
+            Path absolute = directory.toAbsolutePath();
+            ClusterCertificates certificates = again ? ClusterCertificates.open(absolute) : ClusterCertificates.create(absolute);
+            for (Node node : plan.nodes()) {
+                certificates.node(node.name(), node.hosts(), proxies, DAYS);
+            }
+            for (Node witness : plan.witnesses()) {
+                certificates.peer(witness.name(), witness.hosts(), DAYS);
+            }
+            certificates.user("root", DAYS);
+            for (Map.Entry<Path, String> file : texts.entrySet()) {
+                put(file.getKey(), file.getValue());
+            }
+            return kept.isPresent();
+        } catch (TlsException | IOException e) {
+            throw new CtlError("cannot write to " + directory + ": " + e.getMessage());
+        }
+    }
+
+    private boolean isMadeBefore(boolean rewrite) throws IOException {
+        if (ClusterCertificates.isUnused(directory)) {
+            return false;
+        }
+        if (!ClusterCertificates.areIn(directory)) {
+            throw new CtlError(directory + " contains other files, so nothing was written. Name a new directory with --dir");
+        }
+        if (!rewrite) {
+            throw new CtlError(directory + " contains the files of a cluster, so nothing was written. Name a new directory with --dir, or add"
+                    + " --force to rewrite the files with the same passwords and CAs");
+        }
+        return true;
+    }
+
+    private Map<Path, String> texts(ClusterPlan plan, ClusterFiles files, BiFunction<Node, String, String> adapt) throws IOException {
+        NodeRouters routers = new NodeRouters(plan);
+        Map<Path, String> texts = new LinkedHashMap<>();
+        for (Node node : plan.nodes()) {
+            texts.put(directory.resolve(node.name()).resolve(CONFIGURATION), adapt.apply(node, files.ofNode(node) + (pgbouncer ? routers.section(node) : "")));
+        }
+        for (String text : texts.values()) {
+            try {
+                ConfigLoader.load(Optional.empty(), Map.of("PATRONI_CONFIGURATION", text));
+            } catch (ConfigException e) {
+                throw new CtlError("these options do not give a valid configuration: " + e.getMessage());
+            }
+        }
+        for (Node witness : plan.witnesses()) {
+            texts.put(directory.resolve(witness.name()).resolve(OF_WITNESS), files.ofWitness(witness));
+        }
+        Path shipped = Path.of(System.getProperty("matriarch.home", "."), "etc", HAPROXY);
+        texts.put(directory.resolve(HAPROXY), files.ofHaproxy(Files.readString(shipped)));
+        if (pgbouncer) {
+            // A node's certificate does not name the other nodes, whose routers lead to it, so the host name cannot be verified.
+            texts.put(directory.resolve(PoolRecipe.PGBOUNCER.file()), PoolRecipe.PGBOUNCER.text(
+                    ClientTargets.routersWithDefaultHold(routers.addresses()), "postgres",
+                    new ClientTls(ClientTls.Mode.VERIFY_CA, Optional.of("/etc/pgbouncer/ca.crt"))));
+        }
+        return texts;
+    }
+
+    /** Those of the first node that was written before. */
+    private Optional<Passwords> passwords(Optional<Path> adopted) throws IOException {
+        try (Stream<Path> found = Files.list(directory)) {
+            for (Path file : found.map(d -> d.resolve(CONFIGURATION)).filter(Files::exists).sorted().toList()) {
+                AgentConfig config = ConfigLoader.load(Optional.of(file), Map.of()).config();
+                Credentials superuser = config.postgresql().authentication().superuser();
+                if (superuser.alternate().isPresent()) {
+                    throw new CtlError("a password rotation is unfinished, so nothing was written. First run: matriarch rotate passwords");
+                }
+                if (!adopted.equals(Optional.of(config.postgresql().dataDir()).filter(data -> superuser.username().equals(AdoptedServer.SUPERUSER)))) {
+                    throw new CtlError(directory + " contains the files of " + (adopted.isPresent() ? "another cluster" : "an adopted server")
+                            + ", so nothing was written. Name a new directory with --dir, or change that cluster with matriarch node");
+                }
+                return Optional.of(Passwords.of(config)
+                        .orElseThrow(() -> new CtlError(file + " lacks a password, so nothing was written. Name a new directory with --dir")));
+            }
+            return Optional.empty();
+        } catch (ConfigException e) {
+            throw new CtlError("the existing passwords cannot be kept, so nothing was written: " + e.getMessage());
+        }
+    }
+
+    /** Whole or not at all, and never open to others for a moment when it holds a secret. */
+    static void put(Path file, String text) throws IOException {
+        boolean secret = file.endsWith(CONFIGURATION);
+        Path fresh = Files.createTempFile(file.getParent(), ".new", "", PosixFilePermissions.asFileAttribute(
+                PosixFilePermissions.fromString("rw-------")));
+        Files.writeString(fresh, text);
+        if (!secret) {
+            Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-r--r--"));
+        }
+        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** A machine's own name often leads to its loopback address, at which nobody else sees it. */
+    static List<String> addresses(String host) {
+        try {
+            return Arrays.stream(InetAddress.getAllByName(host)).filter(address -> !address.isLoopbackAddress())
+                    .map(address -> address.getHostAddress()).toList();
+        } catch (UnknownHostException e) {
+            // the name itself still counts
+            return List.of();
+        }
+    }
+
+    static String secret() {
+        byte[] bytes = new byte[16];
+        new SecureRandom().nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+}

@@ -1,0 +1,63 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.platform.Platform;
+import io.matriarch.platform.PostgresLayout;
+import io.matriarch.tools.cli.UsageError;
+import io.matriarch.tools.drill.PostgresPrograms;
+import io.matriarch.tools.setup.ClusterFiles;
+import io.matriarch.tools.setup.ClusterPlan.Programs;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalInt;
+import picocli.CommandLine.Option;
+
+/** The options of {@code setup} for PostgreSQL's directories. Without them, the nodes are like this machine. */
+final class SetupPaths {
+
+    static final String DATA_DIR = "postgresql.data_dir";
+
+    @Option(names = "--bin-dir", paramLabel = "DIR", description = {
+        "PostgreSQL's binaries on the nodes, such as /usr/pgsql-18/bin.", "Default: the newest on this machine."})
+    private Optional<Path> binDir = Optional.empty();
+
+    @Option(names = "--data-dir", paramLabel = "DIR", description = {"The data directory on the nodes.",
+        "Default: matriarch/main in the home of postgres; with --force, the earlier one."})
+    private Optional<Path> dataDir = Optional.empty();
+
+    boolean isGiven() {
+        return binDir.isPresent() || dataDir.isPresent();
+    }
+
+    Optional<Programs> programs(String searchPath) {
+        if (binDir.isEmpty()) {
+            return PostgresPrograms.newest(searchPath)
+                    .map(found -> new Programs(found.binDir().toString(), found.version()));
+        }
+        Path directory = checked("--bin-dir", binDir.get());
+        OptionalInt major = PostgresLayout.major(directory);
+        String version = major.isPresent() ? String.valueOf(major.getAsInt()) : "as installed";
+        return Optional.of(new Programs(directory.toString(), version));
+    }
+
+    /** Returns the data directory. That of an earlier run is kept, because a cluster may have its data there. */
+    Path dataDirectory(YamlEdit earlier, Platform platform) {
+        if (dataDir.isPresent()) {
+            return checked("--data-dir", dataDir.get());
+        }
+        Optional<String> kept = earlier.get(DATA_DIR);
+        if (kept.isPresent()) {
+            return Path.of(kept.get());
+        }
+        Optional<PostgresLayout> layout = binDir.flatMap(PostgresLayout::of);
+        return (layout.isPresent() ? layout.get().home() : platform.postgresHome()).resolve(ClusterFiles.DATA);
+    }
+
+    private static Path checked(String option, Path given) {
+        Path path = given.normalize();
+        if (!path.toString().matches("/\\P{Cntrl}+")) {
+            throw new UsageError("Invalid value for option '" + option + "': '" + given
+                    + "' is not the absolute path of a directory below /");
+        }
+        return path;
+    }
+}

@@ -1,0 +1,129 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.config.HostPort;
+import io.matriarch.platform.Family;
+import io.matriarch.platform.Platform;
+import io.matriarch.platform.Platform.Feature;
+import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.setup.ClusterPlan;
+import io.matriarch.tools.setup.ClusterPlan.Node;
+import io.matriarch.tools.setup.ShellWord;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** What was written, and what is left to type. */
+final class SetupSteps {
+
+    static final int REST_PORT = 8008;
+    static final int POSTGRES_PORT = 5432;
+    static final String UNPACKING = "tar -C /etc --backup -x";
+
+    private final Path directory;
+    private final ClusterPlan plan;
+
+    SetupSteps(Path directory, ClusterPlan plan) {
+        this.directory = directory;
+        this.plan = plan;
+    }
+
+    /** @param kept whether the passwords are those of before */
+    String written(boolean kept, Path dataDirectory) {
+        StringBuilder out = new StringBuilder("Written to ").append(directory).append(kept ? ", with the existing passwords and CAs" : "")
+                .append(". Read access to this directory gives full control of the cluster.\n").append(backup()).append('\n');
+        out.append(plan.postgres().map(found -> "PostgreSQL: " + found.version() + " in " + found.directory() + ", on every node")
+                .orElse("PostgreSQL: not installed on this machine; each agent uses the installation on its node")).append('\n');
+        out.append("Data directory: ").append(dataDirectory).append('\n');
+        if (plan.clients().isEmpty()) {
+            out.append("Clients: PostgreSQL accepts connections only from the nodes. For HAProxy or applications on other hosts, run setup again with"
+                    + " --client 10.0.0.0/24 --force\n");
+        } else {
+            out.append("Clients: through HAProxy, PostgreSQL sees only HAProxy's address. Restrict who can reach HAProxy with a firewall\n");
+        }
+        int voters = plan.voters().size();
+        if (voters % 2 == 0) {
+            out.append("Raft voters: ").append(voters).append(voters == 2 ? " tolerate no failure" : " tolerate no more failures than " + (voters - 1))
+                    .append("; to add a witness, run setup again with --witness NAME=ADDRESS --force\n");
+        }
+        return out.append('\n').toString();
+    }
+
+    /** For those who send the files themselves. */
+    String toSend(SshLogin login) {
+        StringBuilder out = new StringBuilder("Install Matriarch and PostgreSQL on the nodes, then send each node its files:\n\n");
+        plan.voters().forEach(node -> out.append("  ").append(sending(node, login)).append('\n'));
+        return out.toString();
+    }
+
+    /** Returns the arguments that check a node. Its file does not say which partners are witnesses. */
+    static String checking(List<Node> witnesses) {
+        return witnesses.stream().map(witness -> " --witness " + ShellWord.of(witness.name() + "=" + witness.hosts().get(0)))
+                .collect(Collectors.joining("", "setup --check", ""));
+    }
+
+    String toStart() {
+        return "\nThen on each node, as root:\n\n  matriarch " + checking(plan.witnesses()) + "\n  systemctl enable --now matriarch\n"
+                + (plan.witnesses().isEmpty() ? "" : "\nand on a witness:\n\n  systemctl enable --now matriarch-witness\n")
+                + "\nhaproxy.cfg is for the machine with HAProxy. Certificates are valid for a year; renew them with matriarch rotate certificates.\n";
+    }
+
+    /** Returns what firewalld and SELinux require, if the other machines are like this one. */
+    static List<String> systemAdvice(Platform platform, int postgresPort, boolean withRouters) {
+        List<String> advice = new ArrayList<>();
+        if (platform.has(Feature.FIREWALLD)) {
+            advice.add("If firewalld runs, first open the ports on each node: " + platform.openNode(postgresPort, withRouters));
+        }
+        if (platform.family() == Family.RED_HAT || platform.has(Feature.SELINUX_ENFORCING)) {
+            advice.add("With SELinux, allow HAProxy its ports on its machine: setsebool -P haproxy_connect_any on");
+        }
+        return advice;
+    }
+
+    String backup() {
+        return "Keep a current backup of " + directory + " on another machine. matriarch node and matriarch rotate need it, and it cannot be recreated.";
+    }
+
+    String console() {
+        return "The console is at https://" + new HostPort(plan.nodes().get(0).hosts().get(0), REST_PORT) + "/console. Trust the CA " + directory.resolve("ca.crt")
+                + ", and log in with restapi.authentication from matriarch.yml.";
+    }
+
+    /** @param proxy the name under which clients reach HAProxy, if the certificates have one */
+    String toConnect(Optional<String> proxy) {
+        String hosts = proxy.map(name -> name + " port=5000").orElseGet(() -> plan.nodes().stream().map(node -> node.hosts().get(0))
+                .collect(Collectors.joining(",")) + " target_session_attrs=read-write");
+        return "\n" + console() + "\n\nTo create an application's user and database, run on the primary (see matriarch list):\n\n"
+                + "  runuser -u postgres -- createuser --pwprompt app\n  runuser -u postgres -- createdb --owner app app\n\n"
+                + "Then connect, with a copy of ca.crt:\n\n  psql 'host=" + hosts + " user=app sslmode=verify-full sslrootcert=ca.crt'\n";
+    }
+
+    /** What brings a machine its files. Those that are there already are kept, with ~ at the end of their names. */
+    String sending(Node node, SshLogin login) {
+        String host = node.hosts().get(0);
+        String here = ServerAccount.isRoot() ? UNPACKING : login.asRoot(UNPACKING);
+        return packing(directory, node, List.of()) + " | " + (isHere(host) ? here : "ssh " + login.at(host) + " " + login.asRoot(UNPACKING));
+    }
+
+    /** @param files names in the node's subdirectory; all of them if there is none */
+    static String packing(Path directory, Node node, List<String> files) {
+        return "tar -C " + ShellWord.of(directory.toString()) + " --owner=postgres --group=postgres --transform 's,^" + node.name() + ",matriarch,' -c "
+                + (files.isEmpty() ? node.name() : files.stream().map(file -> node.name() + "/" + file).collect(Collectors.joining(" ")));
+    }
+
+    /** Returns whether an address or a host name belongs to this machine. */
+    static boolean isHere(String host) {
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            // Debian resolves a machine's own name to 127.0.1.1, which no interface has.
+            return NetworkInterface.getByInetAddress(address) != null || (address.isLoopbackAddress() && !NodeFiles.isAddress(host));
+        } catch (IOException e) {
+            // an address of a card that is not here
+            return false;
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.dcs.OwnThread;
+import io.matriarch.tools.cli.AbortedError;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.Terminal;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.UnaryOperator;
+
+/**
+ * Runs commands in a local shell for this machine. For other machines it uses ssh, or prints the command and waits for the operator.
+ */
+record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hosts {
+
+    /** The exit code and the streams of a command. */
+    record Result(int code, String output, String errors) {
+
+        private String outputOrThrow(String where) {
+            if (code != 0) {
+                throw new CtlError(where + ": " + (errors.isBlank() ? "a command failed with exit code " + code : errors.strip()));
+            }
+            return output;
+        }
+    }
+
+    @Override
+    public void run(ClusterNode node, String script) {
+        if (isManual(node)) {
+            instruct("On " + node.name() + " (" + node.host() + "), run as root:\n" + script.indent(4));
+        } else {
+            execute(node, script, "");
+        }
+    }
+
+    @Override
+    public Optional<String> query(ClusterNode node, String script) {
+        return isManual(node) ? Optional.empty() : Optional.of(execute(node, script, ""));
+    }
+
+    @Override
+    public void copy(HostFile file, ClusterNode from, ClusterNode to) {
+        if (isManual(to)) {
+            instruct("Unless " + to.name() + " (" + to.host() + ") has its own, copy " + file.path() + " from " + from.name()
+                    + " to it, with the mode " + file.mode() + " and the owner " + file.owner() + ".\n");
+        } else {
+            execute(to, file.creating(), file.base64());
+        }
+    }
+
+    @Override
+    public void send(Path directory, ClusterNode node, List<String> files) {
+        if (isManual(node)) {
+            instruct("Copy " + (files.isEmpty() ? "all files" : String.join(", ", files)) + " from " + directory.resolve(node.name())
+                    + " to /etc/matriarch on " + node.name() + " (" + node.host() + "), with their modes and the owner postgres.\n");
+        } else {
+            String packing = SetupSteps.packing(directory, node.node(), files) + " | base64";
+            String archive = execute(node.name(), List.of("bash", "--posix", "-o", "pipefail", "-c", packing), "").outputOrThrow(node.name());
+            execute(node, "base64 -d | " + SetupSteps.UNPACKING, archive);
+        }
+    }
+
+    @Override
+    public void edit(ClusterNode node, UnaryOperator<YamlEdit> change, String instruction) {
+        if (isManual(node)) {
+            instruct("In " + node.file() + " on " + node.name() + " (" + node.host() + "), " + instruction + ".\n");
+            return;
+        }
+        String before = execute(node, "cat " + node.file(), "");
+        String after;
+        try {
+            after = change.apply(new YamlEdit(before)).text();
+        } catch (CtlError e) {
+            throw new CtlError(node.name() + ": " + e.getMessage());
+        }
+        if (!after.equals(before)) {
+            execute(node, "f=$(readlink -f " + node.file() + ")\n" + replacing("\"$f\"", "\"$f\"", after), after);
+        }
+    }
+
+    /**
+     * Returns a script that replaces a file with its standard input. It checks the length, since the input ends early if this process is killed.
+     *
+     * @param model the file whose owner and mode it gets; like {@code file}, a word of the shell
+     */
+    static String replacing(String file, String model, String content) {
+        return """
+                umask 077
+                rm -f %1$s.new
+                cat >%1$s.new
+                test "$(wc -c <%1$s.new)" -eq %3$d
+                chown --reference=%2$s %1$s.new
+                chmod --reference=%2$s %1$s.new
+                sync %1$s.new
+                mv %1$s.new %1$s
+                """.formatted(file, model, content.getBytes(StandardCharsets.UTF_8).length);
+    }
+
+    private boolean isManual(ClusterNode node) {
+        return !ssh && !SetupSteps.isHere(node.host());
+    }
+
+    private void instruct(String text) {
+        terminal.print(text);
+        if (!terminal.confirm("Has that succeeded?")) {
+            throw new CtlError("the step was not confirmed");
+        }
+    }
+
+    private String execute(ClusterNode node, String script, String input) {
+        if (SetupSteps.isHere(node.host())) {
+            return local(script, input);
+        }
+        Result session = execute(node.name(), List.of("ssh", "-T", "-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR",
+                login.at(node.host()), login.asRoot(RemoteScript.command(script))), input);
+        Optional<Result> result = RemoteScript.result(session.output());
+        if (result.isEmpty()) {
+            throw new CtlError(node.name() + ": cannot run a command as root through ssh " + login.at(node.host()) + "\n"
+                    + session.errors().strip().indent(2) + login.advice(session.code())
+                    + "\nWithout ssh, the command can print the steps; see --help.");
+        }
+        String output = result.get().outputOrThrow(node.name());
+        session.outputOrThrow(node.name()); // after a failure of the session, the output may be incomplete
+        return output;
+    }
+
+    /** Runs a script on this machine, and returns its output. The first failing command ends it. */
+    static String local(String script, String input) {
+        return execute("this machine", List.of("sh", "-ec", "cd /\n" + script), input).outputOrThrow("this machine");
+    }
+
+    private static Result execute(String where, List<String> command, String input) {
+        try {
+            Process process = new ProcessBuilder(command).start();
+            OwnThread reader = new OwnThread("read-shell");
+            CompletableFuture<String> errors = CompletableFuture.supplyAsync(() -> text(process.getErrorStream()), reader);
+            CompletableFuture<String> output = CompletableFuture.supplyAsync(() -> text(process.getInputStream()), reader);
+            boolean delivered = deliver(process, input);
+            int code = process.waitFor();
+            return new Result(code == 0 && !delivered ? 1 : code, output.join(), errors.join());
+        } catch (IOException | CompletionException e) {
+            throw new CtlError(where + ": cannot run " + command.get(0) + ": " + e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AbortedError();
+        }
+    }
+
+    /** Returns false if the process exits before it has read its input; its own error message then gives the cause. */
+    private static boolean deliver(Process process, String input) {
+        try (OutputStream in = process.getOutputStream()) {
+            in.write(input.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            return false;
+        }
+        return true;
+    }
+
+    private static String text(InputStream stream) {
+        try (stream) {
+            return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

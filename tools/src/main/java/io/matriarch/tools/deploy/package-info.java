@@ -1,0 +1,5 @@
+/**
+ * What changes machines: {@code setup} with the adoption, {@code node} and {@code rotate}, and the configuration of
+ * clients. Start at {@link SetupCommand}, or at {@link Procedure}, whose steps act through {@link Hosts}.
+ */
+package io.matriarch.tools.deploy;

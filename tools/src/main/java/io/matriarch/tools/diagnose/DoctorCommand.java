@@ -1,0 +1,119 @@
+package io.matriarch.tools.diagnose;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.doctor.BackupStatus;
+import io.matriarch.doctor.Check;
+import io.matriarch.doctor.Finding;
+import io.matriarch.doctor.Remedy;
+import io.matriarch.doctor.RestoreStatus;
+import io.matriarch.doctor.Severity;
+import io.matriarch.doctor.Words;
+import io.matriarch.rest.Diagnosis;
+import io.matriarch.tools.cli.ClusterAccess;
+import io.matriarch.tools.cli.CommandTimeout;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.HelpOption;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.MemberAnswers;
+import io.matriarch.tools.cli.MemberApi;
+import io.matriarch.tools.cli.OutputFormat;
+import io.matriarch.tools.cli.ServerAnswer;
+import io.matriarch.tools.roll.RollException;
+import io.matriarch.tools.roll.RollProgress;
+import io.matriarch.tools.roll.RollStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code doctor}: what is wrong in a cluster, or will be, and what to type. */
+@Command(name = "doctor", description = "Check a cluster for problems and suggest fixes. Changes nothing.",
+        sortOptions = false,
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {"0:no finding more severe than a hint", "1:a warning", "2:a critical finding",
+                "3:unknown: no member, or not every member, could be examined"},
+        footer = "%nExample: ${COMMAND-FULL-NAME}")
+final class DoctorCommand implements Callable<Integer> {
+
+    /** For the status of members; one that takes longer is no successor now. */
+    private static final Duration STATUS = Duration.ofSeconds(2);
+
+    private final Invocation root;
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "CLUSTER_NAME")
+    private Optional<String> cluster = Optional.empty();
+
+    @Option(names = {"--format", "-f"}, paramLabel = "FORMAT", converter = OutputFormat.Converter.class, defaultValue = "pretty",
+            description = "Output format: pretty, tsv, json, yaml or yml.")
+    private OutputFormat format;
+
+    @Mixin
+    HelpOption help;
+
+    DoctorCommand(Invocation root) {
+        this.root = root;
+    }
+
+    @Override
+    public Integer call() {
+        try (CtlSession session = CtlSession.open(root, cluster)) {
+            DiagnosisText result = examined(session, true);
+            session.terminal().print(result.render(format));
+            return result.exitCode();
+        }
+    }
+
+    /** @param first whether a store without a majority is read again, since it may only be electing a Raft leader */
+    private DiagnosisText examined(CtlSession session, boolean first) {
+        ClusterAccess.Known known;
+        try {
+            known = session.store().readKnown();
+        } catch (CtlError e) {
+            return new DiagnosisText(session.cluster(), new Diagnosis(List.of(), 0, Map.of("the store", e.getMessage())), List.of());
+        }
+        ClusterView view = known.view();
+        MemberApi api = session.api();
+        MemberAnswers askedFacts = new MemberAnswers(view, api, "doctor");
+        Map<MemberName, String> status = new MemberAnswers(view, api, "patroni").patiently(STATUS, session.timeout());
+        Map<MemberName, String> facts = askedFacts.patiently(ServerAnswer.PATIENCE, session.timeout());
+        if (!known.current() && !status.isEmpty()) {
+            return first ? examined(session, false)
+                    : new DiagnosisText(session.cluster(), Diagnosis.withoutStore("no reachable Raft peer has a majority"), List.of());
+        }
+        Diagnosis ofMembers = Diagnosis.of(session.cluster(), view, status, facts, root.context().clock().instant());
+        List<Finding> findings = new ArrayList<>(known.current() ? ofMembers.findings() : List.of());
+        Map<String, String> unexamined = new TreeMap<>(ofMembers.unexamined());
+        List<MemberName> unanswered = view.members().keySet().stream().filter(name -> !facts.containsKey(name)).toList();
+        unanswered.stream().filter(askedFacts::isAwaited)
+                .forEach(name -> unexamined.put(name.value(), "no answer in time. " + CommandTimeout.ADVICE));
+        askedFacts.failures().forEach((name, why) -> unexamined.put(name.value(), why));
+        if (known.current()) {
+            try (RollStore roll = new RollStore(session.store().replicated(), session.keys(), 1)) { // the lease is not used for reading
+                roll.abandoned().map(progress -> unfinished(progress, session.cluster())).ifPresent(findings::add);
+            } catch (RollException e) {
+                unexamined.put("the roll", e.getMessage());
+            }
+        } else {
+            unexamined.put("the store", "no majority of the Raft voters responds, so the list of members may be out of date");
+        }
+        findings.sort(Comparator.comparing(Finding::severity));
+        return new DiagnosisText(session.cluster(), new Diagnosis(findings, ofMembers.examined(), unexamined), unanswered,
+                BackupStatus.of(view).isPresent() || RestoreStatus.of(view).isPresent());
+    }
+
+    private static Finding unfinished(RollProgress roll, String cluster) {
+        return new Finding(Check.ROLL_UNFINISHED, Severity.WARNING, Optional.empty(), "The roll " + roll.kind() + " that began at " + roll.since()
+                + " is unfinished (" + roll.done().size() + " of " + roll.members().size() + " members done), and no command is running it.",
+                Remedy.run("Repeat its command to resume it, or", "matriarch roll cancel " + Words.shell(cluster)));
+    }
+}

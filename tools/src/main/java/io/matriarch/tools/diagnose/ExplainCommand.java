@@ -1,0 +1,201 @@
+package io.matriarch.tools.diagnose;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.LeaderLock;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.explain.Assessment;
+import io.matriarch.explain.AssessmentDocument;
+import io.matriarch.explain.Assessor;
+import io.matriarch.explain.ExplainText;
+import io.matriarch.explain.Observations;
+import io.matriarch.rest.Diagnosis;
+import io.matriarch.rest.Evidence;
+import io.matriarch.rest.Explanation;
+import io.matriarch.rest.ExplanationOfPast;
+import io.matriarch.rest.ExplanationWithoutStore;
+import io.matriarch.tools.cli.ClusterAccess;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.EventsOfMembers;
+import io.matriarch.tools.cli.HelpOption;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.MemberAnswers;
+import io.matriarch.tools.cli.MemberApi;
+import io.matriarch.tools.cli.OutputFormat;
+import io.matriarch.tools.cli.PythonJson;
+import io.matriarch.tools.cli.ServerAnswer;
+import io.matriarch.tools.cli.UsageError;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code explain}: whether a cluster works, why, who would lead next, and what to do. */
+@Command(name = "explain", description = "Explain the state of a cluster and what to do. Works without a majority.",
+        sortOptions = false,
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {"0:the cluster is healthy", "1:the cluster works but needs attention", "2:there is no primary",
+            "3:it is unknown from here whether writes are accepted"},
+        footer = "%nExample: ${COMMAND-FULL-NAME} failover")
+final class ExplainCommand implements Callable<Integer> {
+
+    /** How long a replica is waited for. */
+    private static final Duration STATUS = Duration.ofSeconds(2);
+    /** The holder of a lock that is renewed is alive: on a busy machine, to call it silent would be a false alarm. */
+    private static final Duration LONGEST = Duration.ofSeconds(10);
+    private static final Logger LOG = LoggerFactory.getLogger(ExplainCommand.class);
+    private static final String FAILOVER = "failover";
+
+    private final Invocation root;
+
+    @Parameters(arity = "0..2", paramLabel = "WHAT", description = {"failover [N]: the last leader change, or the Nth most recent.",
+        "NODE: the state of that member, and what prevents its promotion.", "CLUSTER_NAME: a cluster other than the 'scope' of the configuration."})
+    private List<String> about = List.of();
+
+    @Option(names = {"--format", "-f"}, paramLabel = "FORMAT", converter = OutputFormat.Converter.class, defaultValue = "pretty",
+            description = "Output format of the whole cluster: pretty or json.")
+    private OutputFormat format;
+
+    @Mixin
+    HelpOption help;
+
+    ExplainCommand(Invocation root) {
+        this.root = root;
+    }
+
+    @Override
+    public Integer call() {
+        if (format != OutputFormat.PRETTY && format != OutputFormat.JSON) {
+            throw new UsageError("--format " + format + " is not supported by explain. Use pretty or json.");
+        }
+        Optional<String> first = about.stream().findFirst();
+        int number = about.size() < 2 ? 1 : number(about.get(1));
+        boolean failover = first.filter(FAILOVER::equals).isPresent();
+        boolean named = !failover && root.config().scope().isEmpty();
+        try (CtlSession session = CtlSession.open(root, named ? first : Optional.empty())) {
+            ClusterAccess.Known known;
+            try {
+                known = session.store().readKnown();
+            } catch (CtlError silent) {
+                return format == OutputFormat.JSON ? withoutStore(session, silent) : ofOwnAgent(session, silent);
+            }
+            Optional<MemberName> member = first.filter(name -> !name.isEmpty() && name.indexOf('/') < 0).map(MemberName::new)
+                    .filter(name -> known.view().member(name).isPresent() || Observations.hasSlot(known.view(), name));
+            if (failover || named || first.isEmpty() || member.isPresent()) {
+                return explain(session, known, failover ? Optional.of(number) : Optional.empty(), failover ? Optional.empty() : member);
+            }
+        }
+        try (CtlSession session = CtlSession.open(root, first)) {
+            return explain(session, session.store().readKnown(), Optional.empty(), Optional.empty());
+        }
+    }
+
+    private int withoutStore(CtlSession session, CtlError silent) {
+        LOG.warn("the store cannot be read: {}", silent.getMessage());
+        return print(session, Assessor.assess(Observations.none(session.cluster(), root.context().clock().instant())));
+    }
+
+    private static int print(CtlSession session, Assessment assessment) {
+        session.terminal().line(PythonJson.write(AssessmentDocument.of(assessment)));
+        return assessment.exitCode();
+    }
+
+    /** The agent of this node remembers what it has read. */
+    private int ofOwnAgent(CtlSession session, CtlError silent) {
+        MemberApi api = session.api();
+        for (String scheme : List.of("https", "http")) { // the login is not to be sent in clear text where TLS is spoken
+            Optional<String> url = root.config().restapi().map(address -> scheme + "://" + address + "/patroni");
+            try {
+                if (url.isPresent()) {
+                    Explanation known = ExplanationWithoutStore.of(session.cluster(), silent.getMessage(), api.send("GET", url.get(), "patroni", Map.of()).text(),
+                            api.send("GET", url.get(), "events", Map.of()).text(), root.context().clock().getZone());
+                    known.lines().forEach(session.terminal()::line);
+                    return known.exitCode();
+                }
+            } catch (IOException e) {
+                LOG.debug("{} does not answer", url, e);
+            }
+        }
+        Assessment unknown = Assessor.assess(Observations.none(session.cluster(), root.context().clock().instant()));
+        new ExplainText(unknown, Instant::toString).lines().forEach(session.terminal()::line);
+        session.terminal().line("The store cannot be read: " + silent.getMessage());
+        return unknown.exitCode();
+    }
+
+    private int number(String text) {
+        if (!about.get(0).equals(FAILOVER) || !text.matches("[1-9]\\d{0,5}")) {
+            throw new UsageError("Only 'failover' takes a second argument, which must be a positive number: '" + text + "'.");
+        }
+        return Integer.parseInt(text);
+    }
+
+    private int explain(CtlSession session, ClusterAccess.Known known, Optional<Integer> failover, Optional<MemberName> member) {
+        if (format == OutputFormat.JSON && (failover.isPresent() || member.isPresent())) {
+            throw new UsageError("--format json describes the whole cluster. Omit '" + about.get(0) + "'.");
+        }
+        ClusterView view = known.view();
+        MemberApi api = session.api();
+        Map<String, String> errors = new ConcurrentHashMap<>();
+        MemberAnswers status = new MemberAnswers(view, recording(api, errors), "patroni");
+        List<JournalEvent> events = EventsOfMembers.read(session, view, api, Optional.empty());
+        Map<MemberName, String> documents = new TreeMap<>(status.within(session.timeout().orElse(STATUS)));
+        if (documents.isEmpty()) {
+            documents.putAll(status.within(session.timeout().orElse(LONGEST))); // this machine is more likely to be slow than all members
+        }
+        view.leader().map(LeaderLock::holder).filter(holder -> known.current() && !documents.containsKey(holder))
+                .ifPresent(holder -> status.of(holder, session.timeout().orElse(LONGEST)).ifPresent(late -> documents.put(holder, late)));
+        Instant now = root.context().clock().instant();
+        Evidence seen = Evidence.of(session.cluster(), view, known.current(), documents, events, now, root.context().clock().getZone());
+        if (failover.isPresent()) {
+            ExplanationOfPast.failover(seen, failover.get()).forEach(session.terminal()::line);
+            return 0;
+        }
+        if (!documents.isEmpty()) { // a full disk or a cut link shows in no status. Asked afterwards, since its looks would delay that
+            MemberAnswers asked = new MemberAnswers(view, api, "doctor");
+            Map<MemberName, String> facts = new TreeMap<>(asked.patiently(ServerAnswer.PATIENCE, session.timeout()));
+            seen.leader().filter(documents::containsKey).ifPresent(holder -> asked.of(holder, session.timeout().orElse(LONGEST)).ifPresent(late -> facts.put(holder, late)));
+            facts.putAll(asked.within(Duration.ZERO));
+            documents.putAll(status.within(Duration.ZERO)); // a member that has answered in the meantime is not unreachable
+            seen = Evidence.of(session.cluster(), view, known.current(), documents, events, now, seen.zone());
+            Map<MemberName, String> unchecked = new TreeMap<>();
+            documents.keySet().stream().filter(name -> !facts.containsKey(name)).forEach(name -> unchecked.put(name, asked.failures().getOrDefault(name, "timeout")));
+            seen = seen.with(Diagnosis.of(session.cluster(), view, documents, facts, now).findings()).withFacts(facts);
+            seen = seen.withSurvey(seen.survey().withUnchecked(unchecked));
+        }
+        Map<MemberName, String> reasons = new TreeMap<>();
+        view.members().forEach((name, key) -> key.record().apiUrl().ifPresent(url -> reasons.put(name,
+                documents.containsKey(name) ? "the answer from " + url + " is not a status document" : errors.getOrDefault(url, "timeout at " + url))));
+        seen = seen.withSurvey(seen.survey().withErrors(reasons));
+        if (format == OutputFormat.JSON) {
+            return print(session, seen.assessment());
+        }
+        Explanation told = member.isPresent() ? ExplanationOfPast.member(seen, member.get()) : Explanation.of(seen);
+        told.lines().forEach(session.terminal()::line);
+        session.store().remark().ifPresent(session.terminal()::line);
+        return told.exitCode();
+    }
+
+    /** Returns an API that records the error of each failed request by URL. */
+    private static MemberApi recording(MemberApi api, Map<String, String> errors) {
+        return (method, url, path, body) -> {
+            try {
+                return api.send(method, url, path, body);
+            } catch (IOException e) {
+                errors.put(url, e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage());
+                throw e;
+            }
+        };
+    }
+}

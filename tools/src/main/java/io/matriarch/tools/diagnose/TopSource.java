@@ -1,0 +1,76 @@
+package io.matriarch.tools.diagnose;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.tools.cli.MemberApi;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The source of {@code matriarch top}: one agent's console, and the next one's when that stops answering. One thread. */
+final class TopSource {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TopSource.class);
+    /** An agent's first answer waits for members that are silent. */
+    private static final long TIMEOUT_SECONDS = 5;
+
+    private final String cluster;
+    private final MemberApi api;
+    private final List<String> urls;
+    private final ObjectMapper json = new ObjectMapper();
+    private volatile boolean refused;
+
+    /** @param urls of the members, as they publish them, the preferred one first */
+    TopSource(String cluster, MemberApi api, List<String> urls) {
+        this.cluster = cluster;
+        this.api = api;
+        this.urls = new ArrayList<>(urls);
+    }
+
+    /** The state document; empty when no agent has one. */
+    Optional<JsonNode> read() {
+        for (int tried = 0; tried < urls.size() && !Thread.currentThread().isInterrupted(); tried++) {
+            Optional<JsonNode> state = read(urls.get(0));
+            if (state.isPresent()) {
+                return state;
+            }
+            Collections.rotate(urls, -1);
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether an agent has refused the credentials. */
+    boolean wasRefused() {
+        return refused;
+    }
+
+    private Optional<JsonNode> read(String url) {
+        FutureTask<JsonNode> request = new FutureTask<>(() -> {
+            MemberApi.Reply reply = api.send("GET", url, "console/state", Map.of());
+            if (reply.status() == 401) {
+                refused = true;
+            }
+            return json.readTree(reply.text());
+        });
+        Thread thread = new Thread(request, "top-request");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            return Optional.of(request.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).filter(state -> state.has("verdict") && state.path("cluster").asText().equals(cluster));
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("{} does not answer", url, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        request.cancel(true);
+        return Optional.empty();
+    }
+}

@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.AtomicFile;
 import io.matriarch.config.HumanUnits;
 import java.io.ByteArrayInputStream;
 import java.io.FileOutputStream;
@@ -129,7 +130,7 @@ final class PeerDirectory implements AutoCloseable {
                 }
             }
             forgetOldest(aside);
-            SnapshotFile.syncDirectory(root);
+            AtomicFile.sync(root);
             directory.save(Record.fresh().withReplaces(replaces));
             return target;
         } catch (IOException e) {
@@ -246,7 +247,7 @@ final class PeerDirectory implements AutoCloseable {
             out.getFD().sync();
         }
         Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        SnapshotFile.syncDirectory(root);
+        AtomicFile.sync(root);
         record = next;
     }
 

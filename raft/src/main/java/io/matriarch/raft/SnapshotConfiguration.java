@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ final class SnapshotConfiguration implements ServerInterceptor {
         boolean isFirstOrLast = chunk.getRequestIndex() == 0 || chunk.getDone();
         boolean isOfFormerLeader = request.getLeaderTerm() < term.getAsLong();
         if (isFirstOrLast && !isOfFormerLeader && entry.hasConfigurationEntry() && Files.isDirectory(current)) {
-            DurableFile.replace(current.resolve(FILE), InstallSnapshotRequestProto.newBuilder()
+            AtomicFile.replace(current.resolve(FILE), InstallSnapshotRequestProto.newBuilder()
                     .setSnapshotChunk(SnapshotChunkProto.newBuilder().setTermIndex(chunk.getTermIndex()))
                     .setLastRaftConfigurationLogEntryProto(entry).build()::writeTo);
         }

@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.AtomicFile;
 import io.matriarch.store.SnapshotCodec;
 import io.matriarch.store.Store;
 import java.io.BufferedInputStream;
@@ -7,11 +8,9 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.util.MD5FileUtil;
 
@@ -24,7 +23,7 @@ record SnapshotFile(RecentCalls calls, LastBatches batches, Store store) {
     private static final int FORMER_VERSION = 1;
 
     void write(Path target) throws IOException {
-        DurableFile.replace(target, file -> {
+        AtomicFile.replace(target, file -> {
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(file, 1 << 16));
             out.writeInt(MAGIC);
             out.writeInt(VERSION);
@@ -39,7 +38,7 @@ record SnapshotFile(RecentCalls calls, LastBatches batches, Store store) {
     static MD5Hash writeChecksum(Path snapshot) throws IOException {
         MD5Hash digest = MD5FileUtil.computeMd5ForFile(snapshot.toFile());
         byte[] line = (digest + " *" + snapshot.getFileName() + "\n").getBytes(StandardCharsets.UTF_8);
-        DurableFile.replace(MD5FileUtil.getDigestFileForFile(snapshot.toFile()).toPath(), out -> out.write(line));
+        AtomicFile.replace(MD5FileUtil.getDigestFileForFile(snapshot.toFile()).toPath(), out -> out.write(line));
         return digest;
     }
 
@@ -52,12 +51,6 @@ record SnapshotFile(RecentCalls calls, LastBatches batches, Store store) {
             RecentCalls calls = RecentCalls.read(in);
             LastBatches batches = version == FORMER_VERSION ? new LastBatches() : LastBatches.read(in);
             return new SnapshotFile(calls, batches, SnapshotCodec.read(in));
-        }
-    }
-
-    static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 

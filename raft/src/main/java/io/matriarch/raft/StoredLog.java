@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -84,13 +85,13 @@ record StoredLog(Path directory, long last, Roster roster) {
         LogEntryProto word = LogEntryProto.newBuilder().setIndex(last + 1).setConfigurationEntry(
                 RaftConfigurationProto.newBuilder().addPeers(only.getRaftPeerProto())).build();
         Files.deleteIfExists(directory.resolve("current").resolve(SnapshotConfiguration.FILE));
-        DurableFile.replace(directory.resolve("current").resolve(CONFIGURATION), word::writeTo);
+        AtomicFile.replace(directory.resolve("current").resolve(CONFIGURATION), word::writeTo);
     }
 
     /** Stores a configuration entry unless the file has it or a later one. If Ratis fails to write the file, it leaves it empty and continues. */
     static void ensureConfiguration(Path current, LogEntryProto entry) throws IOException {
         if (!hasConfiguration(current, entry.getIndex())) {
-            DurableFile.replace(current.resolve(CONFIGURATION), entry::writeTo);
+            AtomicFile.replace(current.resolve(CONFIGURATION), entry::writeTo);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.AtomicFile;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -66,7 +67,7 @@ final class VoteFile implements RaftStorageMetadataFile {
         properties.setProperty("term", Long.toString(metadata.getTerm()));
         properties.setProperty("votedFor", metadata.getVotedFor().toString());
         try {
-            DurableFile.replace(file, out -> properties.store(out, ""));
+            AtomicFile.replace(file, out -> properties.store(out, ""));
         } catch (IOException e) {
             LOG.error("Raft: cannot write the term and vote to {}: {}. This peer stops and retries. Check the disk of raft.data_dir.", file, e.toString());
             beginClosing();

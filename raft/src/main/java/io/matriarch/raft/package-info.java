@@ -26,7 +26,7 @@
  * {@link Replacement}
  * <li>What a group tells of itself: {@link GroupFacts}, {@link GroupStatus}, {@link StatusReport}
  * <li>The directory of a peer (and the files in it): {@link PeerDirectory}, {@link ClosedDirectory}, {@link DiskSpace},
- * {@link StoredLog}, {@link StoredState}, {@link VoteFile}, {@link SnapshotConfiguration}, {@link DurableFile}, {@link LoneSurvivor}
+ * {@link StoredLog}, {@link StoredState}, {@link VoteFile}, {@link SnapshotConfiguration}, {@link LoneSurvivor}
  * <li>Who a peer is: {@link AddressCheck}, {@link IdentityGuard}
  * <li>Calls between peers: {@link Rpc}, {@link PeerEndpoint}, {@link PeerCalls}, {@link PeerLinks}, {@link PeerLink},
  * {@link GrpcLink}, {@link BareLink}, {@link PeerNames}, {@link OpenPort}, {@link WireIn}, {@link WireOut}

@@ -1,25 +1,31 @@
-package io.matriarch.raft;
+package io.matriarch.config;
 
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 
-/** Replaces a file completely or not at all. Ratis's {@code AtomicFileOutputStream} renames its temporary file even after a failed write. */
-final class DurableFile {
+/**
+ * Replaces a file completely or not at all. Ratis's {@code AtomicFileOutputStream} renames its temporary file even
+ * after a failed write.
+ */
+@Internal
+public final class AtomicFile {
 
     /** Writes the content of a file, and flushes any buffer of its own. */
-    interface Content {
+    public interface Content {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    private DurableFile() {
+    private AtomicFile() {
     }
 
     /** The new content is durable on return. */
-    static void replace(Path target, Content content) throws IOException {
+    public static void replace(Path target, Content content) throws IOException {
         Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
         try {
             try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
@@ -30,6 +36,13 @@ final class DurableFile {
         } finally {
             Files.deleteIfExists(temporary);
         }
-        SnapshotFile.syncDirectory(target.getParent());
+        sync(target.getParent());
+    }
+
+    /** Makes the content of a file or the entries of a directory durable. */
+    public static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
     }
 }

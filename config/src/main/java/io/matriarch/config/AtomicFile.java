@@ -3,6 +3,7 @@ package io.matriarch.config;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,16 +28,22 @@ public final class AtomicFile {
     /** The new content is durable on return. */
     public static void replace(Path target, Content content) throws IOException {
         Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
+        replace(target, temporary, new FileOutputStream(temporary.toFile()).getChannel(), content);
+    }
+
+    /** For a caller that creates the temporary file itself. Closes the channel; a failure removes that file. */
+    public static void replace(Path target, Path temporary, FileChannel channel, Content content) throws IOException {
         try {
-            try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
-                content.writeTo(out);
-                out.getFD().sync();
+            try (channel) {
+                content.writeTo(Channels.newOutputStream(channel));
+                channel.force(true);
             }
             Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
+        } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(temporary);
+            throw e;
         }
-        sync(target.getParent());
+        sync(target.toAbsolutePath().getParent());
     }
 
     /** Makes the content of a file or the entries of a directory durable. */

@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -95,7 +96,7 @@ final class AbandonedWal {
             Files.deleteIfExists(segments.wal().resolve(name));
         }
         if (!names.isEmpty()) {
-            DurableFiles.syncDirectory(segments.wal());
+            AtomicFile.sync(segments.wal());
             LOG.info("removed {} file(s) from pg_wal, up to {}: {}", names.size(), names.get(0), why);
         }
     }

@@ -1,15 +1,14 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,7 +121,7 @@ final class ArchiveBacklog {
         Path waiting = file(name, State.WAITING);
         if (Files.exists(file(name, State.HELD))) {
             Files.move(file(name, State.HELD), waiting, StandardCopyOption.ATOMIC_MOVE);
-            DurableFiles.syncDirectory(directory);
+            AtomicFile.sync(directory);
         } else if (!copy(name, waiting)) {
             DurableFiles.write(file(name, State.MISSING), "", false);
             return false;
@@ -175,7 +174,7 @@ final class ArchiveBacklog {
             Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(
                     PosixFilePermissions.fromString("rwx------")));
             DurableFiles.giveToOwnerOfDirectory(directory);
-            DurableFiles.syncDirectory(directory.getParent());
+            AtomicFile.sync(directory.getParent());
         }
         return directory;
     }
@@ -201,11 +200,9 @@ final class ArchiveBacklog {
                     return false;
                 }
                 DurableFiles.giveToOwnerOfDirectory(temporary);
-                try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                    channel.force(true);
-                }
+                AtomicFile.sync(temporary);
                 Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-                DurableFiles.syncDirectory(directory);
+                AtomicFile.sync(directory);
                 return true;
             } catch (NoSuchFileException e) {
                 return false; // recycled meanwhile

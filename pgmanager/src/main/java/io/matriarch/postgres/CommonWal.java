@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.config.AtomicFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -79,7 +80,7 @@ final class CommonWal implements Closeable {
             }
         }
         if (restored > 0) {
-            DurableFiles.syncDirectory(segments.wal());
+            AtomicFile.sync(segments.wal());
             LOG.info("put back {} WAL segments that pg_rewind deleted and the recovery needs", restored);
         }
     }
@@ -91,9 +92,7 @@ final class CommonWal implements Closeable {
             Files.copy(Channels.newInputStream(segment.content()), temporary, StandardCopyOption.REPLACE_EXISTING);
             Files.setPosixFilePermissions(temporary, DurableFiles.mode(data.groupMayRead()));
             DurableFiles.giveToOwnerOfDirectory(temporary);
-            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
+            AtomicFile.sync(temporary);
             Path mark = segments.wal().resolve("archive_status").resolve(segment.file().getFileName() + ".done");
             DurableFiles.write(mark, "", data.groupMayRead());
             Files.move(temporary, segment.file(), StandardCopyOption.ATOMIC_MOVE);

@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.AtomicFile;
 import io.matriarch.ha.PostgresStatus;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -296,7 +297,7 @@ final class DataDirectory {
             removeDotFilesRefused(target);
         }
         Files.move(staging(), target, StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.syncDirectory(target.getParent());
+        AtomicFile.sync(target.getParent());
     }
 
     private static void removeDotFilesRefused(Path target) throws IOException {
@@ -317,7 +318,7 @@ final class DataDirectory {
     Path moveAside() throws IOException {
         Path aside = nextAside(OuterDirectories.ends(List.of(realPath())));
         Files.move(realPath(), aside, StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.syncDirectory(aside.getParent());
+        AtomicFile.sync(aside.getParent());
         outer.follow(aside);
         unmarkRewind();
         return aside;
@@ -348,7 +349,7 @@ final class DataDirectory {
         outer.remove(failed);
         outer.clear("failed");
         Files.move(realPath(), failed, StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.syncDirectory(failed.getParent());
+        AtomicFile.sync(failed.getParent());
         outer.follow(failed);
         unmarkFounding();
         return failed;

@@ -1,13 +1,12 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.AtomicFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -42,19 +41,14 @@ final class DurableFiles {
         Path temporary = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(temporary);
         Set<PosixFilePermission> mode = mode(groupMayRead);
-        try (FileChannel out = FileChannel.open(temporary,
+        FileChannel channel = FileChannel.open(temporary,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(mode))) {
-            ByteBuffer bytes = ByteBuffer.wrap(content);
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
+                PosixFilePermissions.asFileAttribute(mode));
+        AtomicFile.replace(file, temporary, channel, out -> {
+            out.write(content);
             Files.setPosixFilePermissions(temporary, mode);
             giveToOwnerOfDirectory(temporary);
-            out.force(true);
-        }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        syncDirectory(file.toAbsolutePath().getParent());
+        });
     }
 
     /** Of a file in a data directory. */
@@ -74,15 +68,9 @@ final class DurableFiles {
     static boolean delete(Path file) throws IOException {
         boolean deleted = Files.deleteIfExists(file);
         if (deleted) {
-            syncDirectory(file.toAbsolutePath().getParent());
+            AtomicFile.sync(file.toAbsolutePath().getParent());
         }
         return deleted;
-    }
-
-    static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 
     /** A superuser's file would be unreadable for the server; for everyone else the owner is right already. */

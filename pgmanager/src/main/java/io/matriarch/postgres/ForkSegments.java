@@ -2,13 +2,12 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.AtomicFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,9 +52,7 @@ record ForkSegments(DataDirectory dataDirectory, ControlFile.Contents control) {
         try {
             Files.copy(partial, temporary, StandardCopyOption.REPLACE_EXISTING);
             DurableFiles.giveToOwnerOfDirectory(temporary);
-            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
+            AtomicFile.sync(temporary);
             // A recycled segment is renamed before it is overwritten, so the copy is intact if the name still exists.
             if (Files.exists(partial)) {
                 Files.move(temporary, segment, StandardCopyOption.ATOMIC_MOVE);

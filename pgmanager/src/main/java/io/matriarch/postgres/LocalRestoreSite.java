@@ -6,6 +6,7 @@ import io.matriarch.cluster.RestoreOperation.Order;
 import io.matriarch.cluster.RestoreOperation.Recovered;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.AtomicFile;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.RestoreFiles;
@@ -313,8 +314,8 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
 
     private static Path move(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.syncDirectory(to.getParent());
-        DurableFiles.syncDirectory(from.getParent());
+        AtomicFile.sync(to.getParent());
+        AtomicFile.sync(from.getParent());
         return to;
     }
 

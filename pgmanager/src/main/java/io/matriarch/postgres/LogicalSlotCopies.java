@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
+import io.matriarch.config.AtomicFile;
 import io.matriarch.ha.LogicalSlot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -84,14 +85,8 @@ final class LogicalSlotCopies {
             }
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
             Files.setOwner(file, owner);
-            sync(slot);
+            AtomicFile.sync(slot);
         }
-        sync(all);
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        AtomicFile.sync(all);
     }
 }

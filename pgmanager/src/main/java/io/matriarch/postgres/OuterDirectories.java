@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.AtomicFile;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -107,7 +108,7 @@ final class OuterDirectories {
         }
         if (!Files.exists(place) && Files.exists(target)) {
             Files.copy(target, place, StandardCopyOption.COPY_ATTRIBUTES); // the directory alone
-            DurableFiles.syncDirectory(place.getParent());
+            AtomicFile.sync(place.getParent());
         }
     }
 
@@ -115,7 +116,7 @@ final class OuterDirectories {
         Path temporary = moved.resolve("link.new");
         Files.deleteIfExists(temporary);
         Files.move(Files.createSymbolicLink(temporary, target), link, StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.syncDirectory(link.getParent());
+        AtomicFile.sync(link.getParent());
     }
 
     /** Removes a renamed data directory, and those that were renamed for it. */

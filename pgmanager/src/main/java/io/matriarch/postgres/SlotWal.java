@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
+import io.matriarch.config.AtomicFile;
 import io.matriarch.config.HumanUnits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -139,7 +140,7 @@ final class SlotWal {
             DurableFiles.write(wal.resolve("archive_status").resolve(segment + ".done"), "", false);
             Files.move(file, wal.resolve(segment), StandardCopyOption.ATOMIC_MOVE);
         }
-        DurableFiles.syncDirectory(wal);
+        AtomicFile.sync(wal);
     }
 
     private List<Path> fetched() throws IOException {

@@ -3,7 +3,6 @@ package io.matriarch.raft;
 import io.matriarch.config.AtomicFile;
 import io.matriarch.config.HumanUnits;
 import java.io.ByteArrayInputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -239,15 +238,8 @@ final class PeerDirectory implements AutoCloseable {
             c.members().forEach((address, id) -> members.add(address + "=" + id));
             properties.setProperty("members", members.toString());
         });
-        Path target = root.resolve(FILE);
-        Path unfinished = root.resolve(FILE + ".tmp");
-        try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
-            properties.store(out, "Identity of this Raft peer. Belongs to this directory: never copy it.");
-            out.flush();
-            out.getFD().sync();
-        }
-        Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        AtomicFile.sync(root);
+        AtomicFile.replace(root.resolve(FILE),
+                out -> properties.store(out, "Identity of this Raft peer. Belongs to this directory: never copy it."));
         record = next;
     }
 

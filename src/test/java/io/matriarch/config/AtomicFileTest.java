@@ -1,0 +1,42 @@
+package io.matriarch.config;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AtomicFileTest {
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void theTemporaryFileOfACrashDoesNotReachTheNewContent() throws IOException {
+        Path file = Files.writeString(directory.resolve("vote"), "old");
+        Files.writeString(directory.resolve("vote.tmp"), "left by a crash");
+
+        AtomicFile.replace(file, out -> out.write('n'));
+
+        assertEquals("n", Files.readString(file));
+        assertArrayEquals(new String[] {"vote"}, directory.toFile().list());
+    }
+
+    @Test
+    void aFailedWriteLeavesOnlyTheOldFile() throws IOException {
+        Path file = Files.writeString(directory.resolve("vote"), "old");
+
+        IOException failure = assertThrows(IOException.class, () -> AtomicFile.replace(file, out -> {
+            out.write('n');
+            throw new IOException("No space left on device");
+        }));
+
+        assertEquals("No space left on device", failure.getMessage());
+        assertEquals("old", Files.readString(file));
+        assertArrayEquals(new String[] {"vote"}, directory.toFile().list());
+    }
+}

@@ -229,6 +229,9 @@ final class UpstreamServer {
             if (Connections.isWrongPassword(e)) {
                 LOG.info("{} rejects one of the two passwords of {}; using the other", this, login.username());
                 pgpass.reject(login, chosen);
+            } else {
+                LOG.info("cannot check which password of {} is valid on {}: {}", login.username(), this,
+                        e.getMessage());
             }
         }
     }

@@ -4,13 +4,11 @@ import io.matriarch.config.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -84,7 +82,8 @@ final class ArchiveBacklog {
 
     /** Lists the WAL files in a state, oldest first. */
     List<String> names(State state) throws IOException {
-        return entries().stream().map(file -> file.getFileName().toString()).filter(name -> name.endsWith(state.suffix))
+        return DataDirectory.entries(directory).stream().map(file -> file.getFileName().toString())
+                .filter(name -> name.endsWith(state.suffix))
                 .map(name -> name.substring(0, name.length() - state.suffix.length())).sorted().toList();
     }
 
@@ -222,7 +221,7 @@ final class ArchiveBacklog {
 
     private boolean fits(long bytes) throws IOException {
         long used = 0;
-        for (Path entry : entries()) {
+        for (Path entry : DataDirectory.entries(directory)) {
             if (entry.toString().endsWith(COPYING)) {
                 Files.delete(entry); // left by an agent that was killed
             } else if (entry.toString().endsWith(State.WAITING.suffix) || entry.toString().endsWith(State.HELD.suffix)) {
@@ -230,16 +229,6 @@ final class ArchiveBacklog {
             }
         }
         return used + bytes <= Math.min(maxBytes, (used + Files.getFileStore(directory).getUsableSpace()) / SHARE_OF_FREE_SPACE);
-    }
-
-    private List<Path> entries() throws IOException {
-        List<Path> entries = new ArrayList<>();
-        if (Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
-                all.forEach(entries::add);
-            }
-        }
-        return entries;
     }
 
     private Path mark(String name, String suffix) {

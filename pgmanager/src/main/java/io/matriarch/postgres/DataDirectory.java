@@ -398,6 +398,17 @@ final class DataDirectory {
         return real.resolveSibling(real.getFileName() + "." + suffix);
     }
 
+    /** Lists a directory; empty if there is none. */
+    static List<Path> entries(Path directory) throws IOException {
+        List<Path> entries = new ArrayList<>();
+        if (Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
+                all.forEach(entries::add);
+            }
+        }
+        return entries;
+    }
+
     /** Removes a directory with everything below it; symbolic links are removed, not followed. */
     static void removeTree(Path root) throws IOException {
         if (!Files.exists(root, java.nio.file.LinkOption.NOFOLLOW_LINKS)) {

@@ -2,7 +2,6 @@ package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -166,7 +165,7 @@ final class OuterDirectories {
         others.remove(halfMade);
         for (Path place : places) {
             if (!isUsed(place, others) && Files.isDirectory(place)) {
-                for (Path entry : entries(place)) {
+                for (Path entry : DataDirectory.entries(place)) {
                     DataDirectory.removeTree(entry);
                 }
             }
@@ -198,7 +197,7 @@ final class OuterDirectories {
 
     /** Those of a data directory that lead out of it. */
     private static List<Path> links(Path directory) throws IOException {
-        List<Path> candidates = new ArrayList<>(entries(directory.resolve("pg_tblspc")));
+        List<Path> candidates = new ArrayList<>(DataDirectory.entries(directory.resolve("pg_tblspc")));
         candidates.add(directory.resolve("pg_wal"));
         List<Path> links = new ArrayList<>();
         for (Path path : candidates) {
@@ -210,17 +209,7 @@ final class OuterDirectories {
     }
 
     static boolean isVacant(Path directory) throws IOException {
-        return !Files.exists(directory) || Files.isDirectory(directory) && entries(directory).isEmpty();
-    }
-
-    private static List<Path> entries(Path directory) throws IOException {
-        List<Path> entries = new ArrayList<>();
-        if (Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
-                all.forEach(entries::add);
-            }
-        }
-        return entries;
+        return !Files.exists(directory) || Files.isDirectory(directory) && DataDirectory.entries(directory).isEmpty();
     }
 
     private static Path renamed(Path place, String ending) {

@@ -170,7 +170,7 @@ final class Founding {
         Path passwordFile = null;
         try {
             dataDirectory.prepareStaging();
-            List<String> arguments = new ArrayList<>(options(bootstrap.initdbOptions()));
+            List<String> arguments = Programs.allowedOptions(bootstrap.initdbOptions(), OURS, "bootstrap.initdb", LOG);
             arguments.add("--username=" + authentication().superuser().username());
             Optional<Secret> password = authentication().superuser().password();
             if (password.isPresent()) {
@@ -203,19 +203,6 @@ final class Founding {
         } catch (IOException e) {
             LOG.warn("cannot clean up after initdb: {}", e.getMessage());
         }
-    }
-
-    private static List<String> options(List<String> configured) {
-        List<String> kept = new ArrayList<>();
-        for (String option : configured) {
-            String name = option.replaceFirst("^--?", "").split("=", 2)[0];
-            if (OURS.contains(name)) {
-                LOG.warn("option {} of bootstrap.initdb is not allowed, ignoring it", name);
-            } else {
-                kept.add(option);
-            }
-        }
-        return kept;
     }
 
     /** The user's own command comes before the other roles, which it may create in its own way. */

@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
 
 /** Runs server programs to their end, with a clean environment. */
 final class Programs {
@@ -85,6 +87,20 @@ final class Programs {
         words.add(binaries.program(program).toString());
         words.addAll(arguments);
         return words;
+    }
+
+    /** Returns the options of a configuration key without the reserved ones, and warns of each of those. */
+    static List<String> allowedOptions(List<String> configured, Set<String> reserved, String key, Logger log) {
+        List<String> kept = new ArrayList<>();
+        for (String option : configured) {
+            String name = option.replaceFirst("^--?", "").split("=", 2)[0];
+            if (reserved.contains(name)) {
+                log.warn("option {} of {} is not allowed, ignoring it", name, key);
+            } else {
+                kept.add(option);
+            }
+        }
+        return kept;
     }
 
     /** As {@link #run(List, Map, Duration)} for a server program. */

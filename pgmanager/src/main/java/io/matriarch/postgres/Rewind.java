@@ -144,7 +144,7 @@ final class Rewind {
             if (configElsewhere && findsConfig) {
                 arguments.add("--config-file=" + files.main());
             }
-            arguments.addAll(options(settings.tools().rewindOptions()));
+            arguments.addAll(Programs.allowedOptions(settings.tools().rewindOptions(), OURS, "postgresql.rewind", LOG));
             arguments.add("--progress");
             Map<String, String> environment = new HashMap<>(upstream.environment());
             environment.put("LANG", "C");
@@ -208,18 +208,5 @@ final class Rewind {
                 return result;
             }
         }
-    }
-
-    private static List<String> options(List<String> configured) {
-        List<String> kept = new ArrayList<>();
-        for (String option : configured) {
-            String name = option.replaceFirst("^--?", "").split("=", 2)[0];
-            if (OURS.contains(name)) {
-                LOG.warn("option {} of postgresql.rewind is not allowed, ignoring it", name);
-            } else {
-                kept.add(option);
-            }
-        }
-        return kept;
     }
 }

@@ -1,6 +1,5 @@
 package io.matriarch.config;
 
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

@@ -148,10 +148,6 @@ final class EtcdFlags {
         return List.copyOf(remarks);
     }
 
-    boolean has(String flag) {
-        return !text(flag).isEmpty();
-    }
-
     boolean isGiven(String flag) {
         return values.containsKey(flag);
     }

@@ -3,7 +3,6 @@ package io.matriarch.agent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.EtcdConfig;
-import io.matriarch.config.GuardMode;
 import io.matriarch.config.HostPort;
 import io.matriarch.postgres.GuardSetup;
 import io.matriarch.postgres.LocalPostgres;

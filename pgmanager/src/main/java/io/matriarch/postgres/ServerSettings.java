@@ -5,7 +5,6 @@ import io.matriarch.cluster.PostgresRole;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.config.ReplicaMethods;
-import io.matriarch.config.RoleVariants;
 import io.matriarch.config.ServerAccess;
 import io.matriarch.config.ServerHooks;
 import io.matriarch.config.ToolSettings;

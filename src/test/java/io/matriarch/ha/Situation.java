@@ -11,6 +11,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Revision;
@@ -58,6 +59,7 @@ public final class Situation {
     Map<String, String> failsafe = Map.of();
     Versioned<BackupState> backup = Versioned.absent();
     Versioned<TimelineGrants> timelines = Versioned.absent();
+    Operations operations = Operations.NONE;
     LockHold lock = LockHold.NONE;
     PostgresStatus postgres;
     final Map<MemberName, PeerReport> peers = new HashMap<>();
@@ -308,7 +310,8 @@ public final class Situation {
     public Observation seen() {
         ClusterView view = new ClusterView(new Revision(10), initialize, leader, members,
                 new DynamicConfig(config, configRevision, configWritten.orElse(configRevision)), failover, history,
-                new ClusterStatus(optime, Map.of(), List.of()), sync, failsafe, Optional.empty(), backup, Versioned.absent(), timelines);
+                new ClusterStatus(optime, Map.of(), List.of()), sync, failsafe, Optional.empty(), backup, Versioned.absent(), timelines,
+                operations);
         return new Observation(now, WALL, storeAnswers ? Optional.of(view) : Optional.empty(), lock, postgres, peers,
                 task, intent, settings, memory, cuts);
     }

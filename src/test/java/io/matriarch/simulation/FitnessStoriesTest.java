@@ -122,7 +122,7 @@ class FitnessStoriesTest {
             members.replaceAll((name, member) -> impaired.test(viewer, name) ? broken(member) : member);
             return new ClusterView(v.revision(), v.initialize(), v.leader(), members, v.config(), v.failover(),
                     v.history(), v.status(), v.sync(), v.failsafe(), v.hold(), v.backup(), v.operation(),
-                    v.timelines());
+                    v.timelines(), v.operations());
         }
 
         private Member broken(Member member) {

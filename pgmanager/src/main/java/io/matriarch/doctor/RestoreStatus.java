@@ -3,6 +3,7 @@ package io.matriarch.doctor;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.RestoreOperation;
@@ -49,8 +50,7 @@ public record RestoreStatus(Stage stage, Target target, Instant begun, MemberNam
 
     /** Returns whether a timeline is from before the last committed restore, so that a member on it may not lead. */
     public static boolean isSuperseded(ClusterView view, Timeline timeline) {
-        return view.operation().value().flatMap(RestoreOperation::floor).filter(floor -> view.initialize().equals(Optional.of(floor.systemIdentifier()))
-                && timeline.compareTo(floor.timeline()) < 0).isPresent();
+        return Operations.floor(view).filter(floor -> timeline.compareTo(floor.timeline()) < 0).isPresent();
     }
 
     private static Stage stage(ClusterView view, RestoreOperation restore) {

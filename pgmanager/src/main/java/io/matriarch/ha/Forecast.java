@@ -46,7 +46,8 @@ public final class Forecast {
     /** The holder of the lock decides; without one the candidate does. */
     public Move move(FailoverRequest request) {
         ClusterView asked = new ClusterView(view.revision(), view.initialize(), view.leader(), view.members(), view.config(),
-                Optional.of(request), view.history(), view.status(), view.sync(), view.failsafe(), Optional.empty(), view.backup(), view.operation(), view.timelines());
+                Optional.of(request), view.history(), view.status(), view.sync(), view.failsafe(), Optional.empty(), view.backup(), view.operation(), view.timelines(),
+                view.operations());
         return view.leader().map(lock -> ofHolder(facts(asked, lock.holder(), PostgresRole.PRIMARY)))
                 .orElseGet(() -> ofCandidate(asked, request.candidate()));
     }

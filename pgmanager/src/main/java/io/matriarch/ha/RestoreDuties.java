@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.OperationHeader;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Kept;
 import io.matriarch.cluster.RestoreOperation.Step;
@@ -53,6 +54,13 @@ final class RestoreDuties {
     private static RestoreOperation progress(Facts f, RestoreOperation restore, State state, Optional<Copy> copy) {
         if (restore.step() == Step.STOPPING) {
             return restore;
+        }
+        List<OperationHeader> others = f.view().orElseThrow().operations().unknown();
+        if (!others.isEmpty()) { // the command of 0.1.0 does not see them
+            return restore.with(next -> {
+                next.step = Step.ABORTED;
+                next.error = Optional.of("the operation '" + others.get(0).kind() + "' is open. See: matriarch doctor");
+            });
         }
         return restore.with(next -> {
             next.error = restore.error().or(() -> copy.flatMap(Copy::error)).or(() -> obstacle(f, restore));

@@ -1,6 +1,7 @@
 package io.matriarch.ha;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Floor;
 import io.matriarch.cluster.RestoreOperation.Kept;
@@ -15,11 +16,7 @@ final class RestoreFloor {
     }
 
     static Optional<Floor> of(Facts f) {
-        return f.view().flatMap(RestoreFloor::of);
-    }
-
-    private static Optional<Floor> of(ClusterView view) {
-        return view.operation().value().flatMap(RestoreOperation::floor).filter(floor -> view.initialize().equals(Optional.of(floor.systemIdentifier())));
+        return f.view().flatMap(Operations::restoreFloor);
     }
 
     /** Returns the timeline of the cluster, or unknown if the store does not show it. */
@@ -30,12 +27,12 @@ final class RestoreFloor {
     /** Returns the least timeline that the history key and the last restore allow, or unknown without a history key. Numbers may be skipped. */
     static Timeline toldTimeline(ClusterView view) {
         Timeline told = view.history().current();
-        return of(view).map(Floor::timeline).filter(floor -> told.isKnown() && floor.compareTo(told) > 0).orElse(told);
+        return Operations.floor(view).map(Floor::timeline).filter(floor -> told.isKnown() && floor.compareTo(told) > 0).orElse(told);
     }
 
     /** Checks whether a timeline is not known to continue the last restore. */
     static boolean isBelow(Facts f, Timeline timeline) {
-        return of(f).filter(floor -> timeline.compareTo(floor.timeline()) < 0).isPresent();
+        return f.view().flatMap(Operations::floor).filter(floor -> timeline.compareTo(floor.timeline()) < 0).isPresent();
     }
 
     /** Checks whether the local data is known to be from before the last restore. */

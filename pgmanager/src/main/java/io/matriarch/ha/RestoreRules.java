@@ -50,9 +50,10 @@ final class RestoreRules {
                 : afterCommit(f, restore).or(() -> stopping(f, restore)).or(() -> overOwnData(f, restore)).or(() -> withoutData(f, restore)));
     }
 
-    /** Checks whether a restore may have stopped the cluster between the last view and the acquisition of the lock. */
+    /** Checks whether an operation may have stopped the cluster between the last view and the acquisition of the lock. */
     private static boolean isUninformed(Facts f) {
-        boolean possible = f.seen().restore().copy().isPresent() || f.memory().upkeep().config().containsKey(BackupSettings.KEY);
+        boolean lastSeenFree = f.memory().unlockedSince().isPresent();
+        boolean possible = lastSeenFree || f.seen().restore().copy().isPresent() || f.memory().upkeep().config().containsKey(BackupSettings.KEY);
         return possible && f.view().filter(view -> view.revision().compareTo(f.seen().lock().lock().orElseThrow().epoch()) >= 0).isEmpty();
     }
 
@@ -66,7 +67,8 @@ final class RestoreRules {
 
     /** Checks whether a primary that has lost the lock must not take it again. The restoring member might miss that, and not wait for its end. */
     static boolean endsPrimary(Facts f) {
-        return f.view().filter(RestoreRules::isHalted).isPresent() || RestoreFloor.isSuperseded(f);
+        boolean forbidden = f.leader().isEmpty() && UnknownOperations.prohibition(f).isPresent();
+        return forbidden || f.view().filter(RestoreRules::isHalted).isPresent() || RestoreFloor.isSuperseded(f);
     }
 
     static Optional<RestoreOperation> operation(Facts f) {

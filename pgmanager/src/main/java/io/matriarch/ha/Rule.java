@@ -214,6 +214,10 @@ public enum Rule {
     RESTORE_SUPERSEDED,
     RESTORE_WAITS,
 
+    // An operation of a later version
+    /** Its header forbids promotions, or the local data is from before it. */
+    OPERATION_RELEASES, OPERATION_WAITS,
+
     // Pause
     PAUSED_PRIMARY, PAUSED_RELEASES, PAUSED_STOPPED, PAUSED_WAITS, PAUSED_EMPTY,
 

@@ -113,6 +113,10 @@ final class Switchover {
             return clear(f, request, Note.warning(capital(plain(action))
                     + " is possible only to a specific candidate in a paused state"));
         }
+        Optional<String> prohibition = UnknownOperations.prohibition(f);
+        if (prohibition.isPresent()) {
+            return clear(f, request, Note.warning(action + ": " + prohibition.get()));
+        }
         return choose(f, request, action);
     }
 

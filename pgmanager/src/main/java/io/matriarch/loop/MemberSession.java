@@ -4,6 +4,7 @@ import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.Member.MemberRecord;
+import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.RestoreOperation;
@@ -141,6 +142,7 @@ final class MemberSession {
         problem.ifPresent(text -> extra.put("problem", text));
         PromotionTrouble.of(seen).ifPresent(trouble -> extra.put(PromotionTrouble.FIELD, trouble.wire()));
         extra.put(TimelineGrants.HIGHEST_FIELD, postgres.lineage().highest().value());
+        extra.put(Operations.KINDS_FIELD, Operations.KINDS);
         // A primary with the lock is about to record its timeline.
         if (!seen.lock().isValidAt(seen.now()) && seen.cluster().filter(view -> new Ungranted(view, seen.settings().me(), postgres.lineage()).holds()).isPresent()) {
             extra.put(TimelineGrants.UNGRANTED_FIELD, true);

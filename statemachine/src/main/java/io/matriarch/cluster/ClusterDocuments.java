@@ -113,18 +113,19 @@ public final class ClusterDocuments {
                     .ifPresent(record -> members.put(name, new Member(name, kv.modified(), record))));
         }
         Optional<StoredKey> status = find(byKey, keys.status()).or(() -> find(byKey, keys.optimeLeader()));
+        DynamicConfig config = find(byKey, keys.config()).map(ClusterDocuments::readConfig).orElse(DynamicConfig.ABSENT);
+        Versioned<RestoreOperation> restore = Versioned.read(find(byKey, keys.operation()), RestoreOperation.class);
         return new ClusterView(revision, find(byKey, keys.initialize()).map(StoredKey::value),
                 find(byKey, keys.leader()).flatMap(ClusterDocuments::leader),
-                Collections.unmodifiableSortedMap(members),
-                find(byKey, keys.config()).map(ClusterDocuments::readConfig).orElse(DynamicConfig.ABSENT),
+                Collections.unmodifiableSortedMap(members), config,
                 find(byKey, keys.failover()).flatMap(ClusterDocuments::readFailover),
                 find(byKey, keys.history()).map(ClusterDocuments::readHistory).orElse(TimelineHistory.ABSENT),
                 status.map(kv -> readStatus(kv.value()).orElse(known)).orElse(ClusterStatus.EMPTY),
                 find(byKey, keys.sync()).map(ClusterDocuments::readSync),
                 find(byKey, keys.failsafe()).map(kv -> readFailsafe(kv.value())).orElse(Map.of()),
                 find(byKey, keys.hold()).flatMap(ClusterDocuments::readHold),
-                Versioned.read(find(byKey, keys.backup()), BackupState.class), Versioned.read(find(byKey, keys.operation()), RestoreOperation.class),
-                Versioned.read(find(byKey, keys.timeline()), TimelineGrants.class));
+                Versioned.read(find(byKey, keys.backup()), BackupState.class), restore,
+                Versioned.read(find(byKey, keys.timeline()), TimelineGrants.class), Operations.read(keys, byKey, restore.value(), config));
     }
 
     private static Optional<StoredKey> find(Map<String, StoredKey> byKey, String key) {

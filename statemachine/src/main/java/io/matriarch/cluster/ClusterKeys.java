@@ -75,6 +75,29 @@ public record ClusterKeys(String base) {
         return prefix() + "operation";
     }
 
+    /** The record of a long operation other than a restore. */
+    public String currentOperation() {
+        return prefix() + "operations/current";
+    }
+
+    /** The long command that is running. */
+    public String runningCommand() {
+        return prefix() + "operations/command";
+    }
+
+    public String rollLock() {
+        return prefix() + "roll/lock";
+    }
+
+    public String rollProgress() {
+        return prefix() + "roll/progress";
+    }
+
+    /** The progress of a migration from Patroni. */
+    public String migration() {
+        return prefix() + "migration";
+    }
+
     /** The timeline numbers that promotions were granted. Patroni has no such key, and ignores it. */
     public String timeline() {
         return prefix() + "timeline";

@@ -16,7 +16,17 @@ public record ClusterView(Revision revision, Optional<String> initialize, Option
                           SortedMap<MemberName, Member> members, DynamicConfig config,
                           Optional<FailoverRequest> failover, TimelineHistory history, ClusterStatus status,
                           Optional<SyncState> sync, Map<String, String> failsafe, Optional<Hold> hold,
-                          Versioned<BackupState> backup, Versioned<RestoreOperation> operation, Versioned<TimelineGrants> timelines) {
+                          Versioned<BackupState> backup, Versioned<RestoreOperation> operation, Versioned<TimelineGrants> timelines,
+                          Operations operations) {
+
+    /** A view without the keys of other operations than a restore. */
+    public ClusterView(Revision revision, Optional<String> initialize, Optional<LeaderLock> leader, SortedMap<MemberName, Member> members,
+                       DynamicConfig config, Optional<FailoverRequest> failover, TimelineHistory history, ClusterStatus status,
+                       Optional<SyncState> sync, Map<String, String> failsafe, Optional<Hold> hold, Versioned<BackupState> backup,
+                       Versioned<RestoreOperation> operation, Versioned<TimelineGrants> timelines) {
+        this(revision, initialize, leader, members, config, failover, history, status, sync, failsafe, hold, backup, operation, timelines,
+                Operations.NONE);
+    }
 
     /** A view without the timeline key. */
     public ClusterView(Revision revision, Optional<String> initialize, Optional<LeaderLock> leader, SortedMap<MemberName, Member> members,

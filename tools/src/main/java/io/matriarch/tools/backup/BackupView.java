@@ -8,6 +8,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Floor;
@@ -63,7 +64,7 @@ record BackupView(ClusterView view) {
 
     /** Returns the primary if its data continues the last committed restore. */
     Optional<Member> restoredPrimary() {
-        Optional<Floor> floor = restore().flatMap(RestoreOperation::floor).filter(found -> view.initialize().equals(Optional.of(found.systemIdentifier())));
+        Optional<Floor> floor = Operations.floor(view);
         return primary().filter(member -> floor.isEmpty() || member.record().timeline().orElse(Timeline.UNKNOWN).compareTo(floor.get().timeline()) >= 0);
     }
 

@@ -43,8 +43,8 @@ public final class RollStore implements AutoCloseable {
     /** The {@code lease} is a positive number that no other process uses. The store stays the caller's to close. */
     public RollStore(ReplicatedStore store, ClusterKeys keys, long lease) {
         this.store = store;
-        this.progressKey = Bytes.of(keys.prefix() + "roll/progress");
-        this.lockKey = Bytes.of(keys.prefix() + "roll/lock");
+        this.progressKey = Bytes.of(keys.rollProgress());
+        this.lockKey = Bytes.of(keys.rollLock());
         this.lease = lease;
     }
 

@@ -1,0 +1,130 @@
+package io.matriarch.cluster;
+
+import io.matriarch.cluster.RestoreOperation.Floor;
+import io.matriarch.config.Internal;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The keys of all long operations as one view: what is open, whether promotions are forbidden, and the floor. */
+@Internal
+public record Operations(List<Entry> entries) {
+
+    public static final Operations NONE = new Operations(List.of());
+    /** The field of a member key that lists the kinds of operation that its agent can carry out. */
+    public static final String KINDS_FIELD = "operations";
+    public static final List<String> KINDS = List.of(RestoreOperation.KIND);
+
+    /** What a key is about. */
+    public enum Source {
+        /** A {@link RunningCommand}. */
+        COMMAND,
+        /** The lock of a running roll. Its value says who runs it. */
+        ROLL_LOCK,
+        ROLL_PROGRESS,
+        MIGRATION,
+        /** A {@link RestoreOperation} that this version can read. */
+        RESTORE,
+        /** A record of another kind or format. */
+        UNKNOWN
+    }
+
+    /**
+     * One key that exists.
+     *
+     * @param open whether the operation runs, or an operator still has to end it. A committed restore is not open
+     */
+    public record Entry(Source source, StoredKey stored, Optional<OperationHeader> header, boolean open) {
+
+        /** Checks whether a process has renewed the key's lease recently. */
+        public boolean isRunning() {
+            return source == Source.COMMAND || source == Source.ROLL_LOCK;
+        }
+
+        public Optional<RunningCommand> command() {
+            return source == Source.COMMAND ? Versioned.read(Optional.of(stored), RunningCommand.class).value()
+                    : Optional.empty();
+        }
+
+        public boolean forbidsPromotions() {
+            return header.isPresent() && header.get().forbidsPromotions();
+        }
+    }
+
+    /** Returns the names of all keys that belong here, those of running commands first. */
+    public static List<String> keys(ClusterKeys keys) {
+        return List.of(keys.runningCommand(), keys.rollLock(), keys.currentOperation(), keys.operation(),
+                keys.rollProgress(), keys.migration());
+    }
+
+    static Operations read(ClusterKeys keys, Map<String, StoredKey> byKey, Optional<RestoreOperation> restore,
+                           DynamicConfig config) {
+        List<Entry> entries = new ArrayList<>();
+        for (String key : keys(keys)) {
+            StoredKey stored = byKey.get(key);
+            if (stored == null) {
+                continue;
+            }
+            Optional<OperationHeader> header = OperationHeader.read(stored.value());
+            if (key.equals(keys.runningCommand())) {
+                entries.add(new Entry(Source.COMMAND, stored, header, true));
+            } else if (key.equals(keys.rollLock())) {
+                entries.add(new Entry(Source.ROLL_LOCK, stored, header, true));
+            } else if (key.equals(keys.rollProgress())) {
+                entries.add(new Entry(Source.ROLL_PROGRESS, stored, header, !byKey.containsKey(keys.rollLock())));
+            } else if (key.equals(keys.migration())) {
+                entries.add(new Entry(Source.MIGRATION, stored, header, isMigrating(stored, config)));
+            } else if (key.equals(keys.operation()) && restore.isPresent()) {
+                entries.add(new Entry(Source.RESTORE, stored, header, restore.get().isUnderWay()));
+            } else {
+                entries.add(new Entry(Source.UNKNOWN, stored, header, header.isEmpty() || header.get().isOpen()));
+            }
+        }
+        return new Operations(List.copyOf(entries));
+    }
+
+    /** An operator who ends the pause by hand, as after the loss of a host, has given the migration up. */
+    private static boolean isMigrating(StoredKey note, DynamicConfig config) {
+        boolean finished = Boolean.TRUE.equals(Json.object(note.value()).orElse(Map.of()).get("finished"));
+        boolean resumed = config.isPresent() && !config.isPaused();
+        return !finished && !resumed;
+    }
+
+    public List<Entry> open() {
+        return entries.stream().filter(Entry::open).toList();
+    }
+
+    /** Returns the headers of the open operations that this version cannot carry out. */
+    public List<OperationHeader> unknown() {
+        return unknownHeaders().filter(OperationHeader::isOpen).toList();
+    }
+
+    /** Returns an operation that this version cannot carry out, and that lets no member become primary. */
+    public Optional<OperationHeader> forbiddingPromotions() {
+        return unknownHeaders().filter(OperationHeader::forbidsPromotions).findFirst();
+    }
+
+    /** Returns the lowest timeline that may lead after all committed operations. */
+    public static Optional<Floor> floor(ClusterView view) {
+        Stream<Floor> ofUnknown = view.operations().unknownHeaders().flatMap(header -> header.floor().stream());
+        return Stream.concat(restoreFloor(view).stream(), ofUnknown.filter(floor -> applies(floor, view)))
+                .max(Comparator.comparing(Floor::timeline));
+    }
+
+    /** Returns the floor of the last restore. Only this one may cause data to be moved. */
+    public static Optional<Floor> restoreFloor(ClusterView view) {
+        return view.operation().value().flatMap(RestoreOperation::floor).filter(floor -> applies(floor, view));
+    }
+
+    private static boolean applies(Floor floor, ClusterView view) {
+        return view.initialize().equals(Optional.of(floor.systemIdentifier()));
+    }
+
+    private Stream<OperationHeader> unknownHeaders() {
+        return entries.stream().filter(entry -> entry.source() == Source.UNKNOWN)
+                .flatMap(entry -> entry.header().stream());
+    }
+}

@@ -220,7 +220,7 @@ final class FakeDeployment implements Hosts, ClusterControl {
             members.put(new MemberName("c"), view.members().get(new MemberName("c")));
         }
         return new ClusterView(view.revision(), view.initialize(), view.leader(), members, new DynamicConfig(config, view.revision()), view.failover(),
-                view.history(), view.status(), view.sync(), view.failsafe());
+                view.history(), view.status(), view.sync(), view.failsafe(), view.hold(), view.backup(), view.operation());
     }
 
     @Override

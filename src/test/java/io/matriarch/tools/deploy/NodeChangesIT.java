@@ -5,6 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RestoreOperation;
+import io.matriarch.cluster.RestoreOperation.Order;
+import io.matriarch.cluster.RestoreOperation.Target;
+import io.matriarch.cluster.RestoreOperation.TargetKind;
+import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.raft.GroupStatus.Part;
@@ -16,6 +23,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +48,29 @@ class NodeChangesIT {
         FakeDeployment cluster = new FakeDeployment(directory);
         cluster.invariant = () -> assertTrue(cluster.footing(cluster.peers).mayFail() >= tolerated, cluster.peers::toString);
         return cluster;
+    }
+
+    @Test
+    void aNodeThatARestoreNeedsIsRemovedOnlyIfItIsLost() throws IOException {
+        MemberName c = new MemberName("c");
+        Order order = new Order(new Target(TargetKind.LATEST, ""), new Timeline(1), "F", c, false, false, false);
+        RestoreOperation restoring = RestoreOperation.begin("r", "ann", Instant.EPOCH, order, Optional.empty());
+        RestoreOperation keeping = restoring.with(next -> {
+            next.step = RestoreOperation.Step.COMMITTED;
+            next.kept = Optional.of(new RestoreOperation.Kept(c, "r"));
+        });
+        for (RestoreOperation restore : List.of(restoring, keeping)) {
+            FakeDeployment cluster = cluster(0);
+            assertTrue(cluster.world.dcs.writeOperation(restore, Revision.ABSENT, Optional.empty(), Duration.ofSeconds(5)).isApplied());
+            String end = restore.isUnderWay() ? "matriarch restore abort" : "matriarch restore finish";
+            Function<Deployment, Procedure> remove = change(changes -> changes.remove("c", true));
+            for (var planner : List.of(remove, change(changes -> changes.replace("c", FakeDeployment.node("d"), true)))) {
+                assertTrue(assertThrows(CtlError.class, () -> cluster.run(true, planner)).getMessage().endsWith("first run: " + end));
+            }
+            cluster.dead.add("c");
+            cluster.run(true, remove);
+            assertTrue(cluster.out.toString().contains("Afterwards run: " + end), cluster.out::toString);
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.cluster.ClusterView;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.raft.ChangeReport;
@@ -66,7 +67,7 @@ final class NodeChanges {
         if (removed.name().equals(node.name()) && removed.host().equals(node.hosts().get(0))) {
             return add(node, removed.kind(), check);
         }
-        NodeRules.requireRemovable(removed, cluster.view(), here);
+        requireRemovable(removed);
         Kind kind = directory.nodes().stream().filter(known -> known.name().equals(node.name())).findFirst().map(ClusterNode::kind)
                 .orElse(removed.kind() == Kind.LISTENER && NodeRules.isVoter(group, removed) ? Kind.VOTER : removed.kind());
         ClusterNode added = new ClusterNode(node, new HostPort(node.hosts().get(0), primary.raft().port()), kind);
@@ -80,7 +81,7 @@ final class NodeChanges {
 
     Procedure remove(String name, boolean acceptRisk) {
         ClusterNode removed = NodeRules.named(directory.nodes(), name);
-        NodeRules.requireRemovable(removed, cluster.view(), here);
+        requireRemovable(removed);
         if (NodeRules.peer(group, removed).isPresent()) {
             ChangeReport plan = accepted(cluster.change(new GroupChange.Remove(removed.raft()), true));
             Optional<String> risk = NodeRules.risk(removed, plan, cluster.view());
@@ -91,6 +92,12 @@ final class NodeChanges {
         }
         retire(removed);
         return procedure;
+    }
+
+    private void requireRemovable(ClusterNode removed) {
+        ClusterView view = cluster.view();
+        NodeRules.requireRemovable(removed, view, here);
+        NodeRules.neededByRestore(removed, view, group).ifPresent(procedure::note);
     }
 
     private void noteQuorum(ChangeReport plan) {

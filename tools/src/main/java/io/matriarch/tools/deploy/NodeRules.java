@@ -1,6 +1,7 @@
 package io.matriarch.tools.deploy;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.config.HostPort;
 import io.matriarch.raft.ChangeReport;
 import io.matriarch.raft.GroupStatus;
@@ -86,6 +87,25 @@ final class NodeRules {
         if (here.filter(removed.raft()::equals).isPresent()) {
             throw new CtlError(removed.name() + " is this machine. Move the directory to another node, and run the command there");
         }
+    }
+
+    /** Refuses a running node that a restore needs. For a lost one, returns what is lost with it. */
+    static Optional<String> neededByRestore(ClusterNode removed, ClusterView view, GroupStatus group) {
+        if (view.operation().value().isEmpty()) {
+            return Optional.empty();
+        }
+        RestoreOperation restore = view.operation().value().get();
+        boolean restores = restore.isUnderWay() && restore.order().member().equals(removed.member());
+        boolean keeps = restore.kept().filter(kept -> kept.member().equals(removed.member())).isPresent();
+        if (!restores && !keeps) {
+            return Optional.empty();
+        }
+        String need = removed.name() + (restores ? " carries out restore " + restore.id() : " keeps the data to which matriarch restore undo returns");
+        String end = restores ? "matriarch restore abort" : "matriarch restore finish";
+        if (isRunning(group, removed) && view.member(removed.member()).isPresent()) {
+            throw new CtlError(need + ". See matriarch restore show. If that is no longer needed, first run: " + end);
+        }
+        return Optional.of(need + ", which is impossible without it. Afterwards run: " + end);
     }
 
     /** Returns what the cluster could tolerate before a removal, but not after it. */

@@ -133,6 +133,8 @@ class ExaminationTest {
         }));
         all.put(Check.PROMOTION_STUCK, new Fault(CRITICAL, "pre_promote has failed",
                 p -> p.publish("b", "streaming", Map.of(), Map.of("promotion", "refused", "highest_timeline", 1))));
+        all.put(Check.OPERATION_OPEN, new Fault(WARNING, "'upgrade' (by unknown, since unknown) is at step PREPARING",
+                p -> p.openOperation("{\"kind\": \"upgrade\", \"step\": \"PREPARING\"}")));
         all.put(Check.COLLATION, new Fault(CRITICAL, "different versions of glibc (a: 2.36, b: 2.36, c: 2.41)",
                 p -> p.plant("c", "server.collations.c", "2.41")));
         all.put(Check.XID_AGE, new Fault(CRITICAL, "age of database postgres is 1600 million", p -> p.plant("a", "server.databases.0.age", 1_600_000_000L)));

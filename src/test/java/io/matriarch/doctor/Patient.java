@@ -7,6 +7,8 @@ import io.matriarch.cluster.BackupInventory;
 import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupSamples;
 import io.matriarch.cluster.BackupState;
+import io.matriarch.cluster.ClusterDocuments;
+import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
@@ -16,12 +18,15 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.StoredKey;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.cluster.Versioned;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Tick;
 import io.matriarch.rest.JsonText;
@@ -67,6 +72,7 @@ final class Patient {
     final Map<MemberName, PeerReport> reports = new TreeMap<>();
     final Map<MemberName, MemberRecord> records = new TreeMap<>();
     private final Map<MemberName, Map<String, Object>> facts = new TreeMap<>();
+    private Operations operations = Operations.NONE;
     Optional<SyncState> sync = Optional.empty();
     List<String> retainedSlots = List.of();
     Optional<BackupState> backup = Optional.empty();
@@ -200,6 +206,12 @@ final class Patient {
         return Examination.toldBy(new MemberName(member), facts()).stream().map(Finding::check).toList();
     }
 
+    void openOperation(String record) {
+        ClusterKeys keys = ClusterKeys.of("service", "main");
+        StoredKey key = new StoredKey(keys.currentOperation(), record, new Revision(6), LeaseId.NONE);
+        operations = ClusterDocuments.view(keys, new Revision(7), List.of(key)).operations();
+    }
+
     ClusterFacts facts() {
         TreeMap<MemberName, Member> members = new TreeMap<>();
         records.forEach((name, record) -> members.put(name, new Member(name, new Revision(3), record)));
@@ -207,7 +219,7 @@ final class Patient {
                 Optional.of(new LeaderLock(new MemberName("a"), new LeaseId(1), new Revision(2))),
                 members, new DynamicConfig(Map.copyOf(config), new Revision(5)), Optional.empty(), TimelineHistory.ABSENT,
                 new ClusterStatus(new Lsn(POSITION), Map.of(), retainedSlots), sync, Map.of(), Optional.empty(), BackupSamples.key(backup),
-                BackupSamples.key(operation));
+                BackupSamples.key(operation), Versioned.absent(), operations);
         Map<MemberName, MemberFacts> known = new TreeMap<>();
         facts.forEach((name, document) -> known.put(name, FactsDocument.read(MemberFacts.class, document)));
         return new ClusterFacts("main", view, reports, known, NOW);

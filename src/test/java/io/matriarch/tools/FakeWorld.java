@@ -16,6 +16,7 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.cluster.Versioned;
 import io.matriarch.config.ClientConfig;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
@@ -31,6 +32,8 @@ import io.matriarch.tools.cli.ClusterAccess;
 import io.matriarch.tools.cli.CommandTimeout;
 import io.matriarch.tools.cli.CtlContext;
 import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberApi;
 import io.matriarch.tools.cli.Terminal;
 import java.io.BufferedReader;
@@ -106,13 +109,20 @@ public final class FakeWorld {
     private final StringWriter err = new StringWriter();
 
     public int run(String input, String... arguments) {
+        return MatriarchCommand.commandLine(context(input), arguments).execute(arguments);
+    }
+
+    public CtlSession session() {
+        return CtlSession.open(new Invocation(context("")), Optional.empty());
+    }
+
+    private CtlContext context(String input) {
         Terminal terminal = new Terminal(new PrintWriter(out), new PrintWriter(err),
                 new BufferedReader(new StringReader(input)), false);
-        CtlContext context = new CtlContext(terminal, environment, (file, variables) -> new ClientConfig(scope, "/service",
+        return new CtlContext(terminal, environment, (file, variables) -> new ClientConfig(scope, "/service",
                 restapi, new CtlConfig(Optional.empty(), false), Optional.empty(), Optional.empty()),
                 (c, cluster) -> opened(c), (c, insecure) -> this::answer, Clock.fixed(NOW, ZoneOffset.UTC), new Group(),
                 new CommandTimeout(terminal::warning));
-        return MatriarchCommand.commandLine(context, arguments).execute(arguments);
     }
 
     private Store opened(ClientConfig config) {
@@ -217,7 +227,8 @@ public final class FakeWorld {
         return new ClusterView(new Revision(7), Optional.of("42"),
                 leader.map(l -> new LeaderLock(new MemberName(l), new LeaseId(1), new Revision(2))), members,
                 new DynamicConfig(Map.copyOf(config), new Revision(5)), failover, history,
-                new ClusterStatus(new Lsn(POSITION), Map.of(), List.of()), sync, Map.of(), Optional.empty(), stored.backup(), stored.operation());
+                new ClusterStatus(new Lsn(POSITION), Map.of(), List.of()), sync, Map.of(), Optional.empty(), stored.backup(), stored.operation(),
+                Versioned.absent(), stored.operations());
     }
 
     private Member member(String name) {

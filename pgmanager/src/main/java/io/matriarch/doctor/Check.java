@@ -18,7 +18,7 @@ public enum Check {
     PASSWORD_REJECTED, REPLAY_PAUSED, ROLL_UNFINISHED, TIMELINE_GRANTS, SYNC_COMMIT, PROMOTION_STUCK,
     CONFIG_OVERRIDDEN,
     BACKUP_CONFIG, BACKUP_REPOSITORY, BACKUP_MISSING, BACKUP_GAP, BACKUP_DAMAGED, BACKUP_INHERITED, BACKUP_ENCRYPTION, RESTORE_TEST, RESTORE_OPEN,
-    SERVICE_LIMITED;
+    SERVICE_LIMITED, OPERATION_OPEN;
 
     /** Returns the number of checks that are run, which depends on whether the cluster has managed backups. */
     public static int count(boolean backups) {

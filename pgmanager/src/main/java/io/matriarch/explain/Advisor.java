@@ -1,6 +1,7 @@
 package io.matriarch.explain;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Operations.Source;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
@@ -69,7 +70,8 @@ final class Advisor {
             case NO_MEMBERS, PROMOTING, HOLDER_UNREACHABLE, RESTORING -> { }
         }
         restore.filter(open -> open.stopsWrites() && seen.current() && situation != Situation.HOLDER_UNREACHABLE).ifPresent(this::endRestore);
-        if (seen.view().isPaused()) {
+        boolean migrating = seen.view().operations().open().stream().anyMatch(entry -> entry.source() == Source.MIGRATION);
+        if (seen.view().isPaused() && !migrating) {
             steps.add(Advice.of(Kind.RESUME, "matriarch resume"));
         }
     }
@@ -164,7 +166,7 @@ final class Advisor {
     }
 
     private void provideLeader() {
-        if (!outlook.successors().isEmpty()) {
+        if (!outlook.successors().isEmpty() || seen.view().operations().forbiddingPromotions().isPresent()) {
             return;
         }
         removeTags();

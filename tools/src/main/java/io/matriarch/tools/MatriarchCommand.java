@@ -13,6 +13,7 @@ import io.matriarch.tools.deploy.NodeCommand;
 import io.matriarch.tools.deploy.RotateCommand;
 import io.matriarch.tools.deploy.SetupCommand;
 import io.matriarch.tools.diagnose.Diagnostics;
+import io.matriarch.tools.gate.OperationCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -195,6 +196,7 @@ public final class MatriarchCommand implements Runnable {
         all.put("edit-config", EditConfigCommand::new);
         all.put("node", NodeCommand::new);
         all.put("rotate", RotateCommand::new);
+        all.put("operation", OperationCommand::new);
         all.put("raft", RaftCommand::new);
         all.put("setup", SetupCommand::new);
         all.put("tls", TlsCommand::new);

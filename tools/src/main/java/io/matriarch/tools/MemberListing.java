@@ -9,6 +9,7 @@ import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberTable;
 import io.matriarch.tools.cli.OutputFormat;
 import io.matriarch.tools.cli.Terminal;
+import io.matriarch.tools.gate.OperationGate;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
@@ -54,6 +55,7 @@ final class MemberListing {
                 if (shape.format() == OutputFormat.PRETTY) {
                     clusters.forEach(c -> FindingsLine.of(shown.get(c)).ifPresent(terminal::line));
                     clusters.forEach(c -> BackupText.openRestore(shown.get(c)).ifPresent(terminal::line));
+                    clusters.forEach(c -> OperationGate.lines(shown.get(c)).forEach(terminal::line));
                 }
                 if (shape.format().isForPeople()) {
                     open.values().stream().flatMap(store -> store.remark().stream()).distinct().forEach(remark -> terminal.line(" " + remark));

@@ -13,9 +13,12 @@ import io.matriarch.config.RaftConfig;
 import io.matriarch.etcd.EtcdStore;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.HttpMemberApi;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.UsageError;
+import io.matriarch.tools.gate.LongCommand;
+import io.matriarch.tools.gate.OperationGate;
 import io.matriarch.tools.migrate.Check;
 import io.matriarch.tools.migrate.CommandOrders;
 import io.matriarch.tools.migrate.Configurations;
@@ -152,14 +155,28 @@ final class MigrationSession implements AutoCloseable {
             fileChecks().stream().map(Check::line).forEach(say);
             throw new CtlError("nothing was changed: see the checks marked BAD above");
         }
-        if (etcd.isPresent()) {
-            throughEtcd().run(() -> checks(true));
-        } else {
-            throughRest().run(() -> checks(true), unit());
-        }
+        gated(LongCommand.MIGRATE, () -> {
+            if (etcd.isPresent()) {
+                throughEtcd().run(() -> checks(true));
+            } else {
+                throughRest().run(() -> checks(true), unit());
+            }
+        });
     }
 
     void rollback() {
+        gated(LongCommand.MIGRATE_ROLLBACK, this::goBack);
+    }
+
+    private void gated(LongCommand command, Runnable work) {
+        try (CtlSession session = CtlSession.open(root, Optional.empty());
+                OperationGate gate = new OperationGate(session, command)) {
+            gate.enter();
+            work.run();
+        }
+    }
+
+    private void goBack() {
         if (etcd.isPresent()) {
             throughEtcd().rollback();
         } else {

@@ -10,6 +10,8 @@ import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.PlanOption;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.cli.UsageError;
+import io.matriarch.tools.gate.LongCommand;
+import io.matriarch.tools.gate.OperationGate;
 import io.matriarch.tools.roll.Roll;
 import io.matriarch.tools.roll.RollException;
 import io.matriarch.tools.roll.RollMember;
@@ -123,10 +125,15 @@ final class RollCommand implements Runnable {
         try (CtlSession session = CtlSession.open(root, options.cluster); RollStore store = store(session)) {
             LiveRollPorts ports = new LiveRollPorts(root.context(), session, command, order.timeout(), options.drain);
             Roll roll = new Roll(order, store, ports);
+            OperationGate gate = new OperationGate(session, LongCommand.ROLL);
             if (options.plan != null) {
-                return options.plan.show(root, session, ground -> roll.plan(ports.state(ground)), plan -> PlanOption.FORCE);
+                return options.plan.show(root, session, ground -> {
+                    gate.check();
+                    return roll.plan(ports.state(ground));
+                }, plan -> PlanOption.FORCE);
             }
             lock(session, store, order.kind().word());
+            gate.check(); // after the lock, which the other commands see
             Thread unlock = new Thread(store::close, "unlock"); // for Ctrl-C at the question, when no step can be under way
             Runtime.getRuntime().addShutdownHook(unlock);
             try {

@@ -10,6 +10,8 @@ import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberApi;
 import io.matriarch.tools.cli.Pause;
+import io.matriarch.tools.gate.LongCommand;
+import io.matriarch.tools.gate.OperationGate;
 import java.io.IOException;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
@@ -36,6 +38,17 @@ final class StandbyChange {
 
     /** @throws CtlError when it cannot be, or the operator said no */
     void run(boolean force) {
+        try (OperationGate gate = gate()) {
+            gate.enter();
+            change(force);
+        }
+    }
+
+    private OperationGate gate() {
+        return new OperationGate(session, source.isPresent() ? LongCommand.DEMOTE_CLUSTER : LongCommand.PROMOTE_CLUSTER);
+    }
+
+    private void change(boolean force) {
         ClusterView view = session.store().read();
         String verb = source.isPresent() ? "demote" : "promote";
         Member leader = leader(view);
@@ -51,6 +64,7 @@ final class StandbyChange {
 
     /** What {@link #run} would come to. */
     Plan plan(PlanGround ground) {
+        gate().check();
         leader(ground.view());
         return StandbyPlan.of(ground, source);
     }

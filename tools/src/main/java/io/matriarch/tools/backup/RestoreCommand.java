@@ -20,8 +20,8 @@ import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.PlanOption;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.cli.UsageError;
-import io.matriarch.tools.roll.RollException;
-import io.matriarch.tools.roll.RollStore;
+import io.matriarch.tools.gate.LongCommand;
+import io.matriarch.tools.gate.OperationGate;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -103,10 +103,10 @@ public final class RestoreCommand implements Callable<Integer> {
     public Integer call() {
         String typed = to.orElseThrow(() -> new UsageError("Missing option '--to', or a command: show, confirm, abort, undo or finish."));
         Instant now = root.context().clock().instant();
-        try (CtlSession session = CtlSession.open(root, clusterName)) {
+        try (CtlSession session = CtlSession.open(root, clusterName); OperationGate gate = new OperationGate(session, LongCommand.RESTORE)) {
             BackupStore store = new BackupStore(session);
             if (plan != null) {
-                return plan.show(root, session, ground -> plan(session, store, RestoreTargets.parse(typed, now)), done -> List.of());
+                return plan.show(root, session, ground -> plan(session, gate, RestoreTargets.parse(typed, now)), done -> List.of());
             }
             Target target = RestoreTargets.parse(typed, now);
             BackupView cluster = store.read();
@@ -114,7 +114,8 @@ public final class RestoreCommand implements Callable<Integer> {
             if (repeated.isPresent()) {
                 return attach(session, repeated.get(), force);
             }
-            mayBegin(session, cluster, false);
+            RestoreChecks.mayBegin(cluster, false);
+            gate.enter();
             session.terminal().line(cluster.primary().isPresent() ? "Archiving the latest WAL and reading the repository" : "Reading the repository");
             Outcome archived = store.outcome(store.send(Kind.ARCHIVE), Kind.ARCHIVE);
             BackupView fresh = store.await("Nothing was changed", any -> Optional.empty());
@@ -142,9 +143,11 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private Plan plan(CtlSession session, BackupStore store, Target target) {
+    private Plan plan(CtlSession session, OperationGate gate, Target target) {
+        BackupStore store = new BackupStore(session);
         BackupView cluster = store.read();
-        mayBegin(session, cluster, false);
+        RestoreChecks.mayBegin(cluster, false);
+        gate.check();
         store.refresh(cluster).ifPresent(why -> session.terminal().warning("Warning: the plan uses the stored catalog, because " + why));
         BackupView fresh = store.read();
         return resolve(fresh, target, fresh.primary().isPresent() ? RestoreSource.Archive.EXPECTED : RestoreSource.Archive.AS_LISTED).plan();
@@ -162,17 +165,6 @@ public final class RestoreCommand implements Callable<Integer> {
                 beside || cluster.owns(catalog) ? planned : BackupExpiry.ofRebuild(planned, cluster, root.context().clock().instant()));
     }
 
-    private static void mayBegin(CtlSession session, BackupView cluster, boolean undo) {
-        RestoreChecks.mayBegin(cluster, undo);
-        try (RollStore roll = new RollStore(session.store().replicated(), session.keys(), 1)) { // the lease is not used for reading
-            if (roll.isOpen()) {
-                throw new CtlError("a roll is running or unfinished. Let it complete, or stop it and discard it: matriarch roll cancel");
-            }
-        } catch (RollException e) {
-            throw new CtlError(e.getMessage());
-        }
-    }
-
     private static int begin(CtlSession session, BackupView planned, Resolved resolved, Instant now) {
         Order order = resolved.order();
         String id = ID.format(now) + "-" + UUID.randomUUID().toString().substring(0, 4);
@@ -187,7 +179,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     || !cluster.restore().flatMap(RestoreOperation::kept).equals(planned.restore().flatMap(RestoreOperation::kept))) {
                 throw new CtlError("another command has changed the restore meanwhile, so this one was not started. See: matriarch restore show");
             }
-            mayBegin(session, cluster, order.target().kind() == TargetKind.KEPT);
+            RestoreChecks.mayBegin(cluster, order.target().kind() == TargetKind.KEPT);
             return RestoreOperation.begin(id, session.operator().user() + " on " + session.operator().host(), now, order, cluster.restore());
         });
         session.note("restore", "restore " + id + " started: " + resolved.plan().summary(), Map.of("id", id, "target", RestoreTargets.describe(order.target()),
@@ -256,21 +248,22 @@ public final class RestoreCommand implements Callable<Integer> {
     @Command(name = "undo", description = {"Return to the data from before the last restore.",
         "All commits made since that restore was confirmed are given up."}, sortOptions = false, footer = EXAMPLE + " --plan")
     int undo(@Mixin UndoOptions options, @Mixin ClusterArgument cluster) {
-        try (CtlSession session = open(cluster)) {
+        try (CtlSession session = open(cluster); OperationGate gate = new OperationGate(session, LongCommand.RESTORE_UNDO)) {
             if (options.plan != null) {
-                return options.plan.show(root, session, ground -> undoing(session, new BackupView(ground.view()), false).plan(), done -> List.of());
+                return options.plan.show(root, session, ground -> undoing(gate::check, new BackupView(ground.view()), false).plan(), done -> List.of());
             }
             BackupView view = new BackupStore(session).read();
             Optional<RestoreOperation> repeated = view.restore()
                     .filter(restore -> restore.isUnderWay() && restore.error().isEmpty() && restore.order().target().kind() == TargetKind.KEPT);
             return repeated.isPresent() ? attach(session, repeated.get(), options.force)
-                    : begin(session, view, undoing(session, view, options.force), root.context().clock().instant());
+                    : begin(session, view, undoing(gate::enter, view, options.force), root.context().clock().instant());
         }
     }
 
-    private static Resolved undoing(CtlSession session, BackupView cluster, boolean confirm) {
+    private static Resolved undoing(Runnable gate, BackupView cluster, boolean confirm) {
         Kept kept = RestoreChecks.kept(cluster);
-        mayBegin(session, cluster, true);
+        RestoreChecks.mayBegin(cluster, true);
+        gate.run();
         return new Resolved(new Order(new Target(TargetKind.KEPT, kept.id()), Timeline.UNKNOWN, "", kept.member(), false, false, confirm), RestorePlan.undo(cluster, kept));
     }
 

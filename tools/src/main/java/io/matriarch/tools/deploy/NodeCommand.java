@@ -6,6 +6,7 @@ import io.matriarch.tools.deploy.ClusterNode.Kind;
 import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.UsageError;
+import io.matriarch.tools.gate.LongCommand;
 import io.matriarch.tools.setup.ClusterPlan.Node;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -54,7 +55,8 @@ public final class NodeCommand implements Runnable {
             throw new UsageError("--witness and --listener cannot be combined: a witness exists to vote.");
         }
         Node node = SetupCommand.node(NODE, typed);
-        options.run(root, Optional.empty(), deployment -> changes(deployment).add(node, witness ? Kind.WITNESS : listener ? Kind.LISTENER : Kind.VOTER, !skipCheck));
+        options.run(root, LongCommand.NODE_ADD, Optional.empty(),
+                deployment -> changes(deployment).add(node, witness ? Kind.WITNESS : listener ? Kind.LISTENER : Kind.VOTER, !skipCheck));
     }
 
     @Command(name = "replace", description = "Add a node, then remove a failed or running one.", sortOptions = false,
@@ -65,7 +67,8 @@ public final class NodeCommand implements Runnable {
                  @Parameters(index = "0", paramLabel = "OLD", description = "The name of the node to remove.") String old,
                  @Parameters(index = "1", paramLabel = NODE, description = "The new node, as for setup --node.") String typed) {
         Node node = SetupCommand.node(NODE, typed);
-        options.run(root, force ? Optional.empty() : Optional.of("Replace " + old + "?"), deployment -> changes(deployment).replace(old, node, !skipCheck));
+        options.run(root, LongCommand.NODE_REPLACE, force ? Optional.empty() : Optional.of("Replace " + old + "?"),
+                deployment -> changes(deployment).replace(old, node, !skipCheck));
     }
 
     @Command(name = "remove", description = "Remove a node from the cluster and stop it. Its data is kept.", sortOptions = false,
@@ -74,7 +77,8 @@ public final class NodeCommand implements Runnable {
                 @Option(names = "--accept-risk", description = "Remove it even if the cluster then tolerates no failure.") boolean acceptRisk,
                 @Option(names = "--force", description = "Do not ask for confirmation.") boolean force,
                 @Parameters(paramLabel = "NAME", description = "The name of the node.") String name) {
-        options.run(root, force ? Optional.empty() : Optional.of("Remove " + name + "?"), deployment -> changes(deployment).remove(name, acceptRisk));
+        options.run(root, LongCommand.NODE_REMOVE, force ? Optional.empty() : Optional.of("Remove " + name + "?"),
+                deployment -> changes(deployment).remove(name, acceptRisk));
     }
 
     private NodeChanges changes(Deployment deployment) {

@@ -4,6 +4,8 @@ import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.cli.Waiting;
+import io.matriarch.tools.gate.LongCommand;
+import io.matriarch.tools.gate.OperationGate;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -29,7 +31,22 @@ final class ProcedureOptions {
     @Mixin
     private SshLogin login;
 
-    /** Builds a procedure and runs it, while no other command uses the directory. */
+    /** Runs a procedure as the other method does, and while no other long command runs in the cluster. */
+    void run(Invocation root, LongCommand command, Optional<String> question, Function<Deployment, Procedure> planner) {
+        try (LiveCluster cluster = new LiveCluster(root); OperationGate gate = new OperationGate(cluster::session, command)) {
+            run(root, question, deployment -> {
+                cluster.view(); // waits for peers that are just starting
+                if (plan) {
+                    gate.check();
+                } else {
+                    gate.enter();
+                }
+                return planner.apply(deployment);
+            });
+        }
+    }
+
+    /** Builds a procedure and runs it, while no other command uses the directory. It need not use the store. */
     void run(Invocation root, Optional<String> question, Function<Deployment, Procedure> planner) {
         login.validate();
         Terminal terminal = root.context().terminal();

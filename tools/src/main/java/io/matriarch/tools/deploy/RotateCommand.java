@@ -4,6 +4,7 @@ import io.matriarch.config.Internal;
 import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.UsageError;
+import io.matriarch.tools.gate.LongCommand;
 import io.matriarch.tools.setup.Passwords;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +43,7 @@ public final class RotateCommand implements Runnable {
             footer = "%nExample: ${COMMAND-FULL-NAME} --plan")
     void passwords(@Mixin HelpOption passwordsHelp, @Mixin ProcedureOptions options,
                    @Option(names = "--force", description = "Do not ask for confirmation.") boolean force) {
-        options.run(root, force ? Optional.empty() : Optional.of("Replace the passwords?"),
+        options.run(root, LongCommand.ROTATE_PASSWORDS, force ? Optional.empty() : Optional.of("Replace the passwords?"),
                 deployment -> new PasswordRotation(deployment).plan(Passwords.generated(SetupFiles::secret)));
     }
 

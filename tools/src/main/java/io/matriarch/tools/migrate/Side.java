@@ -52,7 +52,8 @@ public final class Side implements AutoCloseable {
             Outcome outcome = await(store.range(RangeRequest.prefix(Bytes.of(keys.prefix())), ReplicatedStore.Consistency.LINEARIZABLE,
                     ATTEMPT));
             if (outcome instanceof Outcome.Done done && done.applied().result() instanceof Result.RangeResult range) {
-                return Picture.of(keys, range.revision(), range.kvs());
+                Bytes ofThisCommand = Bytes.of(keys.runningCommand());
+                return Picture.of(keys, range.revision(), range.kvs().stream().filter(kv -> !kv.key().equals(ofThisCommand)).toList());
             }
             why = why(outcome);
         }

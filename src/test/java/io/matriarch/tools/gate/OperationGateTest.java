@@ -1,0 +1,193 @@
+package io.matriarch.tools.gate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.cluster.ClusterKeys;
+import io.matriarch.cluster.Operations;
+import io.matriarch.cluster.RunningCommand;
+import io.matriarch.cluster.Versioned;
+import io.matriarch.store.Bytes;
+import io.matriarch.store.Command;
+import io.matriarch.tools.FakeWorld;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.Operator;
+import io.matriarch.tools.roll.RollStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class OperationGateTest {
+
+    private static final ClusterKeys KEYS = ClusterKeys.of("/service", "batman");
+    private static final String UPGRADE = """
+            {"kind":"upgrade","step":"STOPPING","floor":{"id":"u","system_identifier":"42","timeline":"1"}}""";
+
+    private final FakeWorld world = new FakeWorld();
+
+    /** A command that has passed the gate, or the reason why it has not. */
+    private record Start(AutoCloseable running, Optional<String> refusal) {
+    }
+
+    /** A roll keeps the others out with its own lock. */
+    private Start start(LongCommand command, long lease) {
+        OperationGate gate = new OperationGate(world.session(), command);
+        RollStore roll = new RollStore(world.replicated, KEYS, lease);
+        try {
+            if (command == LongCommand.ROLL) {
+                roll.lock("roll restart");
+                gate.check();
+                return new Start(roll, Optional.empty());
+            }
+            gate.enter();
+            return new Start(gate, Optional.empty());
+        } catch (CtlError e) {
+            roll.close();
+            return new Start(gate, Optional.of(e.getMessage()));
+        }
+    }
+
+    static Stream<Arguments> pairs() {
+        return Stream.of(LongCommand.values())
+                .flatMap(first -> Stream.of(LongCommand.values()).map(second -> Arguments.of(first, second)));
+    }
+
+    private static boolean mayFollow(LongCommand first, LongCommand second) {
+        boolean undoesIt = first == LongCommand.RESTORE && second == LongCommand.RESTORE_UNDO;
+        return undoesIt || second == LongCommand.PROMOTE_CLUSTER;
+    }
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void theSecondCommandNamesTheFirstAndRunsAfterIt(LongCommand first, LongCommand second) throws Exception {
+        Start one = start(first, 1);
+        Start other = start(second, 2);
+        assertEquals(Optional.empty(), one.refusal());
+        assertEquals(mayFollow(first, second), other.refusal().isEmpty());
+        if (second != LongCommand.RESTORE_UNDO || first != LongCommand.RESTORE) {
+            String said = other.refusal().orElseGet(world::err);
+            assertTrue(said.contains(first == LongCommand.ROLL ? "(roll restart)" : "'" + first.words() + "'"), said);
+        }
+        other.running().close();
+        one.running().close();
+        assertEquals(List.of(), world.view().operations().open());
+        Start later = start(second, 3);
+        later.running().close();
+        assertEquals(Optional.empty(), later.refusal());
+    }
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void ofTwoCommandsThatStartTogetherOneRuns(LongCommand first, LongCommand second) throws Exception {
+        ExecutorService threads = Executors.newFixedThreadPool(2);
+        try {
+            CyclicBarrier together = new CyclicBarrier(2);
+            List<Future<Start>> started = new ArrayList<>();
+            for (LongCommand command : List.of(first, second)) {
+                long lease = started.size() + 1;
+                started.add(threads.submit(() -> {
+                    together.await();
+                    return start(command, lease);
+                }));
+            }
+            List<Start> both = List.of(started.get(0).get(), started.get(1).get());
+            long running = both.stream().filter(start -> start.refusal().isEmpty()).count();
+            boolean mayOverlap = mayFollow(first, second) || mayFollow(second, first);
+            assertTrue(running == 1 || (running == 2 && mayOverlap), both::toString);
+            for (Start start : both) {
+                start.running().close();
+            }
+        } finally {
+            threads.shutdown();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(LongCommand.class)
+    void anAbandonedRecordStopsNoEmergency(LongCommand command) throws Exception {
+        put(KEYS.currentOperation(), UPGRADE);
+        put(KEYS.rollProgress(), "{}");
+        world.apiDown = true;
+        Start start = start(command, 1);
+        start.running().close();
+        boolean emergency = command.words().matches("node .*|promote-cluster|migrate rollback");
+        assertEquals(emergency, start.refusal().isEmpty());
+        assertTrue(start.refusal().orElseGet(world::err).contains("The operation 'upgrade'"));
+    }
+
+    @Test
+    void aKilledCommandIsReplacedOnlyWhereItsProcessWouldBeVisible() throws Exception {
+        Process ended = new ProcessBuilder("true").start();
+        ended.waitFor();
+        RunningCommand me = ThisProcess.running(LongCommand.NODE_ADD, Operator.of(Map.of()), FakeWorld.NOW);
+        try (OperationGate gate = new OperationGate(world.session(), LongCommand.NODE_ADD)) {
+            put(KEYS.runningCommand(), killed(me, "another machine", ended.pid()));
+            assertThrows(CtlError.class, gate::enter);
+            put(KEYS.runningCommand(), killed(me, me.processTable(), ended.pid()));
+            gate.enter();
+            assertEquals(me.process(), world.view().operations().open().get(0).command().orElseThrow().process());
+        }
+    }
+
+    private static String killed(RunningCommand like, String processTable, long process) {
+        return Versioned.text(new RunningCommand(like.kind(), "old", like.by(), like.begun(), like.step(), processTable,
+                process));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"roll restart --all --force", "roll restart --plan", "demote-cluster --host db --force",
+        "demote-cluster --host db --plan"})
+    void commandsPassTheGate(String typed) {
+        try (OperationGate gate = new OperationGate(world.session(), LongCommand.NODE_ADD)) {
+            gate.enter();
+            assertEquals(1, world.run("", typed.split(" ", -1)));
+            String said = (world.out() + world.err()).replaceAll("\\s+", " ");
+            assertTrue(said.contains("The command 'node add' is running"), said);
+            assertFalse(world.requests.stream().anyMatch(request -> request.matches("(POST|PATCH) .*")));
+        }
+    }
+
+    @Test
+    void listShowsAnUnknownOperationUntilItIsDiscarded() {
+        put(KEYS.currentOperation(), UPGRADE);
+        assertEquals(0, world.run("", "list"));
+        assertTrue(world.lastLine().contains("No member may become primary"), world.out());
+        assertEquals(1, world.run("n\n", "operation", "discard"));
+        assertTrue(world.view().operations().forbiddingPromotions().isPresent());
+        assertEquals(0, world.run("y\n", "operation", "discard"));
+        assertEquals(List.of(), OperationGate.lines(world.view()));
+        assertTrue(Operations.floor(world.view()).isPresent());
+        assertEquals(0, world.run("", "operation", "discard"));
+        assertEquals("There is nothing to discard", world.lastLine());
+    }
+
+    @Test
+    void aCommandThatHangsIsDiscardedAndDoesNotRemoveTheKeyOfTheNext() throws Exception {
+        Start hanging = start(LongCommand.ROTATE_PASSWORDS, 1);
+        assertEquals(0, world.run("", "operation", "discard", "--force"));
+        Start next = start(LongCommand.NODE_REPLACE, 2);
+        hanging.running().close();
+        assertTrue(OperationGate.lines(world.view()).get(0).contains("'node replace'"));
+        next.running().close();
+    }
+
+    private void put(String key, String value) {
+        world.replicated.propose(new Command.Put(Bytes.of(key), Bytes.of(value), 0, false), Duration.ofSeconds(5))
+                .join();
+    }
+}

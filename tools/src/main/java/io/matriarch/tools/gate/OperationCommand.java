@@ -1,0 +1,99 @@
+package io.matriarch.tools.gate;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.OperationHeader;
+import io.matriarch.cluster.Operations.Entry;
+import io.matriarch.cluster.Operations.Source;
+import io.matriarch.config.Internal;
+import io.matriarch.doctor.OpenOperation;
+import io.matriarch.store.Op;
+import io.matriarch.tools.cli.AbortedError;
+import io.matriarch.tools.cli.ClusterArgument;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.HelpOption;
+import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.Terminal;
+import io.matriarch.tools.cli.UsageError;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code operation}: ends what keeps other commands or a failover from running, if its own command cannot. */
+@Internal
+@Command(name = "operation", description = "Discard a long operation that cannot be aborted.",
+        synopsisSubcommandLabel = "COMMAND", sortOptions = false, footer = "%nExample: ${COMMAND-FULL-NAME} discard")
+public final class OperationCommand implements Runnable {
+
+    private final Invocation root;
+
+    @Mixin
+    HelpOption help;
+
+    public OperationCommand(Invocation root) {
+        this.root = root;
+    }
+
+    @Override
+    public void run() {
+        throw new UsageError("Missing command: discard.");
+    }
+
+    @Command(name = "discard", sortOptions = false, footer = "%nExample: ${COMMAND-FULL-NAME}", description = {
+        "Discard a command that hangs, or an operation of a later version.",
+        "",
+        "This is a last resort. Nothing is reverted, and no process is stopped.",
+        "Promotions are allowed again, even if the operation has left data half",
+        "converted. It is safer to abort it with the version that began it.",
+        "For the others, use restore abort, roll cancel or migrate rollback."})
+    int discard(@Option(names = "--force", description = "Do not prompt.") boolean force,
+                @Mixin ClusterArgument cluster) {
+        try (CtlSession session = CtlSession.open(root, cluster.name())) {
+            Terminal terminal = session.terminal();
+            ClusterView view = session.store().read();
+            List<Entry> open = view.operations().open();
+            Optional<Entry> found = open.stream()
+                    .filter(entry -> entry.isRunning() || entry.source() == Source.UNKNOWN).findFirst();
+            if (found.isEmpty()) {
+                terminal.line("There is nothing to discard");
+                open.forEach(entry -> terminal.line(OpenOperation.of(entry, view).text()));
+                return 0;
+            }
+            Entry entry = found.get();
+            String meaning = OpenOperation.of(entry, view).meaning();
+            terminal.line(meaning);
+            terminal.line(consequence(entry));
+            if (!force && !terminal.confirm("Discard it?")) {
+                throw new AbortedError();
+            }
+            Optional<String> failure = KeyWrites.write(session, view.operations(), List.of(end(entry)));
+            if (failure.isPresent()) {
+                throw new CtlError(failure.get() + ". See what is open: matriarch list");
+            }
+            session.note("operation", "discarded: " + meaning, Map.of("key", entry.stored().key()));
+            terminal.line("Success: it was discarded");
+            OperationGate.lines(session.store().read()).forEach(terminal::line);
+            return 0;
+        }
+    }
+
+    private static String consequence(Entry entry) {
+        if (entry.isRunning()) {
+            return "Its process is not stopped, and may continue beside the next command.";
+        }
+        return entry.header().isPresent() ? "Nothing that it has done is reverted, and any member may be promoted."
+                : "The key is deleted. If it recorded a restore, data from before that restore may be promoted again.";
+    }
+
+    /** A record keeps its floor, which is all that keeps data from before the operation from leading. */
+    private static Op end(Entry entry) {
+        Optional<String> discarded = OperationHeader.discarded(entry.stored().value());
+        if (entry.isRunning() || discarded.isEmpty()) {
+            return KeyWrites.delete(entry.stored().key());
+        }
+        return KeyWrites.put(entry.stored().key(), discarded.get(), 0);
+    }
+}

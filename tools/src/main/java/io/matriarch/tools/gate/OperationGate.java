@@ -1,0 +1,146 @@
+package io.matriarch.tools.gate;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.Operations.Entry;
+import io.matriarch.cluster.Operations.Source;
+import io.matriarch.cluster.RunningCommand;
+import io.matriarch.cluster.Versioned;
+import io.matriarch.config.Internal;
+import io.matriarch.dcs.Background;
+import io.matriarch.doctor.OpenOperation;
+import io.matriarch.store.Command;
+import io.matriarch.store.Op;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.CtlSession;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The one check whether a long command may start. It asks only the store, and no member. It prevents mistakes, and is
+ * no fence: a command that loses its key continues. One thread, beside that of the renewals.
+ */
+@Internal
+public final class OperationGate implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OperationGate.class);
+    private static final Duration RENEWAL = Duration.ofSeconds(3);
+    private static final int ATTEMPTS = 5;
+
+    private final Supplier<CtlSession> session;
+    private final LongCommand command;
+    private Runnable leave = () -> { };
+
+    public OperationGate(CtlSession session, LongCommand command) {
+        this(() -> session, command);
+    }
+
+    /** Creates a gate that asks for the session only when it is used. */
+    public OperationGate(Supplier<CtlSession> session, LongCommand command) {
+        this.session = session;
+        this.command = command;
+    }
+
+    /** Returns the lines below the table of members. A restore has a line of its own. */
+    public static List<String> lines(ClusterView view) {
+        return open(view).stream().filter(entry -> entry.source() != Source.RESTORE)
+                .map(entry -> " " + OpenOperation.of(entry, view).text()).toList();
+    }
+
+    /**
+     * Writes nothing, and warns of open operations that do not stop the command.
+     *
+     * @throws CtlError if one does
+     */
+    public void check() {
+        ClusterView view = session.get().store().read();
+        refuseIfStopped(view);
+        warn(view);
+    }
+
+    /** Does the same as {@link #check}, and keeps the other long commands out until this is closed. */
+    public void enter() {
+        CtlSession cluster = session.get();
+        RunningCommand me = ThisProcess.running(command, cluster.operator(), Instant.now());
+        Optional<String> failure = Optional.empty();
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            ClusterView view = cluster.store().read();
+            Optional<Entry> running = open(view).stream().filter(entry -> entry.source() == Source.COMMAND).findFirst();
+            if (running.flatMap(Entry::command).equals(Optional.of(me))) { // a write whose outcome was unknown
+                keep(running.orElseThrow().stored().lease().value());
+                return;
+            }
+            refuseIfStopped(view);
+            if (attempt == 0) {
+                warn(view);
+            }
+            if (running.isPresent() && !command.owns(running.get())) {
+                return; // the other command keeps its key
+            }
+            long lease = new SecureRandom().nextLong(1, Long.MAX_VALUE);
+            failure = KeyWrites.write(cluster, view.operations(), List.of(
+                    new Op.GrantOp(new Command.LeaseGrant(lease, RunningCommand.LEASE.toMillis())),
+                    KeyWrites.put(cluster.keys().runningCommand(), Versioned.text(me), lease)));
+            if (failure.isEmpty()) {
+                keep(lease);
+                return;
+            }
+        }
+        String trouble = "other long commands cannot be kept out, because " + failure.orElseThrow();
+        if (!command.isForEmergencies()) {
+            throw new CtlError(command.words() + " was not started: " + trouble + ". See: matriarch raft status");
+        }
+        cluster.terminal().warning("Warning: " + trouble);
+    }
+
+    private static List<Entry> open(ClusterView view) {
+        return view.operations().open().stream()
+                .filter(entry -> entry.command().filter(ThisProcess::hasOutlived).isEmpty()).toList();
+    }
+
+    private List<Entry> others(ClusterView view) {
+        return open(view).stream().filter(entry -> !command.owns(entry)).toList();
+    }
+
+    private void refuseIfStopped(ClusterView view) {
+        for (Entry other : others(view)) {
+            if (command.isStoppedBy(other)) {
+                boolean isRoll = LongCommand.ROLL.owns(other);
+                throw new CtlError(command.words() + " cannot start while "
+                        + (isRoll ? "a roll is running or unfinished" : "another operation is open") + ". "
+                        + OpenOperation.of(other, view).text());
+            }
+        }
+    }
+
+    private void warn(ClusterView view) {
+        for (Entry other : others(view)) {
+            session.get().terminal().warning("Warning: " + command.words() + " does not wait for another operation. "
+                    + OpenOperation.of(other, view).text());
+        }
+    }
+
+    private void keep(long lease) {
+        Background.Repetition renewals = Background.repeat(LOG, "renew the key of the command", RENEWAL,
+                () -> propose(new Command.LeaseRenew(lease, 0, 0)));
+        leave = () -> {
+            renewals.close();
+            propose(new Command.LeaseRevoke(lease));
+        };
+    }
+
+    /** The outcome does not matter: a renewal is repeated, and a lease that is not revoked expires. */
+    private void propose(Command request) {
+        session.get().store().replicated().propose(request, RENEWAL).join();
+    }
+
+    @Override
+    public void close() {
+        leave.run();
+    }
+}

@@ -1,6 +1,6 @@
 package io.matriarch.doctor;
 
-import java.lang.reflect.Constructor;
+import io.matriarch.cluster.RecordJson;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -22,21 +22,10 @@ public final class FactsDocument {
 
     /** The object for a record. */
     public static Map<String, Object> write(Record facts) {
-        Map<String, Object> object = new LinkedHashMap<>();
-        for (RecordComponent part : facts.getClass().getRecordComponents()) {
-            try {
-                Object value = json(part.getAccessor().invoke(facts));
-                if (value != null) {
-                    object.put(key(part), value);
-                }
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalArgumentException("cannot read " + part, e);
-            }
-        }
-        return object;
+        return RecordJson.write(facts);
     }
 
-    /** The record of an object. */
+    /** The record of an object. Jackson has no such leniency, and is slow to start. */
     public static <T extends Record> T read(Class<T> type, Map<?, ?> object) {
         RecordComponent[] parts = type.getRecordComponents();
         Class<?>[] types = new Class<?>[parts.length];
@@ -46,8 +35,7 @@ public final class FactsDocument {
             values[i] = value(parts[i].getGenericType(), object.get(key(parts[i])));
         }
         try {
-            Constructor<T> constructor = type.getDeclaredConstructor(types);
-            return constructor.newInstance(values);
+            return type.getDeclaredConstructor(types).newInstance(values);
         } catch (ReflectiveOperationException e) {
             throw new IllegalArgumentException("not a facts document: " + type, e);
         }
@@ -57,24 +45,6 @@ public final class FactsDocument {
         return part.getName().replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT);
     }
 
-    private static Object json(Object value) {
-        if (value instanceof Record inner) {
-            return write(inner);
-        }
-        if (value instanceof Optional<?> some) {
-            return some.map(FactsDocument::json).orElse(null);
-        }
-        if (value instanceof List<?> list) {
-            return list.stream().map(FactsDocument::json).toList();
-        }
-        if (value instanceof Map<?, ?> map) {
-            Map<String, Object> object = new LinkedHashMap<>();
-            map.forEach((key, inner) -> object.put(key.toString(), json(inner)));
-            return object;
-        }
-        return value;
-    }
-
     private static Object value(Type type, Object json) {
         if (type instanceof ParameterizedType generic) {
             Type[] of = generic.getActualTypeArguments();
@@ -82,7 +52,15 @@ public final class FactsDocument {
             if (generic.getRawType() == Optional.class) {
                 return json == null ? Optional.empty() : Optional.of(value(inner, json));
             }
-            return generic.getRawType() == List.class ? list(inner, json) : map(inner, json);
+            if (generic.getRawType() == List.class) {
+                List<?> items = json instanceof List<?> list ? list : List.of();
+                return new ArrayList<>(items.stream().map(item -> value(inner, item)).toList());
+            }
+            Map<String, Object> map = new LinkedHashMap<>();
+            if (json instanceof Map<?, ?> object) {
+                object.forEach((key, item) -> map.put(key.toString(), value(inner, item)));
+            }
+            return map;
         }
         if (type == long.class || type == Long.class) {
             return json instanceof Number number ? number.longValue() : 0L;
@@ -94,21 +72,5 @@ public final class FactsDocument {
             return json == null ? "" : json.toString();
         }
         return read(((Class<?>) type).asSubclass(Record.class), json instanceof Map<?, ?> map ? map : Map.of());
-    }
-
-    private static List<Object> list(Type inner, Object json) {
-        List<Object> list = new ArrayList<>();
-        if (json instanceof List<?> items) {
-            items.forEach(item -> list.add(value(inner, item)));
-        }
-        return list;
-    }
-
-    private static Map<String, Object> map(Type inner, Object json) {
-        Map<String, Object> map = new LinkedHashMap<>();
-        if (json instanceof Map<?, ?> object) {
-            object.forEach((key, item) -> map.put(key.toString(), value(inner, item)));
-        }
-        return map;
     }
 }

@@ -3,24 +3,20 @@ package io.matriarch.cluster;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import io.matriarch.config.Internal;
 import java.io.IOException;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -28,27 +24,29 @@ import java.util.function.Function;
  * Maps records to JSON values and back. The component names, in snake case, are the stored format. An empty {@code Optional} is left
  * out, and unknown fields are ignored, so that a later version can add some.
  */
-final class RecordJson {
+@Internal
+public final class RecordJson {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
             .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE).disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-            .withConfigOverride(Optional.class, type -> type.setIncludeAsProperty(JsonInclude.Value.construct(JsonInclude.Include.NON_EMPTY, null)))
-            .addModule(types()).build();
+            .defaultPropertyInclusion(JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, null))
+            .addModule(new Jdk8Module()).addModule(types()).build();
 
     private RecordJson() {
     }
 
     /** Returns the record as maps, lists, strings, numbers and booleans. */
-    static Object write(Record value) {
-        return MAPPER.convertValue(value, Object.class);
+    @SuppressWarnings("unchecked")
+    public static Map<String, Object> write(Record value) {
+        return (Map<String, Object>) MAPPER.convertValue(value, Object.class);
     }
 
     /** Returns empty if the value is not such a record. */
     static <T extends Record> Optional<T> read(Object value, Class<T> type) {
         try {
             return Optional.ofNullable(MAPPER.convertValue(value, type));
-        } catch (IllegalArgumentException | DateTimeException notSuchARecord) {
+        } catch (IllegalArgumentException notSuchARecord) {
             return Optional.empty(); // like every other key, an unreadable one counts as empty
         }
     }
@@ -60,7 +58,7 @@ final class RecordJson {
         asText(module, Lsn.class, Lsn::parse);
         asText(module, MemberName.class, MemberName::new);
         asText(module, Timeline.class, text -> new Timeline(Integer.parseInt(text)));
-        return module.addSerializer(Optional.class, new OptionalWriter()).addDeserializer(Optional.class, new OptionalReader(null));
+        return module;
     }
 
     private static <T> void asText(SimpleModule module, Class<T> type, Function<String, T> parse) {
@@ -70,42 +68,5 @@ final class RecordJson {
                 return parse.apply(parser.getText());
             }
         });
-    }
-
-    private static final class OptionalWriter extends JsonSerializer<Object> {
-
-        @Override
-        public boolean isEmpty(SerializerProvider provider, Object value) {
-            return ((Optional<?>) value).isEmpty();
-        }
-
-        @Override
-        public void serialize(Object value, JsonGenerator out, SerializerProvider provider) throws IOException {
-            provider.defaultSerializeValue(((Optional<?>) value).orElse(null), out);
-        }
-    }
-
-    private static final class OptionalReader extends JsonDeserializer<Optional<?>> implements ContextualDeserializer {
-
-        private final JavaType content;
-
-        OptionalReader(JavaType content) {
-            this.content = content;
-        }
-
-        @Override
-        public JsonDeserializer<?> createContextual(DeserializationContext context, BeanProperty property) {
-            return new OptionalReader(property.getType().containedType(0));
-        }
-
-        @Override
-        public Optional<?> deserialize(JsonParser parser, DeserializationContext context) throws IOException {
-            return Optional.of(context.readValue(parser, content));
-        }
-
-        @Override
-        public Optional<?> getNullValue(DeserializationContext context) {
-            return Optional.empty();
-        }
     }
 }

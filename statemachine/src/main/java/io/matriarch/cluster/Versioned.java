@@ -29,7 +29,7 @@ public record Versioned<T extends Record>(Optional<T> value, Revision modified) 
     /** Returns the text of a key with this value. */
     public static String text(Record value) {
         Map<Object, Object> fields = new LinkedHashMap<>(Map.of(FORMAT, VERSION));
-        fields.putAll((Map<?, ?>) RecordJson.write(value));
+        fields.putAll(RecordJson.write(value));
         return Json.write(fields);
     }
 

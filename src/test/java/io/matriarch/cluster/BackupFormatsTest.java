@@ -122,6 +122,28 @@ class BackupFormatsTest {
     }
 
     @Test
+    void anUnreadableKeyNamesItsFaultAndNoValue() {
+        String text = Versioned.text(COMMITTED);
+        Map.of("[]", "its format is unknown",
+                text.replace("\"format\":1", "\"format\":2"), "its format is unknown",
+                text.replace("COMMITTED", "LATER"), "the field 'step' is missing or invalid",
+                text.replace("\"step\"", "\"later\""), "the field 'step' is missing or invalid",
+                text.replace("\"node1\"", "null"), "the field 'former.member' is missing or invalid",
+                text.replace("\"restore\"", "\"upgrade\""), "a field is missing or invalid",
+                text, "")
+                .forEach((value, fault) -> assertEquals(fault, view(KEYS.operation(), value).operation().fault()));
+    }
+
+    @Test
+    void theKeysOfAMapAreStoredValues() {
+        record Sizes(Map<String, List<Long>> sizes) {
+        }
+        Object value = Map.of("sizes", Map.of("secret", List.of("x")));
+        assertEquals("the field 'sizes' is missing or invalid",
+                RecordJson.read(value, Sizes.class, new Revision(1)).fault());
+    }
+
+    @Test
     void aCatalogWithoutASegmentSizeIsUnreadable() {
         assertTrue(view(KEYS.backup(), Versioned.text(STATE).replace("16777216", "0")).backup().isUnreadable());
     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
@@ -17,8 +18,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Maps records to JSON values and back. The component names, in snake case, are the stored format. An empty {@code Optional} is left
@@ -44,10 +47,22 @@ public final class RecordJson {
 
     /** Returns empty if the value is not such a record. */
     static <T extends Record> Optional<T> read(Object value, Class<T> type) {
+        return read(value, type, Revision.ABSENT).value();
+    }
+
+    /** Returns the record, or the field at fault. Jackson's own message would quote stored values. */
+    static <T extends Record> Versioned<T> read(Object value, Class<T> type, Revision modified) {
         try {
-            return Optional.ofNullable(MAPPER.convertValue(value, type));
-        } catch (IllegalArgumentException notSuchARecord) {
-            return Optional.empty(); // like every other key, an unreadable one counts as empty
+            return new Versioned<>(Optional.ofNullable(MAPPER.convertValue(value, type)), modified);
+        } catch (IllegalArgumentException e) {
+            String field = "";
+            if (e.getCause() instanceof JsonMappingException cause) {
+                field = cause.getPath().stream().filter(step -> !(step.getFrom() instanceof Map<?, ?>))
+                        .map(JsonMappingException.Reference::getFieldName).filter(Objects::nonNull)
+                        .collect(Collectors.joining("."));
+            }
+            String fault = field.isEmpty() ? "a field" : "the field '" + field + "'";
+            return new Versioned<>(Optional.empty(), modified, fault + " is missing or invalid");
         }
     }
 

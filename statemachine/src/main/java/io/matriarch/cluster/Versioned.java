@@ -10,12 +10,17 @@ import java.util.Optional;
  *
  * @param value    empty if the key is absent or cannot be read, as after a write by a later version
  * @param modified {@link Revision#ABSENT} if the key is absent
+ * @param fault    why the key cannot be read, without any stored value; otherwise empty
  */
 @Internal
-public record Versioned<T extends Record>(Optional<T> value, Revision modified) {
+public record Versioned<T extends Record>(Optional<T> value, Revision modified, String fault) {
 
     private static final String FORMAT = "format";
     private static final long VERSION = 1;
+
+    public Versioned(Optional<T> value, Revision modified) {
+        this(value, modified, "");
+    }
 
     public static <T extends Record> Versioned<T> absent() {
         return new Versioned<>(Optional.empty(), Revision.ABSENT);
@@ -34,7 +39,13 @@ public record Versioned<T extends Record>(Optional<T> value, Revision modified) 
     }
 
     static <T extends Record> Versioned<T> read(Optional<StoredKey> key, Class<T> type) {
-        return key.map(stored -> new Versioned<>(Json.object(stored.value()).filter(fields -> Json.number(fields.get(FORMAT)).equals(Optional.of(VERSION)))
-                .flatMap(fields -> RecordJson.read(fields, type)), stored.modified())).orElseGet(Versioned::absent);
+        if (key.isEmpty()) {
+            return absent();
+        }
+        Map<?, ?> fields = Json.object(key.get().value()).orElse(Map.of());
+        if (!Json.number(fields.get(FORMAT)).equals(Optional.of(VERSION))) {
+            return new Versioned<>(Optional.empty(), key.get().modified(), "its format is unknown");
+        }
+        return RecordJson.read(fields, type, key.get().modified());
     }
 }

@@ -51,7 +51,8 @@ record BackupView(ClusterView view) {
 
     private static <T extends Record> Optional<T> readable(Versioned<T> key, String name) {
         if (key.isUnreadable()) {
-            throw new CtlError("the key '" + name + "' in the store cannot be read; a later version may have written it. Use the version that the agents run");
+            throw new CtlError("the key '" + name + "' in the store cannot be read (" + key.fault() + ")"
+                    + "; a later version may have written it. Use the version that the agents run");
         }
         return key.value();
     }

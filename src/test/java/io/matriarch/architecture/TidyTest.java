@@ -54,7 +54,7 @@ class TidyTest {
             Map.entry("tools.bench", Set.of("platform", "tools.drill", "config")),
             Map.entry("tools.roll", Set.of("doctor", "rest", "raft", "dcs", "store", "cluster", "config")),
             Map.entry("tools.setup", Set.of("platform", "config")),
-            Map.entry("tools.migrate", Set.of("postgres", "ha", "tls", "dcs", "store", "cluster", "config")),
+            Map.entry("tools.migrate", Set.of("tools.cli", "postgres", "ha", "tls", "dcs", "store", "cluster", "config")),
             Map.entry("tools.drill", Set.of("platform", "postgres", "raft", "dcs", "cluster", "config")),
             Map.entry("agent.doctor", Set.of("platform", "doctor", "loop", "postgres", "ha", "raft", "dcs", "cluster", "config")),
             Map.entry("agent", Set.of("tls", "agent.doctor", "doctor", "tools", "rest.console", "rest", "router", "etcdapi", "loop", "postgres", "ha", "raft", "etcd",

@@ -98,14 +98,13 @@ public final class HttpMemberApi implements MemberApi {
     private HttpResponse<String> exchange(String method, String apiUrl, String path, Map<String, Object> body, Duration connect,
                                           Duration patience) throws IOException {
         try {
-            URI uri = hosts.reachable(URI.create(apiUrl).resolve("/" + path));
-            HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(patience)
+            HttpRequest.Builder request = HttpRequest.newBuilder(uri(apiUrl, path)).timeout(patience)
                     .method(method, body.isEmpty() ? HttpRequest.BodyPublishers.noBody()
                             : HttpRequest.BodyPublishers.ofString(PythonJson.write(body)));
             config.authentication().ifPresent(login -> request.header("Authorization", "Basic "
                     + Base64.getEncoder().encodeToString((login.username() + ":"
                     + login.password().map(p -> p.reveal()).orElse("")).getBytes(StandardCharsets.UTF_8))));
-            return client(uri, connect).send(request.build(), HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+            return deliver(request.build(), connect);
         } catch (SSLHandshakeException e) {
             throw new IOException("TLS handshake with " + apiUrl + " failed: " + Refusals.reason(e)
                     + ". Check that ctl.cacert is the CA of the member's certificate, and ctl.certfile if the member requires one", e);
@@ -119,13 +118,19 @@ public final class HttpMemberApi implements MemberApi {
         }
     }
 
-    private HttpClient client(URI uri, Duration connect) throws TlsException {
+    public URI uri(String apiUrl, String path) throws ConnectException {
+        return hosts.reachable(URI.create(apiUrl).resolve("/" + path));
+    }
+
+    /** Sends a request for a {@link #uri} as it is, without the login. */
+    public HttpResponse<String> deliver(HttpRequest request, Duration connect)
+            throws IOException, TlsException, InterruptedException {
         HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(connect);
-        if ("https".equals(uri.getScheme())) {
+        if ("https".equals(request.uri().getScheme())) {
             TlsIdentity identity = TlsIdentity.open("ctl", config.tls().own(), config.tls().authority());
             builder.sslContext(insecure ? ChainTrust.lenient(identity, config.strictMembers()) : hosts.context(identity));
         }
-        return builder.build();
+        return builder.build().send(request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
     }
 }

@@ -6,17 +6,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.tls.ChainTrust;
 import io.matriarch.tls.TlsException;
-import io.matriarch.tls.TlsIdentity;
-import io.matriarch.tls.UrlHosts;
+import io.matriarch.tools.cli.HttpMemberApi;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -27,25 +24,21 @@ public final class HttpMemberDoor implements MemberDoor {
     private static final Duration PATIENCE = Duration.ofSeconds(3);
     private static final int USUAL_PORT = 8008;
 
-    private final UrlHosts hosts = new UrlHosts();
-    private final CtlConfig config;
-    private final boolean insecure;
+    private final HttpMemberApi api;
 
     /** @param insecure server certificates are {@linkplain ChainTrust#lenient hardly verified} */
     public HttpMemberDoor(CtlConfig config, boolean insecure) {
-        this.config = config;
-        this.insecure = insecure || config.insecure();
+        this.api = new HttpMemberApi(config, insecure);
     }
 
     @Override
     public Answer ask(String apiUrl) {
         try {
-            URI uri = hosts.reachable(URI.create(apiUrl).resolve("/patroni"));
+            URI uri = api.uri(apiUrl, "patroni");
             if (isClosed(uri)) {
                 return new Answer.Closed();
             }
-            HttpResponse<String> response = client(uri).send(HttpRequest.newBuilder(uri).timeout(PATIENCE).GET().build(),
-                    HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+            HttpResponse<String> response = api.deliver(HttpRequest.newBuilder(uri).timeout(PATIENCE).GET().build(), PATIENCE);
             return new Answer.Document(new ObjectMapper().readValue(response.body(), new TypeReference<Map<String, Object>>() { }));
         } catch (JsonProcessingException e) {
             return new Answer.Silent("the service at that address is not an agent");
@@ -68,14 +61,5 @@ public final class HttpMemberDoor implements MemberDoor {
             }
             throw e;
         }
-    }
-
-    private HttpClient client(URI uri) throws TlsException {
-        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(PATIENCE);
-        if ("https".equals(uri.getScheme())) {
-            TlsIdentity identity = TlsIdentity.open("ctl", config.tls().own(), config.tls().authority());
-            builder.sslContext(insecure ? ChainTrust.lenient(identity, config.strictMembers()) : hosts.context(identity));
-        }
-        return builder.build();
     }
 }

@@ -52,7 +52,7 @@ class TidyTest {
             Map.entry("tools.deploy", Set.of("tools.cli", "tools.gate", "tools.drill", "tools.setup", "cluster", "config", "dcs", "doctor", "platform", "postgres", "raft", "rest", "tls")),
             Map.entry("tools.diagnose", Set.of("tools.cli", "tools.roll", "cluster", "config", "dcs", "doctor", "explain", "rest")),
             Map.entry("tools.bench", Set.of("platform", "tools.drill", "config")),
-            Map.entry("tools.roll", Set.of("doctor", "rest", "raft", "dcs", "store", "cluster", "config")),
+            Map.entry("tools.roll", Set.of("tools.cli", "doctor", "rest", "raft", "dcs", "store", "cluster", "config")),
             Map.entry("tools.setup", Set.of("platform", "config")),
             Map.entry("tools.migrate", Set.of("tools.cli", "postgres", "ha", "tls", "dcs", "store", "cluster", "config")),
             Map.entry("tools.drill", Set.of("platform", "postgres", "raft", "dcs", "cluster", "config")),

@@ -55,12 +55,8 @@ final class LiveRollPorts implements RollPorts {
 
     @Override
     public RollState look() {
-        try {
-            ClusterView view = session.store().read();
-            return state(PlanGround.of(session.cluster(), view, session.ask(view, "patroni", PATIENCE), context.clock().instant()));
-        } catch (CtlError e) {
-            throw new RollException(e.getMessage());
-        }
+        ClusterView view = session.store().read();
+        return state(PlanGround.of(session.cluster(), view, session.ask(view, "patroni", PATIENCE), context.clock().instant()));
     }
 
     /** Adds the consensus group to what the members have said. */

@@ -4,7 +4,7 @@ import io.matriarch.config.Internal;
 
 /** Ends a command with exit code 1; the message is shown after {@code Error: } and holds no secret. */
 @Internal
-public final class CtlError extends RuntimeException {
+public class CtlError extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 

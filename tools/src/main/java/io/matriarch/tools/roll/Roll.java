@@ -3,6 +3,7 @@ package io.matriarch.tools.roll;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.rest.Plan;
+import io.matriarch.tools.cli.CtlError;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -170,7 +171,7 @@ public final class Roll {
             Optional<String> why = Optional.empty();
             try {
                 state = Optional.of(ports.look());
-            } catch (RollException e) {
+            } catch (CtlError e) {
                 why = Optional.of(e.getMessage());
             }
             if (state.isPresent()) {

@@ -12,6 +12,7 @@ import io.matriarch.tools.cli.CtlContext;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.MemberApi;
+import io.matriarch.tools.cli.Pause;
 import io.matriarch.tools.roll.RollException;
 import io.matriarch.tools.roll.RollMember;
 import io.matriarch.tools.roll.RollPorts;
@@ -115,7 +116,8 @@ final class LiveRollPorts implements RollPorts {
         } catch (IOException e) {
             throw new RollException("the --command cannot be run: " + e.getMessage());
         } catch (InterruptedException e) {
-            throw interrupted();
+            Thread.currentThread().interrupt();
+            throw new AbortedError();
         }
     }
 
@@ -156,15 +158,6 @@ final class LiveRollPorts implements RollPorts {
 
     @Override
     public void sleep(Duration time) {
-        try {
-            TimeUnit.NANOSECONDS.sleep(time.toNanos());
-        } catch (InterruptedException e) {
-            throw interrupted();
-        }
-    }
-
-    private static AbortedError interrupted() {
-        Thread.currentThread().interrupt();
-        return new AbortedError();
+        Pause.millis(time.toMillis());
     }
 }

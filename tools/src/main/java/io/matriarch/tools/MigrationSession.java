@@ -11,11 +11,11 @@ import io.matriarch.config.CtlConfig;
 import io.matriarch.config.PatroniFile;
 import io.matriarch.config.RaftConfig;
 import io.matriarch.etcd.EtcdStore;
-import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.HttpMemberApi;
 import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.Pause;
 import io.matriarch.tools.cli.UsageError;
 import io.matriarch.tools.gate.LongCommand;
 import io.matriarch.tools.gate.OperationGate;
@@ -214,16 +214,8 @@ final class MigrationSession implements AutoCloseable {
     private Means means(Orders spoken) {
         return new Means(new HttpMemberDoor(root.config().ctl(), root.insecure()),
                 new CommandOrders(how.stop, how.start, spoken),
-                new Patience(Duration.ofSeconds(how.patience), say, System::nanoTime, MigrationSession::pause), say);
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(POLL.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AbortedError();
-        }
+                new Patience(Duration.ofSeconds(how.patience), say, System::nanoTime,
+                        () -> Pause.millis(POLL.toMillis())), say);
     }
 
     @Override

@@ -65,10 +65,6 @@ public final class CommandTimeout {
         return orElse(USUAL);
     }
 
-    Duration atMost(Duration time) {
-        return limit().compareTo(time) < 0 ? limit() : time;
-    }
-
     public void report(String subject, Duration waited) {
         progress.accept("Waiting for " + subject + " (" + waited.toSeconds() + " s)");
     }

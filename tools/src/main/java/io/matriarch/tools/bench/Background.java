@@ -38,14 +38,27 @@ final class Background implements AutoCloseable {
     @Override
     public void close() {
         over.countDown();
+        join(thread);
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    static void join(Thread thread) {
         try {
             thread.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new BenchException("interrupted", e);
         }
-        if (failure != null) {
-            throw failure;
+    }
+
+    static void sleep(long millis) {
+        try {
+            Thread.sleep(millis);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new BenchException("interrupted", e);
         }
     }
 }

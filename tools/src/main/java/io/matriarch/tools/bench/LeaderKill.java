@@ -21,7 +21,7 @@ final class LeaderKill {
         int[] others = java.util.stream.IntStream.range(0, Servers.SIZE).filter(i -> i != leader).toArray();
         try (Writer writer = new Writer(servers, others)) {
             writer.start();
-            sleep(CALM_MILLIS);
+            Background.sleep(CALM_MILLIS);
             long killed = System.nanoTime();
             servers.kill(leader);
             long deadline = killed + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
@@ -30,21 +30,12 @@ final class LeaderKill {
                 if (System.nanoTime() - deadline > 0) {
                     throw new BenchException(servers.name() + " accepts no puts after the loss of its Raft leader");
                 }
-                sleep(1);
+                Background.sleep(1);
             }
             long gap = writer.longest.get();
             servers.start(leader);
             servers.awaitAll();
             return TimeUnit.NANOSECONDS.toMillis(gap);
-        }
-    }
-
-    private static void sleep(long millis) {
-        try {
-            TimeUnit.MILLISECONDS.sleep(millis);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BenchException("interrupted", e);
         }
     }
 
@@ -85,12 +76,7 @@ final class LeaderKill {
         @Override
         public void close() {
             stopped = true;
-            try {
-                join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new BenchException("interrupted", e);
-            }
+            Background.join(this);
         }
     }
 }

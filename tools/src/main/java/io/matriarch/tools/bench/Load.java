@@ -48,12 +48,7 @@ final class Load {
         }
         clients.forEach(Thread::start);
         for (Client client : clients) {
-            try {
-                client.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new BenchException("interrupted", e);
-            }
+            Background.join(client);
             if (client.failure != null) {
                 throw new BenchException(servers.name() + " refused a request under load: " + client.failure.getMessage(), client.failure);
             }

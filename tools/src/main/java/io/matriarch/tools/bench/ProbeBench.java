@@ -115,7 +115,7 @@ public final class ProbeBench {
         clients.forEach(Thread::start);
         preferred = FirstThreads.prefer();
         begin.complete(System.nanoTime());
-        clients.forEach(ProbeBench::join);
+        clients.forEach(Background::join);
         if (failure.get() != null) {
             throw new BenchException("a check was not answered: " + failure.get().getMessage(), failure.get());
         }
@@ -134,15 +134,6 @@ public final class ProbeBench {
                 throw new IOException("no answer");
             }
             return answer.split(" ", 3)[1];
-        }
-    }
-
-    private static void join(Thread thread) {
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BenchException("interrupted", e);
         }
     }
 }

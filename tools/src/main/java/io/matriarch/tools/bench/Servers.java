@@ -82,16 +82,7 @@ final class Servers implements AutoCloseable {
             if (System.nanoTime() - deadline > 0 || !processes[member].isAlive()) {
                 throw new BenchException(name + " m" + member + " did not start; its output is in " + dir.resolve("m" + member + ".log"));
             }
-            pause();
-        }
-    }
-
-    private static void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BenchException("interrupted", e);
+            Background.sleep(LOOK_MILLIS);
         }
     }
 
@@ -113,7 +104,7 @@ final class Servers implements AutoCloseable {
                     return member;
                 }
             }
-            pause();
+            Background.sleep(LOOK_MILLIS);
         }
         throw new BenchException(name + " has no Raft leader");
     }

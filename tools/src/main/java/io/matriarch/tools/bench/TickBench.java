@@ -56,7 +56,7 @@ public final class TickBench {
                     ticks(agent).ifPresent(now -> Optional.ofNullable(last.put(agent, now)).filter(before -> before.count < now.count)
                             .ifPresent(before -> micros.get(agent == primary).add(now.microsSince(before))));
                 }
-                pause();
+                Background.sleep(POLL_MILLIS);
             }
             line("primary", micros.get(true).build());
             line("replicas", micros.get(false).build());
@@ -85,7 +85,7 @@ public final class TickBench {
             if (status != 200 || System.nanoTime() - deadline >= 0) {
                 throw new BenchException("the agents did not create " + SLOTS + " permanent slots");
             }
-            pause();
+            Background.sleep(POLL_MILLIS);
         }
     }
 
@@ -117,14 +117,5 @@ public final class TickBench {
         long[] all = micros.sorted().toArray();
         out.accept("  a tick of %-8s  %4d measured: p50 %5.1f ms, p99 %5.1f ms, longest %5.1f ms".formatted(who, all.length,
                 Load.percentile(all, 50) / 1e3, Load.percentile(all, 99) / 1e3, Load.percentile(all, 100) / 1e3));
-    }
-
-    private static void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BenchException("interrupted", e);
-        }
     }
 }

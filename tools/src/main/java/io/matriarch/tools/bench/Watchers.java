@@ -38,11 +38,11 @@ final class Watchers {
                 connections.get(i % Servers.SIZE).watch(key(i), value -> delays.add(System.nanoTime() - ByteBuffer.wrap(value).getLong()),
                         failure::set);
             }
-            sleep(SETTLE_MILLIS);
+            Background.sleep(SETTLE_MILLIS);
             long put = write(servers, watchers, perSecond, seconds);
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
             while (delays.size() < put && System.nanoTime() - deadline < 0) {
-                sleep(10);
+                Background.sleep(10);
             }
             if (failure.get() != null) {
                 throw new BenchException("a watch on " + servers.name() + " failed: " + failure.get(), failure.get());
@@ -80,26 +80,10 @@ final class Watchers {
             threads.add(thread);
             thread.start();
         }
-        for (Thread thread : threads) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new BenchException("interrupted", e);
-            }
-        }
+        threads.forEach(Background::join);
         if (failure.get() != null) {
             throw new BenchException("a put failed: " + failure.get().getMessage(), failure.get());
         }
         return (long) each * WRITERS;
-    }
-
-    private static void sleep(long millis) {
-        try {
-            TimeUnit.MILLISECONDS.sleep(millis);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BenchException("interrupted", e);
-        }
     }
 }

@@ -90,6 +90,13 @@ final class Backend {
         }
     }
 
+    void requireRoot(Call call) {
+        readHere(store -> {
+            requireRoot(call, store);
+            return store.revision();
+        });
+    }
+
     /** @throws CallRefused when the range is not for the eyes of who makes the call */
     void requireRead(Call call, Store store, Bytes key, Bytes rangeEnd) {
         Identity who = identify(call, store);

@@ -77,7 +77,7 @@ final class ClusterCalls {
 
     /** The member need not run: it is taken in when it starts. */
     private CompletableFuture<Message> add(Call call, Message m) {
-        requireRoot(call);
+        backend.requireRoot(call);
         String url = url(m);
         OptionalLong id = backend.ports().group().idAt(url);
         if (id.isEmpty()) {
@@ -92,7 +92,7 @@ final class ClusterCalls {
     }
 
     private CompletableFuture<Message> remove(Call call, Message m) {
-        requireRoot(call);
+        backend.requireRoot(call);
         long id = m.number("ID");
         Map<Bytes, Bytes> known = backend.readHere(ClusterCalls::notes);
         // the member that answers may be the one that is removed: it is not asked what is current
@@ -105,7 +105,7 @@ final class ClusterCalls {
     }
 
     private CompletableFuture<Message> update(Call call, Message m) {
-        requireRoot(call);
+        backend.requireRoot(call);
         String url = url(m);
         if (backend.ports().group().idAt(url).isEmpty()) {
             throw new CallRefused(Status.BAD_URLS);
@@ -120,7 +120,7 @@ final class ClusterCalls {
     }
 
     private CompletableFuture<Message> promote(Call call, Message m) {
-        requireRoot(call);
+        backend.requireRoot(call);
         return current(call, backend.ports().group().promote(m.number("ID")))
                 .thenApply(known -> all("MemberPromoteResponse", known, 0));
     }
@@ -132,13 +132,6 @@ final class ClusterCalls {
             throw new CallRefused(urls.isEmpty() ? Status.BAD_URLS : Status.ONE_URL);
         }
         return urls.get(0);
-    }
-
-    private void requireRoot(Call call) {
-        backend.readHere(store -> {
-            backend.requireRoot(call, store);
-            return store.revision();
-        });
     }
 
     /** What members said of themselves, read when a change has come into effect. */

@@ -38,20 +38,13 @@ final class MaintenanceCalls {
         calls.unary(owner + "MoveLeader", maintenance::moveLeader);
         // there are no holes to close: what the store no longer needs goes with the next snapshot
         calls.unary(owner + "Defragment", (call, m) -> {
-            maintenance.requireRoot(call);
+            backend.requireRoot(call);
             return CompletableFuture.completedFuture(backend.fresh("DefragmentResponse"));
         });
         calls.unary(owner + "Downgrade", (call, m) -> {
             throw new CallRefused(Status.NOT_SUPPORTED);
         });
         calls.stream(owner + "Snapshot", maintenance::snapshot);
-    }
-
-    private void requireRoot(Call call) {
-        backend.readHere(store -> {
-            backend.requireRoot(call, store);
-            return store.revision();
-        });
     }
 
     private CompletableFuture<Message> status(Call call, Message m) {
@@ -135,7 +128,7 @@ final class MaintenanceCalls {
     /** A checksum betrays nothing while everybody may read. */
     private void requireReader(Call call) {
         if (backend.readHere(store -> store.auth().enabled())) {
-            requireRoot(call);
+            backend.requireRoot(call);
         }
     }
 
@@ -159,7 +152,7 @@ final class MaintenanceCalls {
     }
 
     private CompletableFuture<Message> moveLeader(Call call, Message m) {
-        requireRoot(call);
+        backend.requireRoot(call);
         StoreGroup.Facts facts = backend.ports().group().facts();
         long target = m.number("targetID");
         if (facts.leaderId() != facts.memberId()) {
@@ -180,7 +173,7 @@ final class MaintenanceCalls {
         return new Inbound() {
             @Override
             public void message(Message m) {
-                requireRoot(call);
+                backend.requireRoot(call);
                 if (!snapshots.tryAcquire()) {
                     throw new CallRefused(Status.TOO_MANY_REQUESTS);
                 }

@@ -5,8 +5,6 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.KeyValue;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -50,7 +48,7 @@ final class HandOver {
         }
         MemberName primary = primary();
         handOver(primary);
-        others(primary).forEach(movers::follow);
+        Movers.others(fresh, old, primary).forEach(movers::follow);
         closeOld();
         end();
     }
@@ -117,13 +115,6 @@ final class HandOver {
             return change.isEmpty() ? Optional.empty() : Optional.of(change.given(Picture.LEADER));
         });
         say.accept("No member can become the leader in " + old.name() + " any more.");
-    }
-
-    private Set<MemberName> others(MemberName primary) {
-        Set<MemberName> names = new TreeSet<>(fresh.read().view().members().keySet());
-        names.addAll(old.read().view().members().keySet());
-        names.remove(primary);
-        return names;
     }
 
     /** No agent is left on the old store: from now on the leader key has a name that is nobody's. */

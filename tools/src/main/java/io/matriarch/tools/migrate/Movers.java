@@ -8,6 +8,8 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -89,6 +91,13 @@ record Movers(Side from, Side to, Orders.Agent old, Means means) {
     static void awaitLead(Side to, MemberName member, Means means) {
         means.patience().until(member + " holds the leader lock in " + to.name(), () -> to.read().leader().equals(Optional.of(member)));
         means.say().accept(member + ": holds the leader lock in " + to.name());
+    }
+
+    static Set<MemberName> others(Side fresh, Side old, MemberName primary) {
+        Set<MemberName> names = new TreeSet<>(fresh.read().view().members().keySet());
+        names.addAll(old.read().view().members().keySet());
+        names.remove(primary);
+        return names;
     }
 
     /** Moves a member that follows. */

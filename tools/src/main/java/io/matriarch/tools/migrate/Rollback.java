@@ -7,7 +7,6 @@ import io.matriarch.cluster.SyncState;
 import io.matriarch.store.Bytes;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -49,7 +48,7 @@ final class Rollback {
         MemberName leader = old.read().leader().or(() -> primary)
                 .orElseThrow(() -> new MigrationException(old.name() + " has no leader; start Patroni on the primary"));
         old.settle(seen -> withoutSynchronousStandbys(seen, leader));
-        others(leader).forEach(movers::follow);
+        Movers.others(fresh, old, leader).forEach(movers::follow);
         end();
     }
 
@@ -111,13 +110,6 @@ final class Rollback {
 
     private static Optional<MemberName> noted(Picture seen) {
         return Note.of(seen).flatMap(Note::primary);
-    }
-
-    private Set<MemberName> others(MemberName primary) {
-        Set<MemberName> names = new TreeSet<>(fresh.read().view().members().keySet());
-        names.addAll(old.read().view().members().keySet());
-        names.remove(primary);
-        return names;
     }
 
     private void end() {

@@ -6,7 +6,6 @@ import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.migrate.Check;
-import io.matriarch.tools.migrate.MigrationException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -130,19 +129,13 @@ final class MigrateCommand implements Runnable {
     @Command(name = "confirm", description = "Check that Patroni's unit is masked on this host, and tell the waiting migration.",
             footer = "%nExample: ${COMMAND-FULL-NAME}")
     int confirm(@Mixin HelpOption confirmHelp) {
-        try {
-            root.context().terminal().line("Patroni cannot start on " + MigrationSession.confirm(root) + ".");
-            return 0;
-        } catch (MigrationException e) {
-            throw new CtlError(e.getMessage());
-        }
+        root.context().terminal().line("Patroni cannot start on " + MigrationSession.confirm(root) + ".");
+        return 0;
     }
 
     private int with(FromOption from, HowOptions how, Function<MigrationSession, Integer> work) {
         try (MigrationSession session = new MigrationSession(root, from, how)) {
             return work.apply(session);
-        } catch (MigrationException e) {
-            throw new CtlError(e.getMessage());
         }
     }
 

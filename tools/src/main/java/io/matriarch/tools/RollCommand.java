@@ -13,7 +13,6 @@ import io.matriarch.tools.cli.UsageError;
 import io.matriarch.tools.gate.LongCommand;
 import io.matriarch.tools.gate.OperationGate;
 import io.matriarch.tools.roll.Roll;
-import io.matriarch.tools.roll.RollException;
 import io.matriarch.tools.roll.RollMember;
 import io.matriarch.tools.roll.RollOrder;
 import io.matriarch.tools.roll.RollStore;
@@ -113,8 +112,6 @@ final class RollCommand implements Runnable {
             lock(session, store, "cancel");
             session.terminal().line(store.forget() ? "Success: the unfinished roll was discarded" : "There is no unfinished roll");
             return 0;
-        } catch (RollException e) {
-            throw new CtlError(e.getMessage());
         }
     }
 
@@ -146,8 +143,6 @@ final class RollCommand implements Runnable {
                 Runtime.getRuntime().removeShutdownHook(unlock);
             }
             return 0;
-        } catch (RollException e) {
-            throw new CtlError(e.getMessage());
         }
     }
 

@@ -58,9 +58,6 @@ public final class PlanOption {
         try {
             return planner.apply(ground);
         } catch (CtlError e) {
-            if (e.getClass() != CtlError.class) {
-                throw e; // not a refusal: a roll cannot read its keys, for example
-            }
             return Plan.refused(e.getMessage(), List.of());
         }
     }

@@ -19,7 +19,6 @@ import io.matriarch.tools.bench.TickBench;
 import io.matriarch.tools.bench.Trouble;
 import io.matriarch.tools.bench.VersionBench;
 import io.matriarch.tools.cli.CtlError;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.UsageError;
 import io.matriarch.tools.deploy.ClientTargets;
@@ -46,7 +45,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -131,9 +129,6 @@ final class BenchCommand implements Callable<Integer> {
 
     @Option(names = "--dir", paramLabel = "DIR", description = "The directory for the data. Default: a temporary directory, deleted afterwards.")
     private Optional<Path> dir = Optional.empty();
-
-    @Mixin
-    private HelpOption help;
 
     BenchCommand(Invocation root) {
         this.root = root;

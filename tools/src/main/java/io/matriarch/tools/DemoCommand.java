@@ -1,6 +1,5 @@
 package io.matriarch.tools;
 
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberTable;
 import io.matriarch.tools.cli.OutputFormat;
@@ -24,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code demo}: a whole cluster on this machine, its faults, and what a writer went through. */
@@ -45,9 +43,6 @@ final class DemoCommand implements Callable<Integer> {
 
     @Option(names = "--bin-dir", paramLabel = "DIR", description = "Directory of the PostgreSQL binaries. Default: the newest installation.")
     private Optional<Path> binDir = Optional.empty();
-
-    @Mixin
-    private HelpOption help;
 
     DemoCommand(Invocation root) {
         this.root = root;

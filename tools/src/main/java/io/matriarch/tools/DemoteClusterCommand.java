@@ -2,7 +2,6 @@ package io.matriarch.tools;
 
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.PlanOption;
 import java.util.LinkedHashMap;
@@ -11,7 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -42,9 +40,6 @@ final class DemoteClusterCommand implements Callable<Integer> {
 
     @ArgGroup(exclusive = false)
     private PlanOption plan;
-
-    @Mixin
-    private HelpOption help;
 
     DemoteClusterCommand(Invocation root) {
         this.root = root;

@@ -4,7 +4,6 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.rest.ClusterDocument;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.UsageError;
 import io.matriarch.tools.deploy.ClientDriver;
@@ -59,9 +58,6 @@ final class DsnCommand implements Runnable {
 
     @Mixin
     private GroupOption group;
-
-    @Mixin
-    private HelpOption help;
 
     DsnCommand(Invocation root) {
         this.root = root;

@@ -12,7 +12,6 @@ import io.matriarch.tools.backup.BackupExpiry;
 import io.matriarch.tools.cli.ConfigEdits;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.PlanOption;
 import io.matriarch.tools.cli.Terminal;
@@ -66,9 +65,6 @@ final class EditConfigCommand implements Callable<Integer> {
 
     @ArgGroup(exclusive = false)
     private PlanOption plan;
-
-    @Mixin
-    private HelpOption help;
 
     EditConfigCommand(Invocation root) {
         this.root = root;

@@ -1,7 +1,6 @@
 package io.matriarch.tools;
 
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.PlanOption;
 import java.util.Optional;
@@ -37,9 +36,6 @@ final class FailoverCommand implements Callable<Integer> {
 
     @ArgGroup(exclusive = false)
     private PlanOption plan;
-
-    @Mixin
-    private HelpOption help;
 
     FailoverCommand(Invocation root) {
         this.root = root;

@@ -5,7 +5,6 @@ import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.Member;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberApi;
 import io.matriarch.tools.cli.Terminal;
@@ -41,9 +40,6 @@ final class FlushCommand implements Runnable {
 
     @Mixin
     private GroupOption group;
-
-    @Mixin
-    private HelpOption help;
 
     FlushCommand(Invocation root) {
         this.root = root;

@@ -1,6 +1,5 @@
 package io.matriarch.tools;
 
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.UsageError;
 import io.matriarch.tools.drill.Drill;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code gameday}: the drill again and again, as a benchmark. */
@@ -68,9 +66,6 @@ final class GamedayCommand implements Callable<Integer> {
 
     @Option(names = "--bin-dir", paramLabel = "DIR", description = "Directory of the PostgreSQL binaries. Default: the newest installation.")
     private Optional<Path> binDir = Optional.empty();
-
-    @Mixin
-    private HelpOption help;
 
     GamedayCommand(Invocation root) {
         this.root = root;

@@ -3,7 +3,6 @@ package io.matriarch.tools;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.tools.cli.TextTable.Column;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.OutputFormat;
 import io.matriarch.tools.cli.PythonJson;
@@ -38,9 +37,6 @@ final class HistoryCommand implements Runnable {
 
     @Mixin
     private GroupOption group;
-
-    @Mixin
-    private HelpOption help;
 
     HistoryCommand(Invocation root) {
         this.root = root;

@@ -1,6 +1,5 @@
 package io.matriarch.tools;
 
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.OutputFormat;
 import java.util.List;
@@ -35,9 +34,6 @@ final class ListCommand implements Runnable {
 
     @Mixin
     private GroupOption group;
-
-    @Mixin
-    private HelpOption help;
 
     ListCommand(Invocation root) {
         this.root = root;

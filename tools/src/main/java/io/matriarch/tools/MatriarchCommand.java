@@ -6,6 +6,7 @@ import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CommandTimeout;
 import io.matriarch.tools.cli.CtlContext;
 import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.cli.UsageError;
@@ -90,6 +91,7 @@ public final class MatriarchCommand implements Runnable {
             COMMANDS.forEach((name, make) -> line.addSubcommand(name, make.apply(root.invocation)));
         }
         CommandGroups.install(line);
+        HelpOption.install(line);
         context.timeout().install(line);
         line.setOut(context.terminal().out());
         line.setErr(context.terminal().err());

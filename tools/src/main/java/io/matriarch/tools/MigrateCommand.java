@@ -51,9 +51,6 @@ final class MigrateCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
-    @Mixin
-    private HelpOption help;
-
     MigrateCommand(Invocation root) {
         this.root = root;
     }

@@ -1,7 +1,6 @@
 package io.matriarch.tools;
 
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.PlanOption;
 import io.matriarch.tools.cli.ServerAnswer;
@@ -32,9 +31,6 @@ final class PauseCommand implements Callable<Integer> {
 
     @ArgGroup(exclusive = false)
     private PlanOption plan;
-
-    @Mixin
-    private HelpOption help;
 
     PauseCommand(Invocation root) {
         this.root = root;

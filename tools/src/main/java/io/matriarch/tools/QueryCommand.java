@@ -5,7 +5,6 @@ import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.OutputFormat;
 import io.matriarch.tools.cli.UsageError;
@@ -71,9 +70,6 @@ final class QueryCommand implements Runnable {
 
     @Mixin
     private GroupOption group;
-
-    @Mixin
-    private HelpOption help;
 
     QueryCommand(Invocation root) {
         this.root = root;

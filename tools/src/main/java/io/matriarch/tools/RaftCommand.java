@@ -35,9 +35,6 @@ final class RaftCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
-    @Mixin
-    private HelpOption help;
-
     RaftCommand(Invocation root) {
         this.root = root;
     }

@@ -3,7 +3,6 @@ package io.matriarch.tools;
 import io.matriarch.cluster.Member;
 import io.matriarch.rest.ReinitPlan;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberApi;
 import io.matriarch.tools.cli.Pause;
@@ -52,9 +51,6 @@ final class ReinitCommand implements Callable<Integer> {
 
     @ArgGroup(exclusive = false)
     private PlanOption plan;
-
-    @Mixin
-    private HelpOption help;
 
     ReinitCommand(Invocation root) {
         this.root = root;

@@ -4,7 +4,6 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
 import io.matriarch.config.DynamicNumber;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberApi;
 import java.util.List;
@@ -37,9 +36,6 @@ final class ReloadCommand implements Runnable {
 
     @Mixin
     private GroupOption group;
-
-    @Mixin
-    private HelpOption help;
 
     ReloadCommand(Invocation root) {
         this.root = root;

@@ -6,7 +6,6 @@ import io.matriarch.rest.ClusterDocument;
 import io.matriarch.rest.RemovePlan;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberTable;
 import io.matriarch.tools.cli.OutputFormat;
@@ -41,9 +40,6 @@ final class RemoveCommand implements Callable<Integer> {
 
     @Mixin
     private GroupOption group;
-
-    @Mixin
-    private HelpOption help;
 
     RemoveCommand(Invocation root) {
         this.root = root;

@@ -8,7 +8,6 @@ import io.matriarch.rest.RestartPlan;
 import io.matriarch.rest.TimeText;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberApi;
 import io.matriarch.tools.cli.PlanOption;
@@ -80,9 +79,6 @@ final class RestartCommand implements Callable<Integer> {
 
     @ArgGroup(exclusive = false)
     private PlanOption plan;
-
-    @Mixin
-    private HelpOption help;
 
     RestartCommand(Invocation root) {
         this.root = root;

@@ -1,7 +1,6 @@
 package io.matriarch.tools;
 
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -24,9 +23,6 @@ final class ResumeCommand implements Runnable {
 
     @Mixin
     private GroupOption group;
-
-    @Mixin
-    private HelpOption help;
 
     ResumeCommand(Invocation root) {
         this.root = root;

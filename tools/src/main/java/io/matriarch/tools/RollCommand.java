@@ -5,7 +5,6 @@ import io.matriarch.rest.Plan;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.PlanOption;
 import io.matriarch.tools.cli.Terminal;
@@ -40,9 +39,6 @@ final class RollCommand implements Runnable {
 
     private final Invocation root;
 
-    @Mixin
-    HelpOption help;
-
     RollCommand(Invocation root) {
         this.root = root;
     }
@@ -65,9 +61,6 @@ final class RollCommand implements Runnable {
 
         @ArgGroup(exclusive = false)
         private PlanOption plan;
-
-        @Mixin
-        HelpOption help;
 
         private Duration timeout() {
             return Duration.ofSeconds(UnitText.parse(timeout, "s").stream().filter(seconds -> seconds > 0).findFirst().orElseThrow(() ->
@@ -107,7 +100,7 @@ final class RollCommand implements Runnable {
 
     @Command(name = "cancel", description = "Discard an unfinished roll. No member is changed.", sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME}")
-    int cancel(@Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME") Optional<String> cluster, @Mixin HelpOption cancelHelp) {
+    int cancel(@Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME") Optional<String> cluster) {
         try (CtlSession session = CtlSession.open(root, cluster); RollStore store = store(session)) {
             lock(session, store, "cancel");
             session.terminal().line(store.forget() ? "Success: the unfinished roll was discarded" : "There is no unfinished roll");

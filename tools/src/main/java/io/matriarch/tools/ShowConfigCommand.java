@@ -2,7 +2,6 @@ package io.matriarch.tools;
 
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.YamlText;
 import java.util.Optional;
@@ -22,9 +21,6 @@ final class ShowConfigCommand implements Runnable {
 
     @Mixin
     private GroupOption group;
-
-    @Mixin
-    private HelpOption help;
 
     ShowConfigCommand(Invocation root) {
         this.root = root;

@@ -1,7 +1,6 @@
 package io.matriarch.tools;
 
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.PlanOption;
 import java.util.Optional;
@@ -42,9 +41,6 @@ final class SwitchoverCommand implements Callable<Integer> {
 
     @ArgGroup(exclusive = false)
     private PlanOption plan;
-
-    @Mixin
-    private HelpOption help;
 
     SwitchoverCommand(Invocation root) {
         this.root = root;

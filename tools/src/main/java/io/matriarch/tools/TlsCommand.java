@@ -34,9 +34,6 @@ final class TlsCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
-    @Mixin
-    private HelpOption help;
-
     TlsCommand(Invocation root) {
         this.root = root;
     }

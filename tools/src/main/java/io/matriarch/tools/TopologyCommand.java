@@ -1,6 +1,5 @@
 package io.matriarch.tools;
 
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.OutputFormat;
 import java.util.List;
@@ -24,9 +23,6 @@ final class TopologyCommand implements Runnable {
 
     @Mixin
     private GroupOption group;
-
-    @Mixin
-    private HelpOption help;
 
     TopologyCommand(Invocation root) {
         this.root = root;

@@ -4,7 +4,6 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberApi;
 import io.matriarch.tools.cli.YamlText;
@@ -40,9 +39,6 @@ final class VersionCommand implements Runnable {
 
     @Mixin
     private GroupOption group;
-
-    @Mixin
-    private HelpOption help;
 
     VersionCommand(Invocation root) {
         this.root = root;

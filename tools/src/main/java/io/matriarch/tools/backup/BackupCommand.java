@@ -9,7 +9,6 @@ import io.matriarch.rest.ClusterMode;
 import io.matriarch.tools.cli.ClusterArgument;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.OutputFormat;
 import io.matriarch.tools.cli.PythonJson;
@@ -35,9 +34,6 @@ public final class BackupCommand implements Runnable {
     private static final String EXAMPLE = "%nExample: ${COMMAND-FULL-NAME}";
 
     private final Invocation root;
-
-    @Mixin
-    HelpOption help;
 
     public BackupCommand(Invocation root) {
         this.root = root;

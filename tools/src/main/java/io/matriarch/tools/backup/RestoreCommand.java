@@ -15,7 +15,6 @@ import io.matriarch.rest.Plan;
 import io.matriarch.tools.cli.ClusterArgument;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.PlanOption;
 import io.matriarch.tools.cli.Terminal;
@@ -78,9 +77,6 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @ArgGroup(exclusive = false)
     private PlanOption plan;
-
-    @Mixin
-    HelpOption help;
 
     public RestoreCommand(Invocation root) {
         this.root = root;

@@ -31,10 +31,6 @@ public final class NodeCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
-    @Mixin
-    @SuppressWarnings("unused")
-    private HelpOption help;
-
     public NodeCommand(Invocation root) {
         this.root = root;
     }

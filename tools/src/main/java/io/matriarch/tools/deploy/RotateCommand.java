@@ -26,10 +26,6 @@ public final class RotateCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
-    @Mixin
-    @SuppressWarnings("unused")
-    private HelpOption help;
-
     public RotateCommand(Invocation root) {
         this.root = root;
     }

@@ -5,7 +5,6 @@ import io.matriarch.config.Internal;
 import io.matriarch.config.Network;
 import io.matriarch.platform.Platform;
 import io.matriarch.tools.cli.CtlContext;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.cli.UsageError;
@@ -102,10 +101,6 @@ public final class SetupCommand implements Callable<Integer> {
     @Option(names = "--check", description = {"On a configured node: check for problems that prevent the agent from starting or",
         "the other nodes from reaching it, and suggest fixes. Changes nothing.", "Of each --witness, only the Raft port is checked."})
     private boolean check;
-
-    @Mixin
-    @SuppressWarnings("unused")
-    private HelpOption help;
 
     public SetupCommand(Invocation root) {
         this.root = root;

@@ -14,7 +14,6 @@ import io.matriarch.tools.cli.ClusterAccess;
 import io.matriarch.tools.cli.CommandTimeout;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberAnswers;
 import io.matriarch.tools.cli.MemberApi;
@@ -32,7 +31,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -56,9 +54,6 @@ final class DoctorCommand implements Callable<Integer> {
     @Option(names = {"--format", "-f"}, paramLabel = "FORMAT", converter = OutputFormat.Converter.class, defaultValue = "pretty",
             description = "Output format: pretty, tsv, json, yaml or yml.")
     private OutputFormat format;
-
-    @Mixin
-    HelpOption help;
 
     DoctorCommand(Invocation root) {
         this.root = root;

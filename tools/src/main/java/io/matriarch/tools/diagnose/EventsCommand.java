@@ -4,7 +4,6 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.EventsOfMembers;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberApi;
 import io.matriarch.tools.cli.OutputFormat;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -51,9 +49,6 @@ final class EventsCommand implements Runnable {
     @Option(names = {"--format", "-f"}, paramLabel = "FORMAT", converter = OutputFormat.Converter.class, defaultValue = "pretty",
             description = "Output format: pretty, tsv, json, yaml or yml.")
     private OutputFormat format;
-
-    @Mixin
-    HelpOption help;
 
     EventsCommand(Invocation root) {
         this.root = root;

@@ -18,7 +18,6 @@ import io.matriarch.tools.cli.ClusterAccess;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.EventsOfMembers;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberAnswers;
 import io.matriarch.tools.cli.MemberApi;
@@ -38,7 +37,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -67,9 +65,6 @@ final class ExplainCommand implements Callable<Integer> {
     @Option(names = {"--format", "-f"}, paramLabel = "FORMAT", converter = OutputFormat.Converter.class, defaultValue = "pretty",
             description = "Output format of the whole cluster: pretty or json.")
     private OutputFormat format;
-
-    @Mixin
-    HelpOption help;
 
     ExplainCommand(Invocation root) {
         this.root = root;

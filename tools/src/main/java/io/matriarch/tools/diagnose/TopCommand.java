@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.dcs.Background;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.OwnTerminal;
 import io.matriarch.tools.cli.Terminal;
@@ -21,7 +20,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -46,9 +44,6 @@ final class TopCommand implements Callable<Integer> {
 
     @Option(names = "--once", description = "Print the state once, as when the output is not a terminal.")
     private boolean once;
-
-    @Mixin
-    HelpOption help;
 
     private record Received(JsonNode state, Instant at) {
     }

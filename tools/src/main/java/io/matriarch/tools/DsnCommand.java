@@ -13,19 +13,12 @@ import io.matriarch.tools.deploy.PoolRecipe;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code dsn}: where a member is to be connected to. */
 @Command(name = "dsn", description = "Print how to connect to a member, the leader by default.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} --role replica")
-final class DsnCommand implements Runnable {
-
-    private final Invocation root;
-
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
-    private Optional<String> cluster;
+final class DsnCommand extends ClusterCommand implements Runnable {
 
     @Option(names = {"--role", "-r"}, paramLabel = "ROLE", converter = MemberRole.Converter.class,
             description = "A member of this role: leader, primary, standby-leader, replica, standby or any.")
@@ -56,11 +49,8 @@ final class DsnCommand implements Runnable {
             description = "With --driver, --router or --recipe: the database; ${DEFAULT-VALUE} by default.")
     private String database;
 
-    @Mixin
-    private GroupOption group;
-
     DsnCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override
@@ -80,7 +70,7 @@ final class DsnCommand implements Runnable {
         }
         ClientTls tls = new ClientTls(sslMode.orElse(ClientTls.Mode.REQUIRE), rootCertificate);
         boolean writes = role.filter(DsnCommand::reads).isEmpty();
-        try (CtlSession session = CtlSession.open(root, cluster)) {
+        try (CtlSession session = openSession()) {
             if (recipe.isPresent()) {
                 session.terminal().print(recipe.get().text(ClientTargets.routers(session.store().read(), writes), database, tls));
                 return;

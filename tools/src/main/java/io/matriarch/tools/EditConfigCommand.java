@@ -24,22 +24,15 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code edit-config}: changes the dynamic configuration, unless somebody else did meanwhile. */
 @Command(name = "edit-config", description = "Edit the dynamic configuration of a cluster.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} --set synchronous_mode=quorum")
-final class EditConfigCommand implements Callable<Integer> {
+final class EditConfigCommand extends ClusterCommand implements Callable<Integer> {
 
     private static final String STANDARD_INPUT = "-";
     private static final String REFUSAL = "Nothing was changed: ";
-
-    private final Invocation root;
-
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
-    private Optional<String> cluster;
 
     @Option(names = {"-q", "--quiet"}, description = "Do not show changes.")
     private boolean quiet;
@@ -60,19 +53,16 @@ final class EditConfigCommand implements Callable<Integer> {
     @Option(names = "--force", description = "Do not prompt.")
     private boolean force;
 
-    @Mixin
-    private GroupOption group;
-
     @ArgGroup(exclusive = false)
     private PlanOption plan;
 
     EditConfigCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override
     public Integer call() {
-        try (CtlSession session = CtlSession.open(root, cluster)) {
+        try (CtlSession session = openSession()) {
             if (plan != null) {
                 return plan.show(root, session, ground -> {
                     Map<String, Object> after = changed(session.terminal(), present(session, ground.view().config()).document());

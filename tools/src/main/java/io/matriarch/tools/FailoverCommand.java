@@ -9,18 +9,12 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code failover}: promotes a replica, also without a primary. */
 @Command(name = "failover", description = {"Promote a replica, even without a healthy primary.",
     "Commits that the candidate has not received are given up, even acknowledged ones; --plan shows how much. While the primary is healthy, use switchover."}, sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} --candidate node2")
-final class FailoverCommand implements Callable<Integer> {
-
-    private final Invocation root;
-
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
-    private Optional<String> cluster;
+final class FailoverCommand extends ClusterCommand implements Callable<Integer> {
 
     @Option(names = "--candidate", paramLabel = "NAME", description = "The member to become primary.")
     private Optional<String> candidate;
@@ -31,19 +25,16 @@ final class FailoverCommand implements Callable<Integer> {
     @Mixin
     private DrainOption drain;
 
-    @Mixin
-    private GroupOption group;
-
     @ArgGroup(exclusive = false)
     private PlanOption plan;
 
     FailoverCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override
     public Integer call() {
-        try (CtlSession session = CtlSession.open(root, cluster)) {
+        try (CtlSession session = openSession()) {
             if (plan != null) {
                 LeaderChange change = new LeaderChange(session, root.context().clock(), true, drain);
                 return plan.show(root, session, ground -> change.failoverPlan(ground, candidate), LeaderChange::exactly);

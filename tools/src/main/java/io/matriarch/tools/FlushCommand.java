@@ -14,16 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code flush}: takes back what was scheduled. */
 @Command(name = "flush", description = "Cancel a scheduled restart or switchover.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} main switchover")
-final class FlushCommand implements Runnable {
-
-    private final Invocation root;
+final class FlushCommand extends PatroniCommand implements Runnable {
 
     @Parameters(index = "0", paramLabel = "CLUSTER_NAME")
     private String cluster;
@@ -38,11 +35,8 @@ final class FlushCommand implements Runnable {
     @Option(names = "--force", description = "Do not prompt.")
     private boolean force;
 
-    @Mixin
-    private GroupOption group;
-
     FlushCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override

@@ -12,39 +12,28 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code history}: where each timeline ended. */
 @Command(name = "history", description = "Show the history of failovers and switchovers.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} --format json")
-final class HistoryCommand implements Runnable {
+final class HistoryCommand extends ClusterCommand implements Runnable {
 
     private static final List<Column> COLUMNS = List.of(Column.right("TL"), Column.right("LSN"),
             Column.left("Reason"), Column.left("Timestamp"), Column.left("New Leader"));
-
-    private final Invocation root;
-
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
-    private Optional<String> cluster;
 
     @Option(names = {"--format", "-f"}, paramLabel = "FORMAT", converter = OutputFormat.Converter.class, defaultValue = "pretty",
             description = "Output format: pretty, tsv, json, yaml or yml.")
     private OutputFormat format;
 
-    @Mixin
-    private GroupOption group;
-
     HistoryCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override
     public void run() {
-        try (CtlSession session = CtlSession.open(root, cluster)) {
+        try (CtlSession session = openSession()) {
             session.terminal().print(render(session.store().readLast().history()));
         }
     }

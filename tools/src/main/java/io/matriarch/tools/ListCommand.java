@@ -11,9 +11,7 @@ import picocli.CommandLine.Parameters;
 /** {@code list}: the members of clusters. */
 @Command(name = "list", description = "List the members of a cluster.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} --extended")
-final class ListCommand implements Runnable {
-
-    private final Invocation root;
+final class ListCommand extends PatroniCommand implements Runnable {
 
     @Parameters(arity = "0..*", paramLabel = "CLUSTER_NAME",
             description = "Clusters; by default the 'scope' of the configuration.")
@@ -32,11 +30,8 @@ final class ListCommand implements Runnable {
     @Mixin
     private Repeat repeat;
 
-    @Mixin
-    private GroupOption group;
-
     ListCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override

@@ -5,40 +5,29 @@ import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.PlanOption;
 import io.matriarch.tools.cli.ServerAnswer;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code pause}: leave PostgreSQL alone. */
 @Command(name = "pause", description = "Disable automatic failover.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} --wait")
-final class PauseCommand implements Callable<Integer> {
-
-    private final Invocation root;
-
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
-    private Optional<String> cluster;
+final class PauseCommand extends ClusterCommand implements Callable<Integer> {
 
     @Option(names = "--wait", description = "Wait until every member has applied the change.")
     private boolean wait;
-
-    @Mixin
-    private GroupOption group;
 
     @ArgGroup(exclusive = false)
     private PlanOption plan;
 
     PauseCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override
     public Integer call() {
-        try (CtlSession session = CtlSession.open(root, cluster)) {
+        try (CtlSession session = openSession()) {
             if (plan != null) {
                 return plan.show(root, session, ground -> PauseSwitch.plan(ground.withFacts(session.ask(ground.view(), "doctor",
                         ServerAnswer.PATIENCE))), p -> List.of());

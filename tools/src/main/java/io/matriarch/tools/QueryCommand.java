@@ -17,19 +17,13 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code query}: asks the PostgreSQL of a member. */
 @Command(name = "query", description = "Run a query on a member.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} --command 'SELECT pg_is_in_recovery()'")
-final class QueryCommand implements Runnable {
+final class QueryCommand extends ClusterCommand implements Runnable {
 
     private static final DateTimeFormatter SECONDS = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
-
-    private final Invocation root;
-
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
-    private Optional<String> cluster;
 
     @Option(names = {"-c", "--command"}, paramLabel = "SQL", description = "The query to run.")
     private Optional<String> command;
@@ -68,11 +62,8 @@ final class QueryCommand implements Runnable {
     @Mixin
     private Repeat repeat;
 
-    @Mixin
-    private GroupOption group;
-
     QueryCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override
@@ -86,7 +77,7 @@ final class QueryCommand implements Runnable {
             throw new CtlError("--superuser excludes --username and --password");
         }
         file.ifPresent(QueryCommand::requireReadable);
-        try (CtlSession session = CtlSession.open(root, cluster)) {
+        try (CtlSession session = openSession()) {
             Optional<String> secret = password ? Optional.of(session.terminal().askSecret("Password")) : Optional.empty();
             String sql = command.orElseGet(() -> session.terminal().content(file.orElseThrow()));
             MemberSql login = superuser ? asSuperuser() : new MemberSql(root.context().environment(), user, secret, database);

@@ -18,18 +18,15 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code reinit}: has the data directories of replicas made anew. */
 @Command(name = "reinit", description = "Reinitialize the data directory of replicas.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} main node3 --wait")
-final class ReinitCommand implements Callable<Integer> {
+final class ReinitCommand extends PatroniCommand implements Callable<Integer> {
 
     private static final long POLL_MILLIS = 2000;
-
-    private final Invocation root;
 
     @Parameters(index = "0", paramLabel = "CLUSTER_NAME")
     private String cluster;
@@ -46,14 +43,11 @@ final class ReinitCommand implements Callable<Integer> {
     @Option(names = "--wait", description = "Wait until it is done.")
     private boolean wait;
 
-    @Mixin
-    private GroupOption group;
-
     @ArgGroup(exclusive = false)
     private PlanOption plan;
 
     ReinitCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override

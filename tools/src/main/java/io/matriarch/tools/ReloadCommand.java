@@ -10,16 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code reload}: has members read their configuration files anew. */
 @Command(name = "reload", description = "Reload the configuration of members.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} main")
-final class ReloadCommand implements Runnable {
-
-    private final Invocation root;
+final class ReloadCommand extends PatroniCommand implements Runnable {
 
     @Parameters(index = "0", paramLabel = "CLUSTER_NAME")
     private String cluster;
@@ -34,11 +31,8 @@ final class ReloadCommand implements Runnable {
     @Option(names = "--force", description = "Do not prompt.")
     private boolean force;
 
-    @Mixin
-    private GroupOption group;
-
     ReloadCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override

@@ -15,18 +15,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code remove}: deletes everything that the store knows of a cluster. */
 @Command(name = "remove", description = "Remove all keys of a cluster from the store.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} main")
-final class RemoveCommand implements Callable<Integer> {
+final class RemoveCommand extends PatroniCommand implements Callable<Integer> {
 
     private static final String AWARE = "Yes I am aware";
-
-    private final Invocation root;
 
     @Parameters(paramLabel = "CLUSTER_NAME")
     private String cluster;
@@ -38,11 +35,8 @@ final class RemoveCommand implements Callable<Integer> {
     @Option(names = "--plan", description = PlanOption.DESCRIPTION)
     private boolean plan;
 
-    @Mixin
-    private GroupOption group;
-
     RemoveCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override

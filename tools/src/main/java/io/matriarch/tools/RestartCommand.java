@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 /** {@code restart}: restarts the PostgreSQL of members, now or later. */
 @Command(name = "restart", description = "Restart PostgreSQL on members.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} main node2 --pending")
-final class RestartCommand implements Callable<Integer> {
+final class RestartCommand extends PatroniCommand implements Callable<Integer> {
 
     private static final DateTimeFormatter MINUTES = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm");
     private static final String WHO_IS_SEEN_THEN = "The nodes needing a restart will be identified at the scheduled time, and might be"
@@ -40,8 +40,6 @@ final class RestartCommand implements Callable<Integer> {
     private static final int CONFLICT = 409;
     private static final int OK = 200;
     private static final int ACCEPTED = 202;
-
-    private final Invocation root;
 
     @Parameters(index = "0", paramLabel = "CLUSTER_NAME")
     private String cluster;
@@ -74,14 +72,11 @@ final class RestartCommand implements Callable<Integer> {
     @Mixin
     private DrainOption drain;
 
-    @Mixin
-    private GroupOption group;
-
     @ArgGroup(exclusive = false)
     private PlanOption plan;
 
     RestartCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override

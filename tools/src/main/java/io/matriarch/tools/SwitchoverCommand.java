@@ -9,17 +9,11 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code switchover}: moves the primary of a healthy cluster. */
 @Command(name = "switchover", description = "Move the primary to a replica.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} --candidate node2")
-final class SwitchoverCommand implements Callable<Integer> {
-
-    private final Invocation root;
-
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER_NAME")
-    private Optional<String> cluster;
+final class SwitchoverCommand extends ClusterCommand implements Callable<Integer> {
 
     @Option(names = {"--leader", "--primary"}, paramLabel = "NAME", description = "The current primary.")
     private Optional<String> leader;
@@ -36,19 +30,16 @@ final class SwitchoverCommand implements Callable<Integer> {
     @Mixin
     private DrainOption drain;
 
-    @Mixin
-    private GroupOption group;
-
     @ArgGroup(exclusive = false)
     private PlanOption plan;
 
     SwitchoverCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override
     public Integer call() {
-        try (CtlSession session = CtlSession.open(root, cluster)) {
+        try (CtlSession session = openSession()) {
             if (plan != null) {
                 LeaderChange change = new LeaderChange(session, root.context().clock(), true, drain);
                 return plan.show(root, session, ground -> change.switchoverPlan(ground, leader, candidate, scheduled), LeaderChange::exactly);

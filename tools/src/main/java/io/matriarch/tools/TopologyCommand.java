@@ -10,9 +10,7 @@ import picocli.CommandLine.Parameters;
 /** {@code topology}: the members of clusters as a tree of who replicates from whom. */
 @Command(name = "topology", description = "Show the replication topology.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME}")
-final class TopologyCommand implements Runnable {
-
-    private final Invocation root;
+final class TopologyCommand extends PatroniCommand implements Runnable {
 
     @Parameters(arity = "0..*", paramLabel = "CLUSTER_NAME",
             description = "Clusters; by default the 'scope' of the configuration.")
@@ -21,11 +19,8 @@ final class TopologyCommand implements Runnable {
     @Mixin
     private Repeat repeat;
 
-    @Mixin
-    private GroupOption group;
-
     TopologyCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -20,13 +19,11 @@ import picocli.CommandLine.Spec;
 /** {@code version}: of this command, and of the members of a cluster. */
 @Command(name = "version", description = "Print the versions of this command and of members.", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} main")
-final class VersionCommand implements Runnable {
+final class VersionCommand extends PatroniCommand implements Runnable {
 
     private static final int TEN = 100_000;
     private static final int HUNDRED = 100;
     private static final int MAJOR = 10_000;
-
-    private final Invocation root;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "CLUSTER_NAME")
     private Optional<String> cluster = Optional.empty();
@@ -37,11 +34,8 @@ final class VersionCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
-    @Mixin
-    private GroupOption group;
-
     VersionCommand(Invocation root) {
-        this.root = root;
+        super(root);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.matriarch.tools;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.raft.GroupStatus;
+import io.matriarch.tools.cli.CommandFamily;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
@@ -14,10 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code migrate}: from Patroni to the embedded group, and back. */
 @Command(name = "migrate", synopsisSubcommandLabel = "COMMAND", sortOptions = false, description = {
@@ -42,22 +40,12 @@ import picocli.CommandLine.Spec;
     "do on which host and wait until it is done. To resume after an interruption,",
     "repeat the command."},
         footer = "%nExample: ${COMMAND-FULL-NAME} plan --from /etc/patroni/config.yml")
-final class MigrateCommand implements Runnable {
+final class MigrateCommand extends CommandFamily {
 
     private static final int TIMES_ASKED = 4;
 
-    private final Invocation root;
-
-    @Spec
-    private CommandSpec spec;
-
     MigrateCommand(Invocation root) {
-        this.root = root;
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing command.");
+        super(root);
     }
 
     /** What runs the cluster before the migration. */

@@ -7,6 +7,7 @@ import io.matriarch.raft.GroupStatus;
 import io.matriarch.raft.SnapshotResult;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.ChangeText;
+import io.matriarch.tools.cli.CommandFamily;
 import io.matriarch.tools.cli.CtlContext;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.HelpOption;
@@ -18,30 +19,17 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code raft}: the consensus group itself. */
 @Command(name = "raft", description = "Inspect, form and change the Raft group.", synopsisSubcommandLabel = "COMMAND",
         sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} status")
-final class RaftCommand implements Runnable {
-
-    private final Invocation root;
-
-    @Spec
-    private CommandSpec spec;
+final class RaftCommand extends CommandFamily {
 
     RaftCommand(Invocation root) {
-        this.root = root;
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing command.");
+        super(root);
     }
 
     @Command(name = "members", description = "List the peers of the group.", sortOptions = false,

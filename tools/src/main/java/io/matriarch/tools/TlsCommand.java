@@ -3,6 +3,7 @@ package io.matriarch.tools;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.RaftConfig;
 import io.matriarch.tls.TlsException;
+import io.matriarch.tools.cli.CommandFamily;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
@@ -17,30 +18,17 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code tls}: the certificates of a cluster. */
 @Command(name = "tls", description = "Create the certificates of a cluster.", synopsisSubcommandLabel = "COMMAND", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} init --dir certificates")
-final class TlsCommand implements Runnable {
+final class TlsCommand extends CommandFamily {
 
     private static final String DEPLOYED = "/etc/matriarch/tls";
 
-    private final Invocation root;
-
-    @Spec
-    private CommandSpec spec;
-
     TlsCommand(Invocation root) {
-        this.root = root;
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing command.");
+        super(root);
     }
 
     @Command(name = "init", description = "Create two CAs (for peers and for clients), a directory for each node, and etcd's user root.",

@@ -2,6 +2,7 @@ package io.matriarch.tools.deploy;
 
 import io.matriarch.config.Internal;
 import io.matriarch.config.RaftConfig;
+import io.matriarch.tools.cli.CommandFamily;
 import io.matriarch.tools.deploy.ClusterNode.Kind;
 import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
@@ -11,33 +12,20 @@ import io.matriarch.tools.setup.ClusterPlan.Node;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code node}: changes the machines of a cluster that {@code setup} has configured. */
 @Command(name = "node", description = "Add, replace or remove a node.", synopsisSubcommandLabel = "COMMAND", sortOptions = false,
         footer = "%nExample: ${COMMAND-FULL-NAME} add node4=10.0.0.14")
 @Internal
-public final class NodeCommand implements Runnable {
+public final class NodeCommand extends CommandFamily {
 
     private static final String NODE = "NAME=ADDRESS";
     private static final String SKIP_CHECK = "Start the new node even if it lacks a program, mount or file, or fails setup --check.";
 
-    private final Invocation root;
-
-    @Spec
-    private CommandSpec spec;
-
     public NodeCommand(Invocation root) {
-        this.root = root;
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing command.");
+        super(root);
     }
 
     @Command(name = "add", description = "Configure, start and clone a machine on which Matriarch is installed.", sortOptions = false,

@@ -1,6 +1,7 @@
 package io.matriarch.tools.deploy;
 
 import io.matriarch.config.Internal;
+import io.matriarch.tools.cli.CommandFamily;
 import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.UsageError;
@@ -10,29 +11,16 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code rotate}: replaces the secrets of a cluster that {@code setup} has configured. */
 @Command(name = "rotate", description = "Replace the agents' passwords or certificates without downtime.", synopsisSubcommandLabel = "COMMAND",
         sortOptions = false, footer = "%nExample: ${COMMAND-FULL-NAME} certificates")
 @Internal
-public final class RotateCommand implements Runnable {
-
-    private final Invocation root;
-
-    @Spec
-    private CommandSpec spec;
+public final class RotateCommand extends CommandFamily {
 
     public RotateCommand(Invocation root) {
-        this.root = root;
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing command.");
+        super(root);
     }
 
     @Command(name = "passwords", description = "Replace the REST API, superuser, replication and rewind passwords.", sortOptions = false,

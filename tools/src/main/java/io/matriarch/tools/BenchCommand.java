@@ -25,7 +25,6 @@ import io.matriarch.tools.deploy.ClientTargets;
 import io.matriarch.tools.deploy.ClientTls;
 import io.matriarch.tools.deploy.PoolRecipe;
 import io.matriarch.tools.drill.AgentLaunch;
-import io.matriarch.tools.drill.DrillException;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.NamespaceNetwork;
@@ -255,19 +254,14 @@ final class BenchCommand implements Callable<Integer> {
     }
 
     private int onGround(Narrator narrator, Consumer<DrillGround> bench) {
-        try (DrillGround ground = DrillGround.prepare(narrator, dir, Optional.empty())) {
+        return DrillGround.use(narrator, dir, Optional.empty(), ground -> {
             try {
                 bench.accept(ground);
                 return 0;
             } catch (BenchException e) {
                 return narrator.failed(e);
-            } catch (DrillException e) {
-                ground.failed(e);
-                return 1;
             }
-        } catch (DrillException e) {
-            return narrator.failed(e);
-        }
+        });
     }
 
     private int store(Narrator narrator) {

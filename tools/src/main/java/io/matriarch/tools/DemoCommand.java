@@ -4,7 +4,6 @@ import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberTable;
 import io.matriarch.tools.cli.OutputFormat;
 import io.matriarch.tools.drill.Drill;
-import io.matriarch.tools.drill.DrillException;
 import io.matriarch.tools.drill.FigureTable;
 import io.matriarch.tools.drill.GapMeter;
 import io.matriarch.tools.drill.LocalAgent;
@@ -52,16 +51,7 @@ final class DemoCommand implements Callable<Integer> {
     public Integer call() {
         Narrator narrator = new Narrator(root.context().terminal());
         narrator.say("Matriarch demo: three agents with embedded Raft, three PostgreSQL servers, one drill.");
-        try (DrillGround ground = DrillGround.prepare(narrator, dir, binDir)) {
-            try {
-                return run(ground, narrator);
-            } catch (DrillException e) {
-                ground.failed(e);
-                return 1;
-            }
-        } catch (DrillException e) {
-            return narrator.failed(e);
-        }
+        return DrillGround.use(narrator, dir, binDir, ground -> run(ground, narrator));
     }
 
     private int run(DrillGround ground, Narrator narrator) {

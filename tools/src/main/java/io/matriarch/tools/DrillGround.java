@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -45,8 +46,22 @@ final class DrillGround implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(atExit);
     }
 
+    /** Prepares a ground, runs the drill on it and cleans up. Returns the drill's exit code, or 1 if it fails. */
+    static int use(Narrator narrator, Optional<Path> dir, Optional<Path> binDir, ToIntFunction<DrillGround> drill) {
+        try (DrillGround ground = prepare(narrator, dir, binDir)) {
+            try {
+                return drill.applyAsInt(ground);
+            } catch (DrillException e) {
+                ground.failed(e);
+                return 1;
+            }
+        } catch (DrillException e) {
+            return narrator.failed(e);
+        }
+    }
+
     /** @throws DrillException when something is missing, with the way out */
-    static DrillGround prepare(Narrator narrator, Optional<Path> dir, Optional<Path> binDir) {
+    private static DrillGround prepare(Narrator narrator, Optional<Path> dir, Optional<Path> binDir) {
         PostgresPrograms programs = binDir.isPresent()
                 ? PostgresPrograms.at(binDir.get().toAbsolutePath()).orElseThrow(() -> new DrillException(
                 "PostgreSQL 13 or newer was not found in " + binDir.get()))

@@ -3,7 +3,6 @@ package io.matriarch.tools;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.UsageError;
 import io.matriarch.tools.drill.Drill;
-import io.matriarch.tools.drill.DrillException;
 import io.matriarch.tools.drill.FigureTable;
 import io.matriarch.tools.drill.GapMeter;
 import io.matriarch.tools.drill.HaproxyProcess;
@@ -80,16 +79,7 @@ final class GamedayCommand implements Callable<Integer> {
         Narrator narrator = new Narrator(root.context().terminal());
         narrator.say("Matriarch gameday: " + (rounds == 0 ? "" : counted() + ", each on ") + "a new cluster of " + AGENTS
                 + " agents, replication " + mode + ".");
-        try (DrillGround ground = DrillGround.prepare(narrator, dir, binDir)) {
-            try {
-                return run(ground, narrator);
-            } catch (DrillException e) {
-                ground.failed(e);
-                return 1;
-            }
-        } catch (DrillException e) {
-            return narrator.failed(e);
-        }
+        return DrillGround.use(narrator, dir, binDir, ground -> run(ground, narrator));
     }
 
     private int run(DrillGround ground, Narrator narrator) {

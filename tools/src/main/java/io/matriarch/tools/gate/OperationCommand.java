@@ -11,7 +11,6 @@ import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.ClusterArgument;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.cli.UsageError;
@@ -29,9 +28,6 @@ import picocli.CommandLine.Option;
 public final class OperationCommand implements Runnable {
 
     private final Invocation root;
-
-    @Mixin
-    HelpOption help;
 
     public OperationCommand(Invocation root) {
         this.root = root;

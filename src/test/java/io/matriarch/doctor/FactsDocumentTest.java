@@ -56,6 +56,7 @@ class FactsDocumentTest {
     }
 
     @Test
+    @SuppressWarnings("NullOptional") // a caller of the released class may pass it
     void anEmptyOptionalAndNullAreLeftOut() {
         assertEquals("{some_text=, count=0, on=false, part={name=, size=0}, parts=[], words={}}",
                 FactsDocument.write(EMPTY).toString());

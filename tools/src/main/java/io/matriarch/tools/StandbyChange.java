@@ -40,7 +40,7 @@ final class StandbyChange {
     void run(boolean force) {
         try (OperationGate gate = gate()) {
             gate.enter();
-            change(force);
+            change(force, gate);
         }
     }
 
@@ -48,7 +48,7 @@ final class StandbyChange {
         return new OperationGate(session, source.isPresent() ? LongCommand.DEMOTE_CLUSTER : LongCommand.PROMOTE_CLUSTER);
     }
 
-    private void change(boolean force) {
+    private void change(boolean force, OperationGate gate) {
         ClusterView view = session.store().read();
         String verb = source.isPresent() ? "demote" : "promote";
         Member leader = leader(view);
@@ -57,6 +57,7 @@ final class StandbyChange {
         if (!force && !session.terminal().confirm("Are you sure you want to " + verb + " " + session.cluster() + " cluster?")) {
             throw new CtlError("Aborted cluster " + noun());
         }
+        gate.enter();
         request(leader, verb);
         await(leader, verb);
         session.printMembers(session.store().read());

@@ -19,6 +19,13 @@ final class Procedure {
     private final List<Step> steps = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private final List<String> followUps = new ArrayList<>();
+    private Runnable guard = () -> { };
+
+    /** Sets what is checked once more before the first step, since the prompt may have waited for long. */
+    Procedure guardedBy(Runnable check) {
+        guard = check;
+        return this;
+    }
 
     void step(String text, Runnable action) {
         steps.add(new Step(text, action));
@@ -53,6 +60,7 @@ final class Procedure {
         if (question.isPresent() && !terminal.confirm(question.get())) {
             throw new AbortedError();
         }
+        guard.run();
         for (int i = 0; i < steps.size(); i++) {
             terminal.line("[" + (i + 1) + "/" + steps.size() + "] " + steps.get(i).text());
             try {

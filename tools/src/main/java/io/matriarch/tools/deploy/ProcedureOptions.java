@@ -41,7 +41,7 @@ final class ProcedureOptions {
                 } else {
                     gate.enter();
                 }
-                return planner.apply(deployment);
+                return planner.apply(deployment).guardedBy(gate::enter);
             });
         }
     }

@@ -34,7 +34,9 @@ public final class OperationGate implements AutoCloseable {
 
     private final Supplier<CtlSession> session;
     private final LongCommand command;
-    private Runnable leave = () -> { };
+    private Optional<RunningCommand> entered = Optional.empty();
+    private Optional<Background.Repetition> renewals = Optional.empty();
+    private volatile long lease;
 
     public OperationGate(CtlSession session, LongCommand command) {
         this(() -> session, command);
@@ -63,31 +65,36 @@ public final class OperationGate implements AutoCloseable {
         warn(view);
     }
 
-    /** Does the same as {@link #check}, and keeps the other long commands out until this is closed. */
+    /**
+     * Does the same as {@link #check}, and keeps the other long commands out until this is closed. Call it again after
+     * a prompt, at which the process may have been suspended for longer than its lease.
+     */
     public void enter() {
         CtlSession cluster = session.get();
-        RunningCommand me = ThisProcess.running(command, cluster.operator(), Instant.now());
+        RunningCommand me = entered.orElseGet(() -> ThisProcess.running(command, cluster.operator(), Instant.now()));
+        boolean isFirst = entered.isEmpty();
+        entered = Optional.of(me);
         Optional<String> failure = Optional.empty();
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             ClusterView view = cluster.store().read();
             Optional<Entry> running = open(view).stream().filter(entry -> entry.source() == Source.COMMAND).findFirst();
-            if (running.flatMap(Entry::command).equals(Optional.of(me))) { // a write whose outcome was unknown
+            if (running.flatMap(Entry::command).equals(Optional.of(me))) { // also after an unconfirmed write
                 keep(running.orElseThrow().stored().lease().value());
                 return;
             }
             refuseIfStopped(view);
-            if (attempt == 0) {
+            if (isFirst && attempt == 0) {
                 warn(view);
             }
             if (running.isPresent() && !command.owns(running.get())) {
                 return; // the other command keeps its key
             }
-            long lease = new SecureRandom().nextLong(1, Long.MAX_VALUE);
+            long next = new SecureRandom().nextLong(1, Long.MAX_VALUE);
             failure = KeyWrites.write(cluster, view.operations(), List.of(
-                    new Op.GrantOp(new Command.LeaseGrant(lease, RunningCommand.LEASE.toMillis())),
-                    KeyWrites.put(cluster.keys().runningCommand(), Versioned.text(me), lease)));
+                    new Op.GrantOp(new Command.LeaseGrant(next, RunningCommand.LEASE.toMillis())),
+                    KeyWrites.put(cluster.keys().runningCommand(), Versioned.text(me), next)));
             if (failure.isEmpty()) {
-                keep(lease);
+                keep(next);
                 return;
             }
         }
@@ -125,13 +132,12 @@ public final class OperationGate implements AutoCloseable {
         }
     }
 
-    private void keep(long lease) {
-        Background.Repetition renewals = Background.repeat(LOG, "renew the key of the command", RENEWAL,
-                () -> propose(new Command.LeaseRenew(lease, 0, 0)));
-        leave = () -> {
-            renewals.close();
-            propose(new Command.LeaseRevoke(lease));
-        };
+    private void keep(long granted) {
+        lease = granted;
+        if (renewals.isEmpty()) {
+            renewals = Optional.of(Background.repeat(LOG, "renew the key of the command", RENEWAL,
+                    () -> propose(new Command.LeaseRenew(lease, 0, 0))));
+        }
     }
 
     /** The outcome does not matter: a renewal is repeated, and a lease that is not revoked expires. */
@@ -141,6 +147,9 @@ public final class OperationGate implements AutoCloseable {
 
     @Override
     public void close() {
-        leave.run();
+        if (renewals.isPresent()) {
+            renewals.get().close();
+            propose(new Command.LeaseRevoke(lease));
+        }
     }
 }

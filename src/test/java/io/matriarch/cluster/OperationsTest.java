@@ -65,8 +65,9 @@ class OperationsTest {
 
     @Test
     void aDiscardedRecordKeepsItsFloorAndItsOtherFields() throws IOException {
-        String discarded = OperationHeader.discarded(golden(0)).orElseThrow();
-        ClusterView view = view(Map.of(KEYS.currentOperation(), discarded, KEYS.initialize(), "42"));
+        String discarded = OperationHeader.discarded(golden(0), true).orElseThrow();
+        ClusterView view = view(Map.of(KEYS.currentOperation(), discarded, KEYS.initialize(), "42",
+                KEYS.member(new MemberName("a")), "{\"state\":\"running\",\"role\":\"replica\",\"timeline\":5}"));
         assertEquals(List.of(), view.operations().open());
         assertEquals(Optional.empty(), view.operations().forbiddingPromotions());
         assertEquals(Optional.of(FLOOR), Operations.floor(view));

@@ -49,7 +49,15 @@ class UnknownOperationsTest {
     void neitherAManualFailoverNorAPauseOverridesTheHeader() {
         Situation asked = during(Situation.racing().failover(null, Situation.A), "STOPPING", 1);
         assertEquals(Rule.OPERATION_WAITS, asked.decision().rule());
+        assertEquals(List.of(new Effect.ClearFailover(asked.failover.orElseThrow().modified())),
+                asked.decision().effects());
         assertEquals(Rule.OPERATION_WAITS, asked.pausedCluster().decision().rule());
+    }
+
+    @Test
+    void dataBelowTheFloorIsNotPromotedWithALockThatWasHandedOver() {
+        Situation successor = Situation.leading().postgres(Situation.replica());
+        assertEquals(Rule.OPERATION_RELEASES, during(successor, "DISCARDED", 9).decision().rule());
     }
 
     @Test

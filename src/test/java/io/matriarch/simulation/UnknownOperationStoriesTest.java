@@ -64,7 +64,7 @@ class UnknownOperationStoriesTest {
             cause.strike.accept(story);
             story.until("the end of the primary", 15, () -> writable(story).isEmpty());
             staysWithoutPrimary(story);
-            put(story, key, OperationHeader.discarded(record).orElseThrow());
+            put(story, key, OperationHeader.discarded(record, true).orElseThrow());
             story.whole(60);
         }
     }
@@ -86,7 +86,7 @@ class UnknownOperationStoriesTest {
                     assertEquals(Optional.empty(), story.world().locks().current(), story::journal);
                     staysWithoutPrimary(story);
                 }
-                put(story, CURRENT, OperationHeader.discarded(FORBIDDING).orElseThrow());
+                put(story, CURRENT, OperationHeader.discarded(FORBIDDING, true).orElseThrow());
                 story.world().boot(lost);
                 story.whole(60);
             }
@@ -103,6 +103,24 @@ class UnknownOperationStoriesTest {
             story.pass(20);
             assertEquals(List.of(primary), writable(story), story::journal);
             assertTrue(story.gap() < 1, story::journal);
+        }
+    }
+
+    @Test
+    void aFloorThatNobodyReachesEndsNoPrimaryAndIsDroppedAsALastResort() {
+        try (Story story = new Story(5)) {
+            Host primary = story.primary();
+            String record = """
+                    {"kind":"upgrade","step":"DISCARDED","floor":{"id":"u","system_identifier":"%s","timeline":9}}"""
+                    .formatted(story.world().keyHistory().view().initialize().orElseThrow());
+            put(story, CURRENT, record);
+            story.nemesis().operator().switchover(Optional.of(story.replicas().get(0).name()));
+            story.pass(20);
+            assertEquals(List.of(primary), writable(story), story::journal);
+            story.nemesis().crash(primary, 15 * Options.SECOND);
+            staysWithoutPrimary(story);
+            put(story, CURRENT, OperationHeader.discarded(record, false).orElseThrow());
+            story.whole(60);
         }
     }
 

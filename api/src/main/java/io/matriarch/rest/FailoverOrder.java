@@ -53,6 +53,10 @@ record FailoverOrder(boolean switchover, Optional<String> leader, Optional<Strin
         if (at.isPresent() && Stream.of(leader, candidate).flatMap(Optional::stream).anyMatch(name -> name.indexOf('/') >= 0)) {
             throw Refusal.text(412, "no member has a slash in its name"); // an appointment is not compared with the members
         }
+        Optional<String> obstacle = view.operations().obstacleToPromotion();
+        if (at.isEmpty() && obstacle.isPresent()) {
+            throw Refusal.text(412, obstacle.get() + ". See: matriarch doctor");
+        }
         return new FailoverOrder(switchover || leader.isPresent(), leader, candidate, at, DrainField.of(body));
     }
 

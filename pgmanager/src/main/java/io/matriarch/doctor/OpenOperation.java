@@ -66,6 +66,11 @@ public record OpenOperation(Severity severity, String meaning, Remedy remedy) {
         OperationHeader header = entry.header().get();
         String meaning = "The operation '" + header.kind() + "' (" + origin(header) + ") is at step " + header.step()
                 + ", and this version does not know it.";
+        if (entry.unreached().isPresent() && !header.forbidsPromotions()) {
+            return new OpenOperation(Severity.CRITICAL, meaning + " Only data on timeline "
+                    + entry.unreached().get().timeline() + " or later may lead, and no running member has it.",
+                    Remedy.run("Start the member that has it. If that data is lost, read", DISCARD + " --help"));
+        }
         Remedy remedy = Remedy.run("Resume or abort it with the version that began it. If that is impossible, read",
                 DISCARD + " --help");
         return header.forbidsPromotions()

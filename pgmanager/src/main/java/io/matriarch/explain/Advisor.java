@@ -166,7 +166,7 @@ final class Advisor {
     }
 
     private void provideLeader() {
-        if (!outlook.successors().isEmpty() || seen.view().operations().forbiddingPromotions().isPresent()) {
+        if (!outlook.successors().isEmpty() || seen.view().operations().obstacleToPromotion().isPresent()) {
             return;
         }
         removeTags();

@@ -143,7 +143,8 @@ public final class LeaderChanges {
 
     static boolean endsLeadership(JournalEvent event) {
         return is(event, STOPS) || is(event, FENCES) || event.name().equals(GuardKill.EVENT)
-                || is(event, Rule.CRASH_FENCES, Rule.START_PRIMARY, Rule.LOCK_LOST, Rule.FROZEN_PRIMARY, Rule.STALLED_PRIMARY, Rule.RESTORE_RELEASES);
+                || is(event, Rule.CRASH_FENCES, Rule.START_PRIMARY, Rule.LOCK_LOST, Rule.FROZEN_PRIMARY, Rule.STALLED_PRIMARY, Rule.RESTORE_RELEASES,
+                        Rule.OPERATION_RELEASES);
     }
 
     /** Returns whether an event is a hand-over of the lock that the store has confirmed. */

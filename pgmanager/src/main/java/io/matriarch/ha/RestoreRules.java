@@ -67,7 +67,7 @@ final class RestoreRules {
 
     /** Checks whether a primary that has lost the lock must not take it again. The restoring member might miss that, and not wait for its end. */
     static boolean endsPrimary(Facts f) {
-        boolean forbidden = f.leader().isEmpty() && UnknownOperations.prohibition(f).isPresent();
+        boolean forbidden = f.view().filter(ClusterView::isUnlocked).flatMap(view -> view.operations().forbiddingPromotions()).isPresent();
         return forbidden || f.view().filter(RestoreRules::isHalted).isPresent() || RestoreFloor.isSuperseded(f);
     }
 

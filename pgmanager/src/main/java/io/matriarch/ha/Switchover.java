@@ -113,7 +113,7 @@ final class Switchover {
             return clear(f, request, Note.warning(capital(plain(action))
                     + " is possible only to a specific candidate in a paused state"));
         }
-        Optional<String> prohibition = UnknownOperations.prohibition(f);
+        Optional<String> prohibition = f.view().flatMap(view -> view.operations().obstacleToPromotion());
         if (prohibition.isPresent()) {
             return clear(f, request, Note.warning(action + ": " + prohibition.get()));
         }

@@ -1,7 +1,7 @@
 package io.matriarch.ha;
 
 import io.matriarch.cluster.ClusterView;
-import io.matriarch.cluster.OperationHeader;
+import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.Operations;
 import java.util.List;
 import java.util.Optional;
@@ -23,25 +23,21 @@ final class UnknownOperations {
         if (operations.entries().isEmpty() || isWorkingPrimary) {
             return Optional.empty();
         }
-        Optional<OperationHeader> forbidding = operations.forbiddingPromotions();
         boolean wouldWrite = f.isBecomingPrimary() || f.standbyCluster().isEmpty();
-        if (forbidding.isPresent() && wouldWrite && f.otherLeader().isEmpty()) {
-            return refrain(f, hasLock, why(forbidding.get()));
+        boolean mayTakeOver = f.otherLeader().isEmpty();
+        if (operations.forbiddingPromotions().isPresent() && wouldWrite && mayTakeOver) {
+            return refrain(f, hasLock, operations.obstacleToPromotion().orElseThrow());
         }
-        if (!operations.unknown().isEmpty() && RestoreFloor.isSuperseded(f)) {
-            return refrain(f, hasLock, "the local data is from before the operation '"
-                    + operations.unknown().get(0).kind() + "', which this version does not know");
+        if (isSuperseded(f) && (mayTakeOver || !operations.unknown().isEmpty())) {
+            return refrain(f, hasLock, "the local data is from before an operation that this version does not know");
         }
         return Optional.empty();
     }
 
-    /** Returns why no member may become primary, if that is so. */
-    static Optional<String> prohibition(Facts f) {
-        return f.view().flatMap(view -> view.operations().forbiddingPromotions()).map(UnknownOperations::why);
-    }
-
-    private static String why(OperationHeader header) {
-        return "the operation '" + header.kind() + "', which this version does not know, forbids promotions";
+    private static boolean isSuperseded(Facts f) {
+        ClusterView view = f.view().orElseThrow();
+        boolean hasOwnFloor = !Operations.floor(view).equals(Operations.restoreFloor(view));
+        return hasOwnFloor && RestoreFloor.isSuperseded(f);
     }
 
     private static Optional<Decision> refrain(Facts f, boolean hasLock, String why) {
@@ -55,6 +51,14 @@ final class UnknownOperations {
         if (hasLock) {
             return Optional.of(f.decide(Rule.OPERATION_RELEASES, released, Facts.SOON,
                     f.memory().with(m -> m.drop(f.lease())), new Effect.ReleaseLeaderLock(Optional.empty())));
+        }
+        // An order that stayed in the store would promote its candidate at some unforeseen time.
+        Optional<FailoverRequest> order = f.view().orElseThrow().failover().filter(Switchover::isNamed);
+        boolean isInVain = f.view().orElseThrow().operations().obstacleToPromotion().isPresent();
+        if (order.isPresent() && order.get().scheduledAt().isEmpty() && isInVain) {
+            Effect clear = new Effect.ClearFailover(order.get().modified());
+            return Optional.of(Facts.noting(f.decide(Rule.OPERATION_WAITS, why, Facts.CALM, clear),
+                    List.of(Switchover.CLEANING)));
         }
         return Optional.of(f.decide(Rule.OPERATION_WAITS, why, Facts.CALM));
     }

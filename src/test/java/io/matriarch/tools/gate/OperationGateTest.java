@@ -177,6 +177,41 @@ class OperationGateTest {
     }
 
     @Test
+    void aFloorThatNoMemberReachesIsShownUntilItIsDropped() {
+        put(KEYS.initialize(), "42");
+        put(KEYS.currentOperation(), UPGRADE);
+        assertEquals(0, world.run("", "operation", "discard", "--force"));
+        assertTrue(world.lastLine().contains("Only data on timeline 1 or later may lead"), world.out());
+        assertEquals(0, world.run("", "operation", "discard", "--force", "--drop-floor"));
+        assertEquals(Optional.empty(), Operations.floor(world.view()));
+        assertEquals(List.of(), OperationGate.lines(world.view()));
+    }
+
+    @Test
+    void thePlanOfAFailoverNamesAnOperationThatForbidsIt() {
+        put(KEYS.currentOperation(), UPGRADE);
+        world.allAnswer();
+        world.leader = Optional.empty();
+        assertEquals(1, world.run("", "failover", "--candidate", "b", "--plan"));
+        assertTrue(world.out().replaceAll("\\s+", " ").contains("forbids promotions"), world.out());
+    }
+
+    @Test
+    void aCommandThatHasLostItsKeyAtThePromptIsCheckedAgain() throws Exception {
+        try (OperationGate gate = new OperationGate(world.session(), LongCommand.DEMOTE_CLUSTER)) {
+            gate.enter();
+            gate.enter();
+            assertEquals(0, world.run("", "operation", "discard", "--force"));
+            Start other = start(LongCommand.ROLL, 1);
+            assertThrows(CtlError.class, gate::enter);
+            other.running().close();
+            gate.enter();
+            assertTrue(start(LongCommand.ROLL, 2).refusal().isPresent());
+        }
+        assertEquals(List.of(), world.view().operations().open());
+    }
+
+    @Test
     void aCommandThatHangsIsDiscardedAndDoesNotRemoveTheKeyOfTheNext() throws Exception {
         Start hanging = start(LongCommand.ROTATE_PASSWORDS, 1);
         assertEquals(0, world.run("", "operation", "discard", "--force"));

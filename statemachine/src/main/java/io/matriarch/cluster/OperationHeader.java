@@ -19,6 +19,7 @@ public record OperationHeader(String kind, String id, String by, String begun, S
                               Optional<Floor> floor) {
 
     private static final String STEP = "step";
+    private static final String FLOOR = "floor";
     private static final String FORBIDS_PROMOTIONS = "forbids_promotions";
     /** An operator has ended the operation without its command. Nothing is reverted or removed. */
     private static final String DISCARDED = "DISCARDED";
@@ -34,19 +35,22 @@ public record OperationHeader(String kind, String id, String by, String begun, S
         if (kind.isEmpty() || step.isEmpty()) {
             return Optional.empty();
         }
-        boolean forbids = CUTOVER.contains(step) || Boolean.TRUE.equals(fields.get(FORBIDS_PROMOTIONS));
+        boolean forbids = CUTOVER.contains(step) || String.valueOf(fields.get(FORBIDS_PROMOTIONS)).equals("true");
         return Optional.of(new OperationHeader(kind, text(fields, "id"), text(fields, "by"), text(fields, "begun"),
-                step, forbids && !ENDED.contains(step), RecordJson.read(fields.get("floor"), Floor.class)));
+                step, forbids && !ENDED.contains(step), RecordJson.read(fields.get(FLOOR), Floor.class)));
     }
 
-    /** Returns the text of a record as discarded, with its floor and all unknown fields; empty without a header. */
-    public static Optional<String> discarded(String text) {
+    /** Returns the text of a record as discarded, with all unknown fields; empty without a header. */
+    public static Optional<String> discarded(String text, boolean keepsFloor) {
         if (read(text).isEmpty()) {
             return Optional.empty();
         }
         Map<Object, Object> fields = new LinkedHashMap<>(Json.object(text).orElseThrow());
         fields.put(STEP, DISCARDED);
         fields.remove(FORBIDS_PROMOTIONS);
+        if (!keepsFloor) {
+            fields.remove(FLOOR);
+        }
         return Optional.of(Json.write(fields));
     }
 

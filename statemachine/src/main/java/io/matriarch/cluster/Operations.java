@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import io.matriarch.cluster.RestoreOperation.Floor;
 import io.matriarch.config.Internal;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,9 +36,15 @@ public record Operations(List<Entry> entries) {
     /**
      * One key that exists.
      *
-     * @param open whether the operation runs, or an operator still has to end it. A committed restore is not open
+     * @param open      whether it runs, or an operator still has to act. A committed restore is not open
+     * @param unreached the floor of an unknown operation, if the data of every member is below it
      */
-    public record Entry(Source source, StoredKey stored, Optional<OperationHeader> header, boolean open) {
+    public record Entry(Source source, StoredKey stored, Optional<OperationHeader> header, boolean open,
+                        Optional<Floor> unreached) {
+
+        Entry(Source source, StoredKey stored, Optional<OperationHeader> header, boolean open) {
+            this(source, stored, header, open, Optional.empty());
+        }
 
         /** Checks whether a process has renewed the key's lease recently. */
         public boolean isRunning() {
@@ -61,7 +68,8 @@ public record Operations(List<Entry> entries) {
     }
 
     static Operations read(ClusterKeys keys, Map<String, StoredKey> byKey, Optional<RestoreOperation> restore,
-                           DynamicConfig config) {
+                           DynamicConfig config, Collection<Member> members) {
+        Optional<String> systemIdentifier = Optional.ofNullable(byKey.get(keys.initialize())).map(StoredKey::value);
         List<Entry> entries = new ArrayList<>();
         for (String key : keys(keys)) {
             StoredKey stored = byKey.get(key);
@@ -80,10 +88,18 @@ public record Operations(List<Entry> entries) {
             } else if (key.equals(keys.operation()) && restore.isPresent()) {
                 entries.add(new Entry(Source.RESTORE, stored, header, restore.get().isUnderWay()));
             } else {
-                entries.add(new Entry(Source.UNKNOWN, stored, header, header.isEmpty() || header.get().isOpen()));
+                Optional<Floor> unreached = header.flatMap(OperationHeader::floor)
+                        .filter(floor -> applies(floor, systemIdentifier) && !isReached(floor, members));
+                boolean open = header.isEmpty() || header.get().isOpen() || unreached.isPresent();
+                entries.add(new Entry(Source.UNKNOWN, stored, header, open, unreached));
             }
         }
         return new Operations(List.copyOf(entries));
+    }
+
+    private static boolean isReached(Floor floor, Collection<Member> members) {
+        return members.stream().map(member -> member.record().timeline().or(() -> TimelineGrants.highestOf(member)))
+                .flatMap(Optional::stream).anyMatch(timeline -> timeline.compareTo(floor.timeline()) >= 0);
     }
 
     /** An operator who ends the pause by hand, as after the loss of a host, has given the migration up. */
@@ -107,20 +123,33 @@ public record Operations(List<Entry> entries) {
         return unknownHeaders().filter(OperationHeader::forbidsPromotions).findFirst();
     }
 
+    /** Returns why an order to change the primary cannot be carried out, as a clause. */
+    public Optional<String> obstacleToPromotion() {
+        for (Entry entry : entries) {
+            if (entry.source() == Source.UNKNOWN && (entry.forbidsPromotions() || entry.unreached().isPresent())) {
+                return Optional.of("the operation '" + entry.header().orElseThrow().kind()
+                        + "', which this version does not know, "
+                        + (entry.forbidsPromotions() ? "forbids promotions" : "lets no member's data lead"));
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Returns the lowest timeline that may lead after all committed operations. */
     public static Optional<Floor> floor(ClusterView view) {
-        Stream<Floor> ofUnknown = view.operations().unknownHeaders().flatMap(header -> header.floor().stream());
-        return Stream.concat(restoreFloor(view).stream(), ofUnknown.filter(floor -> applies(floor, view)))
-                .max(Comparator.comparing(Floor::timeline));
+        Stream<Floor> ofUnknown = view.operations().unknownHeaders().flatMap(header -> header.floor().stream())
+                .filter(floor -> applies(floor, view.initialize()));
+        return Stream.concat(restoreFloor(view).stream(), ofUnknown).max(Comparator.comparing(Floor::timeline));
     }
 
     /** Returns the floor of the last restore. Only this one may cause data to be moved. */
     public static Optional<Floor> restoreFloor(ClusterView view) {
-        return view.operation().value().flatMap(RestoreOperation::floor).filter(floor -> applies(floor, view));
+        return view.operation().value().flatMap(RestoreOperation::floor)
+                .filter(floor -> applies(floor, view.initialize()));
     }
 
-    private static boolean applies(Floor floor, ClusterView view) {
-        return view.initialize().equals(Optional.of(floor.systemIdentifier()));
+    private static boolean applies(Floor floor, Optional<String> systemIdentifier) {
+        return systemIdentifier.equals(Optional.of(floor.systemIdentifier()));
     }
 
     private Stream<OperationHeader> unknownHeaders() {

@@ -52,7 +52,7 @@ record BackupView(ClusterView view) {
     private static <T extends Record> Optional<T> readable(Versioned<T> key, String name) {
         if (key.isUnreadable()) {
             throw new CtlError("the key '" + name + "' in the store cannot be read (" + key.fault() + ")"
-                    + "; a later version may have written it. Use the version that the agents run");
+                    + "; a later version may have written it. Use the version that the agents run, and see: matriarch doctor");
         }
         return key.value();
     }

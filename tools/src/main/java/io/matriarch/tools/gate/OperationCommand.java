@@ -46,6 +46,8 @@ public final class OperationCommand implements Runnable {
         "converted. It is safer to abort it with the version that began it.",
         "For the others, use restore abort, roll cancel or migrate rollback."})
     int discard(@Option(names = "--force", description = "Do not prompt.") boolean force,
+                @Option(names = "--drop-floor", description = "If all data from after the operation's commit is lost,"
+                        + " let the earlier data lead. Gives up all commits since then.") boolean dropFloor,
                 @Mixin ClusterArgument cluster) {
         try (CtlSession session = CtlSession.open(root, cluster.name())) {
             Terminal terminal = session.terminal();
@@ -59,13 +61,16 @@ public final class OperationCommand implements Runnable {
                 return 0;
             }
             Entry entry = found.get();
+            if (dropFloor && entry.unreached().isEmpty()) {
+                throw new CtlError("--drop-floor is only for an operation whose data no member has. Omit it");
+            }
             String meaning = OpenOperation.of(entry, view).meaning();
             terminal.line(meaning);
-            terminal.line(consequence(entry));
+            terminal.line(consequence(entry, dropFloor));
             if (!force && !terminal.confirm("Discard it?")) {
                 throw new AbortedError();
             }
-            Optional<String> failure = KeyWrites.write(session, view.operations(), List.of(end(entry)));
+            Optional<String> failure = KeyWrites.write(session, view.operations(), List.of(end(entry, dropFloor)));
             if (failure.isPresent()) {
                 throw new CtlError(failure.get() + ". See what is open: matriarch list");
             }
@@ -76,17 +81,21 @@ public final class OperationCommand implements Runnable {
         }
     }
 
-    private static String consequence(Entry entry) {
+    private static String consequence(Entry entry, boolean dropFloor) {
         if (entry.isRunning()) {
             return "Its process is not stopped, and may continue beside the next command.";
         }
-        return entry.header().isPresent() ? "Nothing that it has done is reverted, and any member may be promoted."
+        if (entry.unreached().isPresent()) {
+            return dropFloor ? "Data from before it may lead again. All commits since then are given up."
+                    : "Its floor stays, so no running member may lead afterwards either. See --drop-floor.";
+        }
+        return entry.header().isPresent() ? "Nothing that it has done is reverted, and promotions are allowed again."
                 : "The key is deleted. If it recorded a restore, data from before that restore may be promoted again.";
     }
 
-    /** A record keeps its floor, which is all that keeps data from before the operation from leading. */
-    private static Op end(Entry entry) {
-        Optional<String> discarded = OperationHeader.discarded(entry.stored().value());
+    /** A record is not deleted, because only its floor keeps data from before the operation from leading. */
+    private static Op end(Entry entry, boolean dropFloor) {
+        Optional<String> discarded = OperationHeader.discarded(entry.stored().value(), !dropFloor);
         if (entry.isRunning() || discarded.isEmpty()) {
             return KeyWrites.delete(entry.stored().key());
         }

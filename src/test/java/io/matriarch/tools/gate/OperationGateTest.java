@@ -99,7 +99,7 @@ class OperationGateTest {
             CyclicBarrier together = new CyclicBarrier(2);
             List<Future<Start>> started = new ArrayList<>();
             for (LongCommand command : List.of(first, second)) {
-                long lease = started.size() + 1;
+                long lease = started.size() + 1L;
                 started.add(threads.submit(() -> {
                     together.await();
                     return start(command, lease);

@@ -8,7 +8,7 @@ import java.util.List;
 /** What a roll needs of the world. A method that fails throws {@link RollException}. */
 public interface RollPorts {
 
-    /** @throws io.matriarch.tools.cli.CtlError if the store or the Raft group does not answer */
+    /** Reads the cluster, and throws a {@code CtlError} if the store or the Raft group does not answer. */
     RollState look();
 
     /** The events of the members' journals. */

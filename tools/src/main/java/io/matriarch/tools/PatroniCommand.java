@@ -9,6 +9,7 @@ abstract class PatroniCommand {
     final Invocation root;
 
     @Mixin
+    @SuppressWarnings("unused") // picocli reads it
     private GroupOption group;
 
     PatroniCommand(Invocation root) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,7 +25,6 @@ final class BackupStore {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int ATTEMPTS = 20;
     private static final long POLL_MILLIS = 200;
-    private static final int POLLS_FOR_A_LIST = 25;
 
     private final CtlSession session;
     private final Waiting waiting;
@@ -68,14 +68,10 @@ final class BackupStore {
             return Optional.of("no agent that manages backups is running");
         }
         String id = cluster.state().open(Kind.LIST).stream().findFirst().orElseGet(() -> send(Kind.LIST));
-        for (int poll = 0; poll < POLLS_FOR_A_LIST; poll++) {
-            Optional<Outcome> outcome = read().state().request(id).flatMap(BackupState.Request::outcome);
-            if (outcome.isPresent()) {
-                return outcome.get().error().map(error -> outcome.get().member() + " cannot list the repository: " + error);
-            }
-            Pause.millis(POLL_MILLIS);
-        }
-        return Optional.of("no agent has listed the repository within " + POLLS_FOR_A_LIST * POLL_MILLIS / 1000 + " s");
+        Supplier<Optional<Outcome>> outcome = () -> read().state().request(id).flatMap(BackupState.Request::outcome);
+        return new Waiting(text -> { }, TIMEOUT, System::nanoTime, waiting.pause()).atMost(TIMEOUT, () -> outcome.get().isPresent() ? Optional.empty()
+                : Optional.of("no agent has listed the repository within " + TIMEOUT.toSeconds() + " s"))
+                .or(() -> outcome.get().flatMap(done -> done.error().map(error -> done.member() + " cannot list the repository: " + error)));
     }
 
     /** Adds a request, and returns its id. */

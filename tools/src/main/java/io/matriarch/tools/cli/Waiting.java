@@ -4,21 +4,22 @@ import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Waits for a condition as long as there is progress, and reports it.
+ * The loop in which a command waits for a condition, and reports why it does not hold yet.
  *
- * @param pause sleeps between two polls
+ * @param report is given a reason that differs from the previous one, at most once per {@code betweenReports}
+ * @param pause  sleeps between two polls
  */
 @Internal
-public record Waiting(Terminal terminal, LongSupplier nanoTime, Runnable pause) {
+public record Waiting(Consumer<String> report, Duration betweenReports, LongSupplier nanoTime, Runnable pause) {
 
     private static final long POLL_MILLIS = 500;
     private static final Duration IDLE_LIMIT = Duration.ofMinutes(2);
-    private static final Duration BETWEEN_REPORTS = Duration.ofSeconds(3);
 
     /**
      * The reason why a condition does not hold yet. A text that has not been seen before counts as progress.
@@ -26,6 +27,10 @@ public record Waiting(Terminal terminal, LongSupplier nanoTime, Runnable pause) 
      * @param busy whether work of unknown length is under way, such as a restore
      */
     public record Pending(String text, boolean busy) {
+    }
+
+    public Waiting(Terminal terminal, LongSupplier nanoTime, Runnable pause) {
+        this(text -> terminal.line("      " + text), Duration.ofSeconds(3), nanoTime, pause);
     }
 
     public static Waiting of(Terminal terminal) {
@@ -42,30 +47,43 @@ public record Waiting(Terminal terminal, LongSupplier nanoTime, Runnable pause) 
      * @param advice what to examine if progress stops
      */
     public void until(String advice, Supplier<Optional<Pending>> poll) {
-        Set<String> seen = new HashSet<>();
+        Optional<String> stuck = poll(IDLE_LIMIT, new HashSet<String>()::add, () -> {
+            try {
+                return poll.get();
+            } catch (CtlError e) {
+                return pending(e.getMessage());
+            }
+        });
+        if (stuck.isPresent()) {
+            throw new CtlError("no progress for two minutes: " + stuck.get() + ". " + advice);
+        }
+    }
+
+    /** Polls until there is no obstacle or the limit has passed, whatever the progress. Returns the last obstacle. */
+    public Optional<String> atMost(Duration limit, Supplier<Optional<String>> obstacle) {
+        return poll(limit, text -> false, () -> obstacle.get().flatMap(Waiting::pending));
+    }
+
+    /** Polls at least twice: on a busy machine, the first poll may use up the limit to load the HTTP client. */
+    private Optional<String> poll(Duration limit, Predicate<String> isProgress, Supplier<Optional<Pending>> poll) {
         String reported = "";
         long idle = 0;
         long polledAt = nanoTime.getAsLong();
         long reportedAt = polledAt;
-        while (true) {
-            Optional<Pending> now;
-            try {
-                now = poll.get();
-            } catch (CtlError e) {
-                now = pending(e.getMessage());
-            }
+        for (boolean isFirst = true; ; isFirst = false) {
+            Optional<Pending> now = poll.get();
             if (now.isEmpty()) {
-                return;
+                return Optional.empty();
             }
             String text = now.get().text();
             long time = nanoTime.getAsLong();
-            idle = seen.add(text) ? 0 : now.get().busy() ? idle : idle + time - polledAt;
+            idle = isProgress.test(text) ? 0 : now.get().busy() ? idle : idle + time - polledAt;
             polledAt = time;
-            if (idle >= IDLE_LIMIT.toNanos()) {
-                throw new CtlError("no progress for two minutes: " + text + ". " + advice);
+            if (idle >= limit.toNanos() && !isFirst) {
+                return Optional.of(text);
             }
-            if (time - reportedAt >= BETWEEN_REPORTS.toNanos() && !text.equals(reported)) {
-                terminal.line("      " + text);
+            if (time - reportedAt >= betweenReports.toNanos() && !text.equals(reported)) {
+                report.accept(text);
                 reported = text;
                 reportedAt = time;
             }

@@ -1,7 +1,10 @@
 package io.matriarch.tools.migrate;
 
 import io.matriarch.config.HumanUnits;
+import io.matriarch.tools.cli.Waiting;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -13,9 +16,7 @@ public final class Patience {
     private static final Duration SAID_EVERY = Duration.ofSeconds(10);
 
     private final Duration limit;
-    private final Consumer<String> say;
-    private final LongSupplier nanoTime;
-    private final Runnable pause;
+    private final Waiting waiting;
 
     /**
      * @param limit for one condition
@@ -23,9 +24,7 @@ public final class Patience {
      */
     public Patience(Duration limit, Consumer<String> say, LongSupplier nanoTime, Runnable pause) {
         this.limit = limit;
-        this.say = say;
-        this.nanoTime = nanoTime;
-        this.pause = pause;
+        this.waiting = new Waiting(what -> say.accept("  waiting until " + what), SAID_EVERY, nanoTime, pause);
     }
 
     /**
@@ -35,11 +34,15 @@ public final class Patience {
      * @throws MigrationException when it does not come true in time
      */
     void until(String what, BooleanSupplier condition) {
-        get(what, () -> {
-            if (!condition.getAsBoolean()) {
-                throw new StoreSilent("");
+        waiting.atMost(limit, () -> {
+            try {
+                return condition.getAsBoolean() ? Optional.empty() : Optional.of(what);
+            } catch (StoreSilent e) {
+                return Optional.of(e.getMessage().isEmpty() ? what : what + " (" + e.getMessage() + ")");
             }
-            return true;
+        }).ifPresent(awaited -> {
+            throw new MigrationException("timed out after " + HumanUnits.duration(limit) + " waiting until " + awaited
+                    + ". Fix the cause and repeat the command to resume");
         });
     }
 
@@ -53,25 +56,8 @@ public final class Patience {
 
     /** Repeats a question until it is answered, and says why it is not. */
     <T> T get(String what, Supplier<T> question) {
-        long began = nanoTime.getAsLong();
-        long said = began;
-        while (true) {
-            String why;
-            try {
-                return question.get();
-            } catch (StoreSilent e) {
-                why = e.getMessage().isEmpty() ? "" : " (" + e.getMessage() + ")";
-            }
-            long now = nanoTime.getAsLong();
-            if (now - began > limit.toNanos()) {
-                throw new MigrationException("timed out after " + HumanUnits.duration(limit) + " waiting until " + what + why
-                        + ". Fix the cause and repeat the command to resume");
-            }
-            if (now - said > SAID_EVERY.toNanos()) {
-                said = now;
-                say.accept("  waiting until " + what + why);
-            }
-            pause.run();
-        }
+        AtomicReference<T> answer = new AtomicReference<>();
+        retry(what, () -> answer.set(question.get()));
+        return answer.get();
     }
 }

@@ -4,9 +4,11 @@ import io.matriarch.cluster.PostgresRole;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.rest.Plan;
 import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.Waiting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -165,32 +167,20 @@ public final class Roll {
     /** Looks until there is no obstacle. A store that does not answer is one, since a reboot may take its Raft leader away. */
     private RollState await(Duration limit, Function<RollState, Optional<String>> obstacle) {
         long start = ports.nanoTime();
-        Duration nextReport = REPORT;
-        for (int look = 1; true; look++) {
-            Optional<RollState> state = Optional.empty();
-            Optional<String> why = Optional.empty();
+        AtomicReference<RollState> state = new AtomicReference<>();
+        Runnable pause = () -> ports.sleep(ports.nanoTime() - start < REPORT.toNanos() ? POLL : SLOW_POLL);
+        new Waiting(why -> ports.say("  waiting: " + why), REPORT, ports::nanoTime, pause).atMost(limit, () -> {
             try {
-                state = Optional.of(ports.look());
+                state.set(ports.look());
             } catch (CtlError e) {
-                why = Optional.of(e.getMessage());
+                return Optional.of(e.getMessage());
             }
-            if (state.isPresent()) {
-                requireUndisturbed(state.get());
-                why = obstacle.apply(state.get());
-            }
-            if (why.isEmpty()) {
-                return state.orElseThrow();
-            }
-            Duration waited = Duration.ofNanos(ports.nanoTime() - start);
-            if (waited.compareTo(limit) >= 0 && look > 1) { // on a busy machine the first look may only have loaded the HTTP client
-                throw new RollException((limit.equals(order.timeout()) ? "after " + HumanUnits.duration(limit) + " (--timeout) " : "") + why.get());
-            }
-            if (waited.compareTo(nextReport) >= 0) {
-                ports.say("  waiting: " + why.get());
-                nextReport = waited.plus(REPORT.multipliedBy(3));
-            }
-            ports.sleep(waited.compareTo(REPORT) < 0 ? POLL : SLOW_POLL);
-        }
+            requireUndisturbed(state.get());
+            return obstacle.apply(state.get());
+        }).ifPresent(why -> {
+            throw new RollException((limit.equals(order.timeout()) ? "after " + HumanUnits.duration(limit) + " (--timeout) " : "") + why);
+        });
+        return state.get();
     }
 
     /** A pause, or a leader that this roll has not chosen, is for the operator to judge. */

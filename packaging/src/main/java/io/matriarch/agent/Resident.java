@@ -5,18 +5,17 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
+import io.matriarch.loop.HttpReply;
+import io.matriarch.loop.PeerConnections;
+import io.matriarch.loop.Ticker;
 import io.matriarch.raft.OpenPort;
 import io.matriarch.rest.RecordedReplies;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URL;
 import java.time.Duration;
 import java.util.Optional;
-import javax.net.ssl.HttpsURLConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +33,6 @@ record Resident(Optional<String> scope, Optional<String> name, boolean removalPe
     private static final Duration TO_CONNECT = Duration.ofMillis(300);
     /** The first answer over TLS takes a busy machine longer than a second. */
     private static final Duration TO_ANSWER = Duration.ofSeconds(3);
-    private static final int MOST_BYTES = 1 << 20;
 
     /**
      * Asks for the status document. Where no one listens that is known at once. Who takes the connection and is silent may be an agent
@@ -50,42 +48,26 @@ record Resident(Optional<String> scope, Optional<String> name, boolean removalPe
             if (address.isEmpty() || !OpenPort.isAt(address.get(), TO_CONNECT)) {
                 return Optional.empty();
             }
-            URL document = new URL(uri.getRawPath().isEmpty() ? url + "/patroni" : url);
-            return secure ? securely(document, ctl) : ask((HttpURLConnection) document.openConnection(Proxy.NO_PROXY));
+            try (MemberTls tls = secure ? MemberTls.of(ctl) : null; PeerConnections connections = new PeerConnections(Ticker.system(), tls)) {
+                String path = uri.getRawPath().isEmpty() ? "/patroni" : uri.getRawPath();
+                return of(connections.exchange(uri, "GET", path, "", "", TO_ANSWER));
+            }
+        } catch (SocketTimeoutException e) {
+            LOG.debug("{} does not respond", url, e);
+            return Optional.of(new Resident(Optional.empty(), Optional.empty(), false));
         } catch (IOException | IllegalArgumentException | StartupException e) {
             LOG.debug("no agent answers at {}", url, e);
             return Optional.empty();
         }
     }
 
-    private static Optional<Resident> securely(URL document, CtlConfig ctl) throws IOException, StartupException {
-        try (MemberTls tls = MemberTls.of(ctl)) {
-            HttpsURLConnection connection = (HttpsURLConnection) document.openConnection(Proxy.NO_PROXY);
-            connection.setSSLSocketFactory(tls.get());
-            connection.setHostnameVerifier((host, session) -> true); // as members do among each other
-            return ask(connection);
+    private static Optional<Resident> of(HttpReply reply) throws IOException {
+        if (reply.head().contains("\n" + RecordedReplies.HEADER + ":")) {
+            return Optional.empty(); // it answers for an agent that has ended
         }
-    }
-
-    private static Optional<Resident> ask(HttpURLConnection connection) throws IOException {
-        connection.setConnectTimeout((int) TO_ANSWER.toMillis());
-        connection.setReadTimeout((int) TO_ANSWER.toMillis());
-        connection.setInstanceFollowRedirects(false);
-        try (InputStream body = connection.getResponseCode() < HttpURLConnection.HTTP_BAD_REQUEST ? connection.getInputStream()
-                : connection.getErrorStream()) {
-            if (connection.getHeaderField(RecordedReplies.HEADER) != null) {
-                return Optional.empty(); // it answers for an agent that has ended
-            }
-            JsonNode document = body == null ? null : new ObjectMapper().readTree(body.readNBytes(MOST_BYTES));
-            return document == null || !document.hasNonNull("role") ? Optional.empty()
-                    : Optional.of(new Resident(text(document, "scope"), text(document, "name"),
-                            document.path("matriarch").path("removal_pending").asBoolean(false)));
-        } catch (SocketTimeoutException e) {
-            LOG.debug("{} does not respond", connection.getURL(), e);
-            return Optional.of(new Resident(Optional.empty(), Optional.empty(), false));
-        } finally {
-            connection.disconnect();
-        }
+        JsonNode document = new ObjectMapper().readTree(reply.body());
+        return !document.hasNonNull("role") ? Optional.empty() : Optional.of(new Resident(text(document, "scope"), text(document, "name"),
+                document.path("matriarch").path("removal_pending").asBoolean(false)));
     }
 
     private static Optional<String> text(JsonNode document, String field) {

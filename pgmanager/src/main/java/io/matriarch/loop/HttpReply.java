@@ -1,6 +1,7 @@
 package io.matriarch.loop;
 
 import io.matriarch.cluster.Lsn;
+import io.matriarch.config.Internal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +14,8 @@ import java.util.regex.Pattern;
  *
  * @param reusable whether the server awaits another request on the same connection
  */
-record HttpReply(String head, String body, boolean reusable) {
+@Internal
+public record HttpReply(String head, String body, boolean reusable) {
 
     private static final int MOST_BYTES = 1 << 20;
     private static final String END = "\r\n\r\n";

@@ -1,6 +1,7 @@
 package io.matriarch.loop;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.Tick;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * HTTP with other members. One connection to each is kept for the next request, where the server agrees: to connect takes as many
  * round trips again as to ask, and more with TLS. Threads: any.
  */
-final class PeerConnections implements AutoCloseable {
+@Internal
+public final class PeerConnections implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
     /** Less than the time after which servers close it. */
@@ -39,7 +41,7 @@ final class PeerConnections implements AutoCloseable {
     private final Map<String, Connection> kept = new HashMap<>();
     private boolean closed;
 
-    PeerConnections(Ticker ticker, Supplier<SSLSocketFactory> tls) {
+    public PeerConnections(Ticker ticker, Supplier<SSLSocketFactory> tls) {
         this.ticker = ticker;
         this.tls = tls;
     }
@@ -50,7 +52,7 @@ final class PeerConnections implements AutoCloseable {
      * @param headers each with its line end
      * @throws java.net.ConnectException when nobody listens there
      */
-    HttpReply exchange(URI uri, String method, String path, String headers, String content, Duration patience) throws IOException {
+    public HttpReply exchange(URI uri, String method, String path, String headers, String content, Duration patience) throws IOException {
         boolean secure = "https".equalsIgnoreCase(uri.getScheme());
         HostPort address = HostPort.of(uri, secure ? 443 : 80).orElseThrow(() -> new IOException("no host in the URL"));
         byte[] request = (method + " " + path + " HTTP/1.0\r\nHost: " + address + "\r\nConnection: keep-alive\r\n" + headers + "\r\n"

@@ -15,6 +15,7 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URL;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +63,7 @@ record Resident(Optional<String> scope, Optional<String> name, boolean removalPe
     }
 
     private static Optional<Resident> of(HttpReply reply) throws IOException {
-        if (reply.head().contains("\n" + RecordedReplies.HEADER + ":")) {
+        if (reply.head().toLowerCase(Locale.ROOT).contains("\n" + RecordedReplies.HEADER.toLowerCase(Locale.ROOT) + ":")) {
             return Optional.empty(); // it answers for an agent that has ended
         }
         JsonNode document = new ObjectMapper().readTree(reply.body());

@@ -1,8 +1,8 @@
 package io.matriarch.agent;
 
 import io.matriarch.config.AgentConfig;
+import io.matriarch.config.OwnThread;
 import io.matriarch.dcs.Dcs;
-import io.matriarch.dcs.OwnThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

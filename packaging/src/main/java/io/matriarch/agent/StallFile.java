@@ -1,7 +1,7 @@
 package io.matriarch.agent;
 
+import io.matriarch.config.OwnThread;
 import io.matriarch.dcs.Background;
-import io.matriarch.dcs.OwnThread;
 import io.matriarch.ha.Stalls;
 import io.matriarch.ha.Stalls.Cause;
 import io.matriarch.ha.Stalls.Stall;

@@ -2,8 +2,8 @@ package io.matriarch.agent;
 
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
+import io.matriarch.config.OwnThread;
 import io.matriarch.config.RestApiConfig;
-import io.matriarch.dcs.OwnThread;
 import io.matriarch.ha.RestartGrace;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.Ticker;

@@ -2,9 +2,9 @@ package io.matriarch.loop;
 
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.config.OwnThread;
 import io.matriarch.dcs.Background;
 import io.matriarch.dcs.Dcs;
-import io.matriarch.dcs.OwnThread;
 import io.matriarch.dcs.WriteResult;
 import java.time.Duration;
 import java.time.Instant;

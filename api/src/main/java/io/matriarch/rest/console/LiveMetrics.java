@@ -1,6 +1,6 @@
 package io.matriarch.rest.console;
 
-import io.matriarch.dcs.OwnThread;
+import io.matriarch.config.OwnThread;
 import io.matriarch.explain.Assessment;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.Ticker;

@@ -3,7 +3,7 @@ package io.matriarch.tools.cli;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Internal;
-import io.matriarch.dcs.OwnThread;
+import io.matriarch.config.OwnThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.matriarch.tools.deploy;
 
-import io.matriarch.dcs.OwnThread;
+import io.matriarch.config.OwnThread;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.Terminal;

@@ -1,6 +1,5 @@
-package io.matriarch.dcs;
+package io.matriarch.config;
 
-import io.matriarch.config.Internal;
 import java.util.concurrent.Executor;
 
 /**

@@ -5,6 +5,7 @@ import io.javalin.compression.CompressionStrategy;
 import io.javalin.http.Context;
 import io.javalin.http.servlet.JavalinServlet;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.OwnThread;
 import io.matriarch.config.RestApiConfig;
 import io.matriarch.ha.Tick;
 import jakarta.servlet.Servlet;
@@ -105,9 +106,7 @@ public final class RestServer implements AutoCloseable {
      */
     public void reconfigure(RestApiConfig fresh) {
         wanted.set(fresh);
-        Thread thread = new Thread(this::takeOver, "rest-reload");
-        thread.setDaemon(true);
-        thread.start();
+        new OwnThread("rest-reload").execute(this::takeOver);
     }
 
     synchronized void takeOver() {

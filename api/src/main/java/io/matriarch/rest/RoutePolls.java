@@ -1,6 +1,7 @@
 package io.matriarch.rest;
 
 import io.matriarch.cluster.RouteReport;
+import io.matriarch.config.OwnThread;
 import io.matriarch.ha.Tick;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,11 +34,8 @@ final class RoutePolls extends Handler.Wrapper {
     private final HbaCache hba;
     private final FairSlots<Poll> waiting = new FairSlots<>(MOST);
     /** Begun with the first router; one of the two may be reading {@code pg_hba.conf}. */
-    private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(2, task -> {
-        Thread thread = new Thread(task, "rest-route");
-        thread.setDaemon(true);
-        return thread;
-    }, new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(2,
+            new OwnThread("rest-route"), new ThreadPoolExecutor.DiscardPolicy());
 
     private record Poll(Query query, InetAddress client, Response response, Callback callback, Tick since) {
     }

@@ -1,20 +1,26 @@
 package io.matriarch.config;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 
 /**
- * Runs each task on a new daemon thread with the given name.
+ * Runs each task on a new daemon thread with the given name, or makes such threads for a pool.
  *
  * <p>Work that may block must stay out of the common pool. On Java 25 with two cores that pool has one thread, which
  * also delivers the answers of the HTTP client and the exits of child processes.
  */
 @Internal
-public record OwnThread(String name) implements Executor {
+public record OwnThread(String name) implements Executor, ThreadFactory {
 
     @Override
     public void execute(Runnable task) {
+        newThread(task).start();
+    }
+
+    @Override
+    public Thread newThread(Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
-        thread.start();
+        return thread;
     }
 }

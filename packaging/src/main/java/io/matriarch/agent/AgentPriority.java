@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.config.OwnThread;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -55,9 +56,7 @@ final class AgentPriority {
             int own = niceOf(Files.readString(SELF.resolve("stat")));
             OptionalInt permitted = permitted(Files.readString(SELF.resolve("limits")), Files.readString(SELF.resolve("status")));
             if (own == 0 && permitted.isPresent()) {
-                Thread thread = new Thread(new AgentPriority(permitted.getAsInt())::keep, "priority");
-                thread.setDaemon(true);
-                thread.start();
+                new OwnThread("priority").execute(new AgentPriority(permitted.getAsInt())::keep);
             }
         } catch (IOException e) {
             LOG.debug("the limits of this process cannot be read: its priority is unchanged", e);

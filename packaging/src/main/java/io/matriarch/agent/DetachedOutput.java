@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.config.OwnThread;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -33,11 +34,7 @@ final class DetachedOutput extends OutputStream {
     DetachedOutput(PrintStream destination, Duration timeout, int capacity) {
         this.destination = destination;
         this.timeout = timeout;
-        this.writer = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(capacity), task -> {
-            Thread thread = new Thread(task, "standard-error");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.writer = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(capacity), new OwnThread("standard-error"));
     }
 
     /** Detaches the standard error of this process. */

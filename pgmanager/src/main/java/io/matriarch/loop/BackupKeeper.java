@@ -17,6 +17,7 @@ import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
+import io.matriarch.config.OwnThread;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.ha.BackupPlanner;
 import io.matriarch.ha.Tick;
@@ -51,7 +52,7 @@ public final class BackupKeeper implements AutoCloseable {
     private final Ticker ticker;
     private final InstantSource wall;
     private final Semaphore wake = new Semaphore(0);
-    private final Thread rounds = daemon(this::run, "backups");
+    private final Thread rounds = new OwnThread("backups").newThread(this::run);
     private volatile Optional<Backups> backups = Optional.empty();
     private volatile Optional<Backups.Local> local = Optional.empty();
     private volatile Optional<Problem> problem = Optional.empty();
@@ -347,7 +348,7 @@ public final class BackupKeeper implements AutoCloseable {
     }
 
     private void start(Optional<LeaderLock> lock, Runnable work) {
-        job = daemon(() -> {
+        job = new OwnThread("backup-job").newThread(() -> {
             try {
                 work.run();
             } finally {
@@ -355,15 +356,9 @@ public final class BackupKeeper implements AutoCloseable {
                 listedFor = List.of();
                 wake.release();
             }
-        }, "backup-job");
+        });
         jobLock = lock;
         job.start();
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Kills a running backup or test. */

@@ -4,6 +4,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.OwnThread;
 import io.matriarch.config.Secret;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.OperatorIntent;
@@ -52,11 +53,7 @@ public final class HttpPeerProbe implements PeerProbe {
     /** Of the loop's thread alone, as {@link #cut} is. */
     private VoteRound round = new VoteRound(null);
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(0, MOST_THREADS, 10, TimeUnit.SECONDS,
-            new SynchronousQueue<>(), task -> {
-        Thread thread = new Thread(task, "peer-probe");
-        thread.setDaemon(true);
-        return thread;
-    });
+            new SynchronousQueue<>(), new OwnThread("peer-probe"));
 
     /** @param tls for members whose URL begins with {@code https}; asked for only then */
     public HttpPeerProbe(Ticker ticker, Supplier<SSLSocketFactory> tls) {

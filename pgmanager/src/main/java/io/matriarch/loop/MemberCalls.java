@@ -1,6 +1,7 @@
 package io.matriarch.loop;
 
 import io.matriarch.config.Credentials;
+import io.matriarch.config.OwnThread;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -29,11 +30,8 @@ public final class MemberCalls implements AutoCloseable {
     /** The URLs of the members that have answered 401. No other member is sent the password. */
     private final Set<String> challenging = ConcurrentHashMap.newKeySet();
     private volatile Optional<Credentials> credentials = Optional.empty();
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(0, MOST_THREADS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-        Thread thread = new Thread(task, "member-calls");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(0, MOST_THREADS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(),
+            new OwnThread("member-calls"));
 
     /** @param tls for members whose URL begins with {@code https}; asked for only then */
     public MemberCalls(Ticker ticker, Supplier<SSLSocketFactory> tls) {

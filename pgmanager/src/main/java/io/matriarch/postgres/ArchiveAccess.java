@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.OwnThread;
 import io.matriarch.ha.ArchiveAdvice;
 import io.matriarch.ha.Closed;
 import io.matriarch.ha.LongTaskStatus.Outcome;
@@ -47,7 +48,7 @@ final class ArchiveAccess implements AutoCloseable {
     private final RestoreGate gate;
     private final Supplier<ServerSettings> settings;
     private final ThreadPoolExecutor background = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(1), ArchiveAccess::daemon, new ThreadPoolExecutor.DiscardPolicy());
+            new ArrayBlockingQueue<>(1), new OwnThread("archive-access"), new ThreadPoolExecutor.DiscardPolicy());
     private volatile ArchiveAdvice advice = ArchiveAdvice.NONE;
     private volatile Optional<PostgresStatus> seen = Optional.empty();
     private Optional<WalGap> gap = Optional.empty();
@@ -69,12 +70,6 @@ final class ArchiveAccess implements AutoCloseable {
         this.parts = parts;
         this.gate = parts.files.gate();
         this.settings = settings;
-    }
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "archive-access");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Never waits. */

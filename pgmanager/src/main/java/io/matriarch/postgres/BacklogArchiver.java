@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.OwnThread;
 import io.matriarch.doctor.ArchiveFacts;
 import io.matriarch.ha.Operation;
 import io.matriarch.postgres.ArchiveBacklog.State;
@@ -67,11 +68,7 @@ final class BacklogArchiver implements AutoCloseable {
     }
 
     private static ScheduledThreadPoolExecutor executor(String name) {
-        return new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        }, new ThreadPoolExecutor.DiscardPolicy());
+        return new ScheduledThreadPoolExecutor(1, new OwnThread(name), new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /** Starts the threads unless they are running. */

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.OwnThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -42,9 +43,7 @@ final class CallbackLane implements AutoCloseable {
         pending = List.copyOf(words);
         if (!begun) {
             begun = true;
-            Thread thread = new Thread(this::work, name);
-            thread.setDaemon(true);
-            thread.start();
+            new OwnThread(name).execute(this::work);
         }
         notifyAll();
     }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.OwnThread;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -16,11 +17,7 @@ final class ExitWatch implements AutoCloseable {
     private static final long INTERVAL_MILLIS = 100;
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread t = new Thread(task, "postgres-exit");
-        t.setDaemon(true);
-        return t;
-    });
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(new OwnThread("postgres-exit"));
     private ProcessTable.Identity adopted;
     private ScheduledFuture<?> watching;
     private ScheduledFuture<?> checkpointerWatch;

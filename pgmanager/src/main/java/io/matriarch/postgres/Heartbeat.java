@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.OwnThread;
 import io.matriarch.config.UnitText;
 import io.matriarch.ha.LogicalSlot;
 import io.matriarch.ha.PostgresStatus;
@@ -83,11 +84,7 @@ final class Heartbeat implements AutoCloseable {
     private final BooleanSupplier closed;
     private final Path dataDir;
     private final PostmasterProbe postmaster;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
-        Thread t = new Thread(task, "postgres-heartbeat");
-        t.setDaemon(true);
-        return t;
-    });
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(new OwnThread("postgres-heartbeat"));
     private Connection connection;
     private String hasReplayed = "";
     /** The timeline of the data, and the start time of the standby that has reached it. */

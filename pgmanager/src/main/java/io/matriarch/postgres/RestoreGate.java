@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.OwnThread;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -177,9 +178,7 @@ final class RestoreGate {
         Loan lent = new Loan();
         loan = lent;
         if (passage.isPresent()) {
-            Thread watch = new Thread(() -> lent.watch(limit, purpose), "restore-gate");
-            watch.setDaemon(true);
-            watch.start();
+            new OwnThread("restore-gate").execute(() -> lent.watch(limit, purpose));
         }
         return lent;
     }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.OwnThread;
 import io.matriarch.ha.LogicalSlot;
 import io.matriarch.ha.SlotStep;
 import java.sql.Connection;
@@ -28,11 +29,7 @@ final class Slots implements AutoCloseable {
 
     private final LocalSql sql;
     private final SlotProofs proofs;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
-        Thread t = new Thread(task, "replication-slots");
-        t.setDaemon(true);
-        return t;
-    });
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(new OwnThread("replication-slots"));
     private Future<Boolean> last;
 
     Slots(LocalSql sql, SlotProofs proofs) {

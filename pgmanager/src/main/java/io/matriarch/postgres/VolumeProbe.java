@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.OwnThread;
 import io.matriarch.ha.VolumeState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,11 +45,7 @@ final class VolumeProbe implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final Path dataDir;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
-        Thread probe = new Thread(task, "volume-probe");
-        probe.setDaemon(true);
-        return probe;
-    });
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(new OwnThread("volume-probe"));
     /** Only the probe's thread uses the files. */
     private final List<FileChannel> files = new ArrayList<>();
     private final List<FileStore> stores = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.OwnThread;
 import io.matriarch.ha.PostgresStatus;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -23,17 +24,11 @@ final class WaitingCommits implements AutoCloseable {
 
     private final LocalSql sql;
     private final ThreadPoolExecutor background = new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES,
-            new ArrayBlockingQueue<>(1), WaitingCommits::daemon, new ThreadPoolExecutor.DiscardPolicy());
+            new ArrayBlockingQueue<>(1), new OwnThread("waiting-commits"), new ThreadPoolExecutor.DiscardPolicy());
     private String names = "";
 
     WaitingCommits(LocalSql sql) {
         this.sql = sql;
-    }
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "waiting-commits");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Once a session shows the new setting, the walsenders have been told to reload as well. Does not block. */

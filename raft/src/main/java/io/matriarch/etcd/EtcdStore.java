@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.config.ClientTls;
 import io.matriarch.config.EtcdConfig;
+import io.matriarch.config.OwnThread;
 import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.etcd.Gateway.Repeat;
 import io.matriarch.store.Applied;
@@ -76,11 +77,7 @@ public final class EtcdStore implements ReplicatedStore {
     public static EtcdStore connect(EtcdConfig given) throws IOException {
         EtcdConfig config = SrvRecords.resolved(given);
         ThreadPoolExecutor threads = new ThreadPoolExecutor(THREADS, THREADS, 20, TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(QUEUE), task -> {
-            Thread thread = new Thread(task, "etcd-client");
-            thread.setDaemon(true);
-            return thread;
-        });
+                new LinkedBlockingQueue<>(QUEUE), new OwnThread("etcd-client"));
         threads.allowCoreThreadTimeOut(true);
         HttpClient.Builder http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECTING)
                 .followRedirects(HttpClient.Redirect.NEVER);

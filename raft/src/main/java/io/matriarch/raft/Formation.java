@@ -1,6 +1,7 @@
 package io.matriarch.raft;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.config.OwnThread;
 import io.matriarch.config.RaftConfig;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,9 +73,7 @@ final class Formation implements AutoCloseable {
         if (isSettled()) {
             return;
         }
-        Thread thread = new Thread(this::run, "raft-formation");
-        thread.setDaemon(true);
-        thread.start();
+        new OwnThread("raft-formation").execute(this::run);
     }
 
     private boolean isSettled() {

@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.OwnThread;
 import io.matriarch.store.Command;
 import java.time.Duration;
 import java.util.HashMap;
@@ -55,9 +56,7 @@ final class LeaseExpirer implements AutoCloseable {
     }
 
     void start() {
-        Thread thread = new Thread(this::run, "raft-leases");
-        thread.setDaemon(true);
-        thread.start();
+        new OwnThread("raft-leases").execute(this::run);
     }
 
     /** Looks again at once, as after becoming Raft leader. */

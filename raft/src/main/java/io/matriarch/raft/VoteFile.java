@@ -1,6 +1,7 @@
 package io.matriarch.raft;
 
 import io.matriarch.config.AtomicFile;
+import io.matriarch.config.OwnThread;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -81,9 +82,7 @@ final class VoteFile implements RaftStorageMetadataFile {
      * that need this lock, and therefore runs in another thread.
      */
     private void beginClosing() {
-        Thread closer = new Thread(division::close, "raft-close");
-        closer.setDaemon(true);
-        closer.start();
+        new OwnThread("raft-close").execute(division::close);
         while (division.getInfo().isAlive()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }

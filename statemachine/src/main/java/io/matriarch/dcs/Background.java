@@ -1,5 +1,6 @@
 package io.matriarch.dcs;
 
+import io.matriarch.config.OwnThread;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
@@ -36,11 +37,7 @@ public final class Background {
      * @return ends it when closed
      */
     public static Repetition repeat(Logger log, String what, Duration pause, Runnable task) {
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(work -> {
-            Thread thread = new Thread(work, what.replace(' ', '-'));
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(new OwnThread(what.replace(' ', '-')));
         ScheduledFuture<?> repetition = timer.scheduleWithFixedDelay(() -> {
             try {
                 task.run();

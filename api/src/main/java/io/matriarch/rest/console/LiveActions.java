@@ -2,6 +2,7 @@ package io.matriarch.rest.console;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.config.OwnThread;
 import io.matriarch.loop.MemberCalls;
 import io.matriarch.rest.Console;
 import io.matriarch.rest.Console.Answer;
@@ -95,9 +96,7 @@ final class LiveActions {
         if (progress.isEmpty()) {
             return refused(503, "too many actions are in progress");
         }
-        Thread thread = new Thread(() -> run(action, now, operator, progress.get()), "console-action");
-        thread.setDaemon(true);
-        thread.start();
+        new OwnThread("console-action").execute(() -> run(action, now, operator, progress.get()));
         return answer(202, Map.of("id", id));
     }
 

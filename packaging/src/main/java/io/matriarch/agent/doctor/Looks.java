@@ -1,6 +1,7 @@
 package io.matriarch.agent.doctor;
 
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.OwnThread;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -25,11 +26,8 @@ final class Looks implements AutoCloseable {
     private static final int MOST_THREADS = 64;
 
     private final Map<String, Future<?>> begun = new ConcurrentHashMap<>();
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(0, MOST_THREADS, 5, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-        Thread thread = new Thread(task, "doctor");
-        thread.setDaemon(true);
-        return thread;
-    }, new ThreadPoolExecutor.AbortPolicy());
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(0, MOST_THREADS, 5, TimeUnit.SECONDS, new SynchronousQueue<>(),
+            new OwnThread("doctor"), new ThreadPoolExecutor.AbortPolicy());
 
     /** A look under way. */
     record Look<T>(String name, Future<T> result, long begun) {

@@ -1,5 +1,6 @@
 package io.matriarch.tools.bench;
 
+import io.matriarch.config.OwnThread;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -17,9 +18,7 @@ final class FixedAnswer implements AutoCloseable {
 
     FixedAnswer() throws IOException {
         this.listening = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-        Thread thread = new Thread(this::serve, "fixed answer");
-        thread.setDaemon(true);
-        thread.start();
+        new OwnThread("fixed answer").execute(this::serve);
     }
 
     InetSocketAddress address() {

@@ -2,6 +2,7 @@ package io.matriarch.tools.diagnose;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.config.OwnThread;
 import io.matriarch.tools.cli.MemberApi;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,9 +61,7 @@ final class TopSource {
             }
             return json.readTree(reply.text());
         });
-        Thread thread = new Thread(request, "top-request");
-        thread.setDaemon(true);
-        thread.start();
+        new OwnThread("top-request").execute(request);
         try {
             return Optional.of(request.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).filter(state -> state.has("verdict") && state.path("cluster").asText().equals(cluster));
         } catch (ExecutionException | TimeoutException e) {

@@ -41,6 +41,13 @@ class ChangeRulesTest {
     }
 
     @Test
+    void aPeerThatTheLeaderHasNoRecordOfIsNotGivenAnAge() {
+        GroupFacts facts = withListener(voters(3), 4, Long.MAX_VALUE, Long.MAX_VALUE);
+        String refusal = ChangeRules.judge(new GroupChange.Promote(at(4)), facts).refusal();
+        assertTrue(refusal.startsWith("10.0.0.4:2380 is not being sent the Raft log"), refusal);
+    }
+
+    @Test
     void aFourthVoterIsWarnedOf() {
         ChangeReport report = ChangeRules.judge(new GroupChange.Add(at(4), false), voters(3));
         assertEquals(Refusal.NONE, report.kind());

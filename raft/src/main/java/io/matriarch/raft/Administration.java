@@ -56,7 +56,12 @@ final class Administration {
                     .orElseGet(() -> CompletableFuture.completedFuture(ChangeReport.refused(Refusal.NO_LEADER,
                             membership.leaderless())));
         }
-        ChangeReport plan = ChangeRules.judge(order.change(), facts());
+        Optional<GroupFacts> facts = facts();
+        if (facts.isEmpty()) {
+            return CompletableFuture.completedFuture(ChangeReport.refused(Refusal.NO_LEADER,
+                    "the Raft leadership or the membership is just changing; try again"));
+        }
+        ChangeReport plan = ChangeRules.judge(order.change(), facts.get());
         if (plan.isRefused()) {
             return CompletableFuture.completedFuture(plan);
         }
@@ -105,20 +110,20 @@ final class Administration {
                                 + "); run 'raft members' to see the current membership"));
     }
 
-    GroupFacts facts() {
+    /** Empty while this peer has no account of its followers, in which case all of them would seem dead. */
+    private Optional<GroupFacts> facts() {
         Roster roster = server.roster();
-        Optional<Followers> followers = server.division().flatMap(d -> Followers.of(d, roster));
-        List<Place> places = roster.all().stream().map(p -> place(p, roster, followers)).toList();
-        return new GroupFacts(places, expectations.all());
+        return server.division().flatMap(d -> Followers.of(d, roster)).map(followers ->
+                new GroupFacts(roster.all().stream().map(p -> place(p, roster, followers)).toList(), expectations.all()));
     }
 
-    private Place place(RaftPeer peer, Roster roster, Optional<Followers> followers) {
+    private Place place(RaftPeer peer, Roster roster, Followers followers) {
         HostPort address = HostPort.parse(peer.getAddress(), 0);
         if (peer.getId().toString().equals(server.id().toString())) {
             return new Place(server.address(), roster.hasVote(peer), true, 0, 0);
         }
-        Optional<Followers.One> known = followers.flatMap(f -> f.find(peer.getId().toString()));
-        long missing = followers.flatMap(f -> known.map(k -> Math.max(0, f.commit() - k.matched()))).orElse(Long.MAX_VALUE);
+        Optional<Followers.One> known = followers.find(peer.getId().toString());
+        long missing = known.map(k -> Math.max(0, followers.commit() - k.matched())).orElse(Long.MAX_VALUE);
         return new Place(address, roster.hasVote(peer), false,
                 known.map(Followers.One::silentMillis).orElse(Long.MAX_VALUE), missing);
     }
@@ -228,7 +233,7 @@ final class Administration {
     }
 
     private ChangeReport replace(GroupChange.Replace replace, ChangeReport plan) throws IOException {
-        Optional<Place> former = facts().at(replace.former());
+        Optional<Place> former = facts().orElseThrow(() -> new IOException("the Raft leadership is just changing")).at(replace.former());
         boolean there = server.roster().at(replace.by().toString()).isPresent();
         boolean dead = former.filter(f -> !f.answers()).isPresent();
         GroupChange.Add add = new GroupChange.Add(replace.by(), former.filter(f -> !f.voter()).isPresent());

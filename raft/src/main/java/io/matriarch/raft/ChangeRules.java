@@ -1,11 +1,9 @@
 package io.matriarch.raft;
 
 import io.matriarch.config.HostPort;
-import io.matriarch.config.HumanUnits;
 import io.matriarch.raft.ChangeReport.Footing;
 import io.matriarch.raft.ChangeReport.Refusal;
 import io.matriarch.raft.GroupFacts.Place;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -91,8 +89,7 @@ final class ChangeRules {
             return no(Refusal.NOT_A_LISTENER, address + " is a voter already");
         }
         if (!known.get().answers()) {
-            return no(Refusal.UNREACHABLE, address + " does not answer: its last response was "
-                    + HumanUnits.duration(Duration.ofMillis(known.get().silentMillis())) + " ago");
+            return no(Refusal.UNREACHABLE, known.get().silence());
         }
         if (known.get().missing() > NEAR) {
             return no(Refusal.BEHIND, address + " lacks " + known.get().missing() + " Raft log entries; try again when it has caught up");
@@ -122,8 +119,7 @@ final class ChangeRules {
         if (!known.get().voter()) {
             return no(Refusal.NOT_A_LISTENER, to.get() + " is a listener: only a voter can lead");
         }
-        return known.get().answers() ? yes(facts) : no(Refusal.UNREACHABLE, to.get() + " does not answer: its last response was "
-                + HumanUnits.duration(Duration.ofMillis(known.get().silentMillis())) + " ago");
+        return known.get().answers() ? yes(facts) : no(Refusal.UNREACHABLE, known.get().silence());
     }
 
     private ChangeReport unknown(HostPort address) {

@@ -1,7 +1,9 @@
 package io.matriarch.raft;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.raft.ChangeReport.Footing;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +31,12 @@ record GroupFacts(List<Place> places, Map<HostPort, Boolean> expected) {
 
         boolean answers() {
             return leads || silentMillis < SILENT_MILLIS;
+        }
+
+        /** Says why it counts as not answering. */
+        String silence() {
+            return address + (silentMillis == Long.MAX_VALUE ? " is not being sent the Raft log. Try again; if that persists, run 'raft transfer-leader'"
+                    : " does not answer: its last response was " + HumanUnits.duration(Duration.ofMillis(silentMillis)) + " ago");
         }
     }
 

@@ -12,6 +12,8 @@ import io.matriarch.ha.ControlData;
 import io.matriarch.ha.Operation;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Program;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -117,6 +119,7 @@ class HandOverIT extends TwoMembers {
                 new Thread(commit).start();
                 TestMember.await("the commit waits", () -> "1".equals(a.quietly("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")));
                 a.sql("SET synchronous_commit = off; " + MORE_THAN_A_SOCKET_HOLDS);
+                fillSocket(other);
                 stop = CompletableFuture.runAsync(() -> a.mustRun(stopFor(b.name)));
                 TestMember.await("the other walsender is terminated", () -> ProcessTable.look(other).isEmpty());
                 assertFalse(stop.isDone() || silent.isClosed());
@@ -179,6 +182,22 @@ class HandOverIT extends TwoMembers {
     }
 
     /** Returns a physical standby of a that neither reads nor answers. */
+    /**
+     * A walsender sleeps until a third of its socket's buffer is free, but fills any smaller room when a signal wakes it. If the shutdown's
+     * signal lets it do so, it does not delay the checkpoint, and is rightly left running.
+     */
+    private void fillSocket(long walsender) throws Exception {
+        String position = "SELECT sent_lsn FROM pg_stat_replication WHERE pid = " + walsender;
+        String before;
+        do {
+            before = a.ask(position);
+            TestMember.signal("HUP", walsender);
+            while (!Files.readString(Path.of("/proc/" + walsender + "/stat")).contains(") S ")) {
+                Thread.sleep(10);
+            }
+        } while (!before.equals(a.ask(position)));
+    }
+
     private Connection standby(String name) throws SQLException {
         Connection standby = replication(name, a.config.authentication().replication(), "true");
         standby.unwrap(PGConnection.class).getCopyAPI().copyDual("START_REPLICATION PHYSICAL " + a.ask("SELECT pg_current_wal_flush_lsn()"));

@@ -41,7 +41,7 @@ final class RestoreRules {
 
     static Optional<Decision> decide(Facts f) {
         if (f.holds() && !f.seen().mayWrite() && f.running().isEmpty() && isUninformed(f)) {
-            return Optional.of(f.decide(Rule.LOCK_PENDING, "waiting for the store to show that no restore is under way", Facts.SOON));
+            return Optional.of(f.decide(Rule.LOCK_PENDING, "waiting for the store to show that no restore or other operation is under way", Facts.SOON));
         }
         if (f.paused()) {
             return operation(f).filter(restore -> f.running().isEmpty()).flatMap(restore -> afterCommit(f, restore));

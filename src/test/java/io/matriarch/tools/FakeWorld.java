@@ -53,6 +53,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** A cluster of three, a store, an API and an operator, all in memory. */
 public final class FakeWorld {
@@ -104,6 +105,8 @@ public final class FakeWorld {
     Optional<String> scope = Optional.of("batman");
     public final ReplicatedStore replicated = new MemoryReplicatedStore();
     /** Holds the keys of backups and restores. */
+    /** What lies between a command and the store. */
+    public UnaryOperator<ReplicatedStore> wire = UnaryOperator.identity();
     public final StoreDcs dcs = new StoreDcs(replicated, ClusterKeys.of("/service", "batman"));
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -273,7 +276,7 @@ public final class FakeWorld {
 
         @Override
         public ReplicatedStore replicated() {
-            return replicated;
+            return wire.apply(replicated);
         }
 
         @Override

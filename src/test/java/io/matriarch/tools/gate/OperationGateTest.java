@@ -9,25 +9,31 @@ import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.RunningCommand;
 import io.matriarch.cluster.Versioned;
+import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
 import io.matriarch.tools.FakeWorld;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.Operator;
 import io.matriarch.tools.roll.RollStore;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -128,6 +134,30 @@ class OperationGateTest {
         boolean emergency = command.words().matches("node .*|promote-cluster|migrate rollback");
         assertEquals(emergency, start.refusal().isEmpty());
         assertTrue(start.refusal().orElseGet(world::err).contains("The operation 'upgrade'"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NODE_ADD, 5", "PROMOTE_CLUSTER, 1"})
+    void theLastWriteCountsEvenIfItIsNotConfirmed(LongCommand command, int last) {
+        AtomicInteger writes = new AtomicInteger();
+        InvocationHandler unconfirmed = (proxy, method, arguments) -> {
+            if (!(arguments[0] instanceof Command.Txn)) {
+                return method.invoke(world.replicated, arguments);
+            }
+            if (writes.incrementAndGet() == last) {
+                method.invoke(world.replicated, arguments);
+            }
+            return CompletableFuture.completedFuture(new ReplicatedStore.Outcome.Unknown("no answer"));
+        };
+        world.wire = store -> (ReplicatedStore) Proxy.newProxyInstance(getClass().getClassLoader(),
+                new Class<?>[] {ReplicatedStore.class}, unconfirmed);
+        try (OperationGate gate = new OperationGate(world.session(), command)) {
+            gate.enter();
+            assertEquals("", world.err());
+            RunningCommand stored = world.view().operations().open().get(0).command().orElseThrow();
+            assertEquals(FakeWorld.NOW.getEpochSecond(), stored.begun().getEpochSecond());
+        }
+        assertEquals(List.of(), world.view().operations().open());
     }
 
     @Test

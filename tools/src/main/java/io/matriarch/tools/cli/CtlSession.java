@@ -8,6 +8,7 @@ import io.matriarch.config.ClientConfig;
 import io.matriarch.config.Internal;
 import io.matriarch.rest.ClusterDocument;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Map;
@@ -75,9 +76,13 @@ public final class CtlSession implements AutoCloseable {
         Operator operator = operator();
         Map<String, Object> all = new TreeMap<>(facts);
         all.putAll(Map.of("by", operator.user(), "from", operator.host()));
-        if (!CommandJournal.append(store.replicated(), keys(), new JournalEvent(root.context().clock().instant(), CommandJournal.NAME, action, text, all))) {
+        if (!CommandJournal.append(store.replicated(), keys(), new JournalEvent(now(), CommandJournal.NAME, action, text, all))) {
             warn("The change is made, but may be missing from the journal: the store has not confirmed the event");
         }
+    }
+
+    public Instant now() {
+        return root.context().clock().instant();
     }
 
     public CommandTimeout timeout() {

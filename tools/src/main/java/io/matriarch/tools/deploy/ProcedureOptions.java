@@ -34,25 +34,33 @@ final class ProcedureOptions {
     /** Runs a procedure as the other method does, and while no other long command runs in the cluster. */
     void run(Invocation root, LongCommand command, Optional<String> question, Function<Deployment, Procedure> planner) {
         try (LiveCluster cluster = new LiveCluster(root); OperationGate gate = new OperationGate(cluster::session, command)) {
-            run(root, question, deployment -> {
+            Runnable pass = () -> {
                 cluster.view(); // waits for peers that are just starting
                 if (plan) {
                     gate.check();
                 } else {
                     gate.enter();
                 }
-                return planner.apply(deployment).guardedBy(gate::enter);
+            };
+            run(root, cluster, question, deployment -> {
+                pass.run();
+                return planner.apply(deployment).guardedBy(pass);
             });
         }
     }
 
     /** Builds a procedure and runs it, while no other command uses the directory. It need not use the store. */
     void run(Invocation root, Optional<String> question, Function<Deployment, Procedure> planner) {
+        try (LiveCluster cluster = new LiveCluster(root)) {
+            run(root, cluster, question, planner);
+        }
+    }
+
+    private void run(Invocation root, LiveCluster cluster, Optional<String> question, Function<Deployment, Procedure> planner) {
         login.validate();
         Terminal terminal = root.context().terminal();
         ClusterDirectory files = new ClusterDirectory(directory);
-        try (FileChannel lock = FileChannel.open(directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-                LiveCluster cluster = new LiveCluster(root)) {
+        try (FileChannel lock = FileChannel.open(directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (lock.tryLock() == null) {
                 throw new CtlError("another command is using " + directory + "; wait until it has finished");
             }

@@ -14,7 +14,6 @@ import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -71,11 +70,12 @@ public final class OperationGate implements AutoCloseable {
      */
     public void enter() {
         CtlSession cluster = session.get();
-        RunningCommand me = entered.orElseGet(() -> ThisProcess.running(command, cluster.operator(), Instant.now()));
+        RunningCommand me = entered.orElseGet(() -> ThisProcess.running(command, cluster.operator(), cluster.now()));
         boolean isFirst = entered.isEmpty();
         entered = Optional.of(me);
         Optional<String> failure = Optional.empty();
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        int attempts = command == LongCommand.PROMOTE_CLUSTER ? 1 : ATTEMPTS; // nothing stops it, so it does not insist
+        for (int attempt = 0; attempt <= attempts; attempt++) {
             ClusterView view = cluster.store().read();
             Optional<Entry> running = open(view).stream().filter(entry -> entry.source() == Source.COMMAND).findFirst();
             if (running.flatMap(Entry::command).equals(Optional.of(me))) { // also after an unconfirmed write
@@ -88,6 +88,9 @@ public final class OperationGate implements AutoCloseable {
             }
             if (running.isPresent() && !command.owns(running.get())) {
                 return; // the other command keeps its key
+            }
+            if (attempt == attempts) {
+                break; // this read only had to show the outcome of the last write
             }
             long next = new SecureRandom().nextLong(1, Long.MAX_VALUE);
             failure = KeyWrites.write(cluster, view.operations(), List.of(

@@ -64,15 +64,17 @@ public record OpenOperation(Severity severity, String meaning, Remedy remedy) {
                     Remedy.run("If no restore or other operation is under way", DISCARD));
         }
         OperationHeader header = entry.header().get();
-        String meaning = "The operation '" + header.kind() + "' (" + origin(header) + ") is at step " + header.step()
-                + ", and this version does not know it.";
+        boolean isDiscarded = header.step().equals(OperationHeader.DISCARDED);
+        String meaning = "The operation '" + header.kind() + "' (" + origin(header) + ") "
+                + (isDiscarded ? "was discarded, but its floor remains."
+                        : "is at step " + header.step() + ", and this version does not know it.");
         if (entry.unreached().isPresent() && !header.forbidsPromotions()) {
             return new OpenOperation(Severity.CRITICAL, meaning + " Only data on timeline "
                     + entry.unreached().get().timeline() + " or later may lead, and no running member has it.",
-                    Remedy.run("Start the member that has it. If that data is lost, read", DISCARD + " --help"));
+                    Remedy.run("Start the member that has it. If that data is lost", DISCARD + " --drop-floor"));
         }
-        Remedy remedy = Remedy.run("Resume or abort it with the version that began it. If that is impossible, read",
-                DISCARD + " --help");
+        Remedy remedy = Remedy.run("Resume or abort the operation with the version that began it."
+                + " If that is impossible, read", DISCARD + " --help");
         return header.forbidsPromotions()
                 ? new OpenOperation(Severity.CRITICAL, meaning + " No member may become primary.", remedy)
                 : new OpenOperation(Severity.WARNING, meaning, remedy);

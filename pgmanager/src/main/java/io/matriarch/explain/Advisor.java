@@ -53,7 +53,7 @@ final class Advisor {
     private void advise(Situation situation) {
         boolean undecided = situation == Situation.HOLDER_UNREACHABLE && seen.missing().contains(seen.holder().orElseThrow());
         boolean recovers = (situation == Situation.PROMOTING && !hasFinding(Check.PROMOTION_STUCK))
-                || (situation == Situation.NO_LEADER && !outlook.successors().isEmpty());
+                || (situation == Situation.NO_LEADER && !outlook.successors().isEmpty() && seen.view().operations().obstacleToPromotion().isEmpty());
         if (undecided || recovers) {
             steps.add(WAIT);
         }

@@ -22,7 +22,7 @@ public record OperationHeader(String kind, String id, String by, String begun, S
     private static final String FLOOR = "floor";
     private static final String FORBIDS_PROMOTIONS = "forbids_promotions";
     /** An operator has ended the operation without its command. Nothing is reverted or removed. */
-    private static final String DISCARDED = "DISCARDED";
+    public static final String DISCARDED = "DISCARDED";
     private static final Set<String> ENDED = Set.of("ABORTED", "FINISHED", DISCARDED);
     /** A record with one of these steps need not have the field {@link #FORBIDS_PROMOTIONS}; a restore has none. */
     private static final Set<String> CUTOVER = Set.of("STOPPING", "REVERTING");

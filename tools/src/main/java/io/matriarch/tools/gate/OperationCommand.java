@@ -75,7 +75,7 @@ public final class OperationCommand implements Runnable {
                 throw new CtlError(failure.get() + ". See what is open: matriarch list");
             }
             session.note("operation", "discarded: " + meaning, Map.of("key", entry.stored().key()));
-            terminal.line("Success: it was discarded");
+            terminal.line(dropFloor ? "Success: its floor was dropped" : "Success: it was discarded");
             OperationGate.lines(session.store().read()).forEach(terminal::line);
             return 0;
         }
@@ -86,7 +86,8 @@ public final class OperationCommand implements Runnable {
             return "Its process is not stopped, and may continue beside the next command.";
         }
         if (entry.unreached().isPresent()) {
-            return dropFloor ? "Data from before it may lead again. All commits since then are given up."
+            return dropFloor ? "Data from before it may lead again. Commits on timeline "
+                    + entry.unreached().get().timeline() + " or later are given up; the running members keep theirs."
                     : "Its floor stays, so no running member may lead afterwards either. See --drop-floor.";
         }
         return entry.header().isPresent() ? "Nothing that it has done is reverted, and promotions are allowed again."

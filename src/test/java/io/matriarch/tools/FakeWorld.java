@@ -105,6 +105,8 @@ public final class FakeWorld {
     Optional<String> scope = Optional.of("batman");
     public final ReplicatedStore replicated = new MemoryReplicatedStore();
     /** Holds the keys of backups and restores. */
+    /** What happens while a command waits at its prompt. */
+    public Runnable atPrompt = () -> { };
     /** What lies between a command and the store. */
     public UnaryOperator<ReplicatedStore> wire = UnaryOperator.identity();
     public final StoreDcs dcs = new StoreDcs(replicated, ClusterKeys.of("/service", "batman"));
@@ -121,7 +123,13 @@ public final class FakeWorld {
 
     private CtlContext context(String input) {
         Terminal terminal = new Terminal(new PrintWriter(out), new PrintWriter(err),
-                new BufferedReader(new StringReader(input)), false);
+                new BufferedReader(new StringReader(input)) {
+                    @Override
+                    public String readLine() throws IOException {
+                        atPrompt.run();
+                        return super.readLine();
+                    }
+                }, false);
         return new CtlContext(terminal, environment, (file, variables) -> new ClientConfig(scope, "/service",
                 restapi, new CtlConfig(Optional.empty(), false), Optional.empty(), Optional.empty()),
                 (c, cluster) -> opened(c), (c, insecure) -> this::answer, Clock.fixed(NOW, ZoneOffset.UTC), new Group(),

@@ -14,6 +14,7 @@ import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
 import io.matriarch.tools.FakeWorld;
 import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.MemberApi;
 import io.matriarch.tools.cli.Operator;
 import io.matriarch.tools.roll.RollStore;
 import java.lang.reflect.InvocationHandler;
@@ -193,6 +194,18 @@ class OperationGateTest {
     }
 
     @Test
+    void aRollIsCheckedAgainAfterItsPrompt() {
+        world.allAnswer();
+        String healthy = """
+                {"postmaster_start_time": "2026-11-20 05:00:00+00:00", "replication_state": "streaming", "replication":
+                [{"application_name": "b", "state": "streaming"}, {"application_name": "c", "state": "streaming"}],""";
+        world.replies.replaceAll((name, reply) -> new MemberApi.Reply(200, healthy + reply.text().substring(1)));
+        world.atPrompt = () -> put(KEYS.currentOperation(), UPGRADE);
+        assertEquals(1, world.run("y\n", "roll", "restart", "--all", "--timeout", "1"));
+        assertTrue(world.err().contains("roll cannot start while another operation is open"), world.err());
+    }
+
+    @Test
     void listShowsAnUnknownOperationUntilItIsDiscarded() {
         put(KEYS.currentOperation(), UPGRADE);
         assertEquals(0, world.run("", "list"));
@@ -211,7 +224,8 @@ class OperationGateTest {
         put(KEYS.initialize(), "42");
         put(KEYS.currentOperation(), UPGRADE);
         assertEquals(0, world.run("", "operation", "discard", "--force"));
-        assertTrue(world.lastLine().contains("Only data on timeline 1 or later may lead"), world.out());
+        assertTrue(world.lastLine().matches(".*was discarded.*Only data on timeline 1 or later may lead.*--drop-floor"),
+                world.out());
         assertEquals(0, world.run("", "operation", "discard", "--force", "--drop-floor"));
         assertEquals(Optional.empty(), Operations.floor(world.view()));
         assertEquals(List.of(), OperationGate.lines(world.view()));

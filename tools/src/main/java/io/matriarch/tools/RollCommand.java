@@ -129,6 +129,7 @@ final class RollCommand implements Runnable {
             try {
                 roll.run(plan -> {
                     confirm(session.terminal(), plan, options.force);
+                    gate.check(); // the lock may have expired at the prompt
                     ports.deferInterrupt();
                     Runtime.getRuntime().removeShutdownHook(unlock);
                 });

@@ -2,6 +2,7 @@ package io.matriarch.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.HostPort;
@@ -10,10 +11,12 @@ import io.matriarch.config.RaftConfig;
 import io.matriarch.contract.FreeAddresses;
 import io.matriarch.dcs.ReplicatedStore.Consistency;
 import io.matriarch.raft.ChangeReport.Refusal;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -188,6 +191,26 @@ class MembershipIT {
                 TestPeers.await("it is promoted", () -> !change(voter, new GroupChange.Promote(address)).isRefused());
                 TestPeers.await("it has a vote", () -> voters(listener) == 4);
                 assertEquals(Optional.of("3"), put(listener, "k", "3"));
+            }
+        }
+    }
+
+    @Test
+    void aNewListenerStillGetsTheLogAfterAddingAnotherPeerHasFailed() throws Exception {
+        try (TestPeers peers = new TestPeers(root, 3).startAll()) {
+            RatisPeer leader = peers.get(peers.leader());
+            RaftConfig config = TestPeers.config(FreeAddresses.address(), peers.addresses(), root.resolve("l")).with(new PeerPart(true, false));
+            try (RatisPeer listener = RatisPeer.start(config, PeerOptions.standard())) {
+                TestPeers.await("it is there", () -> listener.status().formation() == GroupStatus.Formation.FORMED
+                        && leader.server().division().orElseThrow().getRaftConf().getPreviousPeers().isEmpty());
+                put(leader, "k", "1");
+                Roster roster = leader.server().roster();
+                Roster withDead = roster.withVoter(EmbeddedServer.peer(UUID.randomUUID(), FreeAddresses.address().toString()));
+                IOException failure = assertThrows(IOException.class, () -> leader.server().orders().change(roster, withDead, TestPeers.LONG));
+                assertTrue(failure.toString().contains("NOPROGRESS"), failure.toString());
+                assertEquals(3, Followers.of(leader.server().division().orElseThrow(), roster).orElseThrow().all().size());
+                put(leader, "k", "2");
+                TestPeers.await("it has the entry", () -> TestPeers.get(listener.store(), "k", Consistency.LOCAL).equals(Optional.of("2")));
             }
         }
     }

@@ -72,7 +72,7 @@ final class EmbeddedServer implements AutoCloseable {
         }
     }
 
-    private EmbeddedServer(RaftServer server, Parts parts, Threads threads) {
+    private EmbeddedServer(RaftServer server, Parts parts, Threads threads, FollowerMarks marks) {
         this.server = server;
         this.groupId = parts.groupId();
         this.id = parts.id();
@@ -81,7 +81,7 @@ final class EmbeddedServer implements AutoCloseable {
         this.submit = threads.submit();
         this.timeouts = threads.timeouts();
         this.joint = new JointEntries(this::submitAlone, threads);
-        this.orders = new GroupOrders(server, groupId, peer(id, address.toString()));
+        this.orders = new GroupOrders(server, groupId, peer(id, address.toString()), marks);
     }
 
     /** @param initial the group to resume, with its first configuration; empty when this peer belongs to none yet */
@@ -94,7 +94,8 @@ final class EmbeddedServer implements AutoCloseable {
         leaveTheProcessAlone();
         TransportLogging.quiet();
         PeerNames.areTaken();
-        Parameters parameters = QuietTransport.parameters(threads.timeouts());
+        FollowerMarks marks = new FollowerMarks();
+        Parameters parameters = QuietTransport.parameters(threads.timeouts(), marks);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             NettyServerBuilder served = parts.endpoint().customize(builder, types);
             options.alsoListen().forEach(address -> served.addListenAddress(socket(address)));
@@ -110,7 +111,7 @@ final class EmbeddedServer implements AutoCloseable {
             initial.ifPresent(builder::setGroup);
             server = builder.build();
             server.start();
-            return new EmbeddedServer(server, parts, threads);
+            return new EmbeddedServer(server, parts, threads, marks);
         } catch (IOException | RuntimeException e) {
             if (server != null) {
                 closeAfterFailure(server, e);

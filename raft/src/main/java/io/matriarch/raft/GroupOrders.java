@@ -35,14 +35,16 @@ final class GroupOrders {
     private final RaftServer server;
     private final RaftGroupId group;
     private final RaftPeer self;
+    private final FollowerMarks marks;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
 
     /** @param self this peer, with the address it has now */
-    GroupOrders(RaftServer server, RaftGroupId group, RaftPeer self) {
+    GroupOrders(RaftServer server, RaftGroupId group, RaftPeer self, FollowerMarks marks) {
         this.server = server;
         this.group = group;
         this.self = self;
+        this.marks = marks;
     }
 
     /** Creates or resumes the group in the running server. */
@@ -67,6 +69,7 @@ final class GroupOrders {
                 .setServersInCurrentConf(current.voters()).setListenersInCurrentConf(current.listeners())
                 .setServersInNewConf(next.voters().stream().map(this::atItsAddress).toList())
                 .setListenersInNewConf(next.listeners()).build());
+        marks.markCaughtUp(current);
         await(server.setConfigurationAsync(request), timeout);
     }
 

@@ -20,11 +20,13 @@ import org.apache.ratis.util.function.CheckedRunnable;
 final class QuietTransport implements RpcType {
 
     private static final String TIMEOUTS = "matriarch.timeouts";
+    private static final String MARKS = "matriarch.marks";
 
     /** What a server with this transport needs. */
-    static Parameters parameters(Timeouts timeouts) {
+    static Parameters parameters(Timeouts timeouts, FollowerMarks marks) {
         Parameters parameters = new Parameters();
         parameters.put(TIMEOUTS, timeouts, Timeouts.class);
+        parameters.put(MARKS, marks, FollowerMarks.class);
         return parameters;
     }
 
@@ -40,6 +42,7 @@ final class QuietTransport implements RpcType {
         return new GrpcFactory(parameters) {
             @Override
             public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+                parameters.getNonNull(MARKS, FollowerMarks.class).remember(follower);
                 return new FollowerFeed(server, leader, follower, timer, timeouts);
             }
         };

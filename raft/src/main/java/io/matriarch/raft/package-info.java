@@ -18,7 +18,7 @@
  * <li>Watches: {@link WatchHub}, {@link WatchBatch}, {@link RemoteWatch}
  * <li>Leases: {@link LeaseClock}, {@link LeaseNotes}, {@link LeaseExpirer}, {@link Arrivals}
  * <li>The Raft leader (and one that is dead or gets nowhere): {@link Leadership}, {@link DeadLeader}, {@link StalledLead},
- * {@link Followers}, {@link Standing}, {@link ElectionPace}, {@link ElectionTimeouts}, {@link VoteChannels}
+ * {@link Followers}, {@link FollowerMarks}, {@link Standing}, {@link ElectionPace}, {@link ElectionTimeouts}, {@link VoteChannels}
  * <li>Forming a group: {@link Formation}, {@link FormationDecision}, {@link Charter}, {@link Hello}, {@link Stage},
  * {@link Progress}, {@link PeerVoters}
  * <li>Changing a group (while it runs): {@link Administration}, {@link GroupChange}, {@link ChangeRules}, {@link ChangeReport},

@@ -1,0 +1,32 @@
+package io.matriarch.raft;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.leader.FollowerInfo;
+
+/**
+ * Keeps Ratis from taking members for newcomers. Until the Raft leader changes, Ratis leaves a listener that it has
+ * added marked as not caught up, even after a promotion. When adding another peer fails, it stops sending the log to
+ * every follower with that mark. Threads: any.
+ */
+final class FollowerMarks {
+
+    private final Map<RaftPeerId, FollowerInfo> latest = new ConcurrentHashMap<>();
+
+    void remember(FollowerInfo follower) {
+        latest.put(follower.getId(), follower);
+    }
+
+    /** To be called before a change of the group, since Ratis expects the marks to be stable during one. */
+    void markCaughtUp(Roster members) {
+        for (RaftPeer member : members.all()) {
+            FollowerInfo follower = latest.get(member.getId());
+            if (follower != null) {
+                FinalField.of(follower.getClass(), "caughtUp", "a new listener may stop receiving the Raft log")
+                        .set(follower, true);
+            }
+        }
+    }
+}

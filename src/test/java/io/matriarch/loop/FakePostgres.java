@@ -28,6 +28,7 @@ final class FakePostgres implements Postgres {
     Optional<LongTaskStatus> task = Optional.empty();
     boolean succeeds = true;
     Optional<BooleanSupplier> permit = Optional.empty();
+    Runnable whileObserved = () -> { };
     Duration lastTimeout = Duration.ZERO;
 
     FakePostgres(PostgresStatus status) {
@@ -42,7 +43,9 @@ final class FakePostgres implements Postgres {
     @Override
     public PostgresStatus observe(Duration timeout) {
         lastTimeout = timeout;
-        return status;
+        PostgresStatus seen = status;
+        whileObserved.run();
+        return seen;
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Revision;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.ha.GuardState;
+import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.Rule;
@@ -94,6 +95,24 @@ class HaLoopTest {
         Loops loops = new Loops(Situation.agentBack().noHold().storeSilent().seen());
         ticks(loops, loops.loop());
         assertTrue(loops.postgres.calls.contains("fence"), loops.postgres.calls::toString);
+    }
+
+    /** A second start would kill the server, and its recovery would empty the unlogged tables. */
+    @Test
+    void aStartThatEndsWhileTheServerIsExaminedIsNotRepeated() {
+        Loops loops = holding(Situation.leading());
+        PostgresStatus running = loops.postgres.status;
+        loops.postgres.status = Situation.stopped(PostgresRole.PRIMARY, "shut down", true);
+        loops.postgres.task = Optional.of(new LongTaskStatus(new Operation.StartPrimary(Duration.ofMinutes(1), true), loops.clock.now(), Optional.empty()));
+        loops.postgres.whileObserved = () -> {
+            loops.postgres.status = running;
+            loops.postgres.end(true);
+            loops.postgres.whileObserved = () -> { };
+        };
+        HaLoop loop = loops.loop();
+        loop.tick();
+        loop.tick();
+        assertEquals(List.of(Rule.TASK_RUNS, Rule.LEADING), rules(loop));
     }
 
     /** Scripts wait for this word, as with Patroni. */

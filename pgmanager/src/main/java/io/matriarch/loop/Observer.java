@@ -9,6 +9,7 @@ import io.matriarch.ha.CutVote;
 import io.matriarch.ha.HaMemory;
 import io.matriarch.ha.HaSettings;
 import io.matriarch.ha.LockHold;
+import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Observation;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.PeerReport;
@@ -58,6 +59,8 @@ final class Observer {
                 () -> deadline.of(VIEW_TIMEOUT, urgent));
         view.ifPresent(lease::seen);
         view.map(ClusterView::config).filter(c -> c.isPresent()).ifPresent(c -> config = c.document());
+        // Read first: an operation that counts as finished must not be paired with the server's state from before its end.
+        Optional<LongTaskStatus> task = ports.postgres().task();
         PostgresStatus postgres = named(ports.postgres().observe(deadline.of(POSTGRES_TIMEOUT, urgent)),
                 view.map(ClusterView::isPaused).orElse(memory.paused()));
         mayWrite = postgres.mayWrite();
@@ -67,7 +70,7 @@ final class Observer {
         OperatorIntent wanted = settings.failsafe() ? intent.withPromise(keeper.promise().given(settings.ttl())) : intent;
         lastView = view.isPresent() ? view : lastView;
         PostgresStatus counted = lastView.map(known -> new Ungranted(known, settings.me(), postgres.lineage()).limit(postgres)).orElse(postgres);
-        return new Observation(now, ports.wall().instant(), view, hold, stalls.complete(counted, now, config, settings), peers, ports.postgres().task(),
+        return new Observation(now, ports.wall().instant(), view, hold, stalls.complete(counted, now, config, settings), peers, task,
                 wanted, settings, memory, cuts, ports.postgres().restoreSite().map(RestoreSite::files).orElse(RestoreFiles.NONE));
     }
 

@@ -12,6 +12,8 @@ import io.matriarch.ha.ControlData;
 import io.matriarch.ha.Operation;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Program;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -181,7 +183,6 @@ class HandOverIT extends TwoMembers {
         assertTrue(Lsn.parse(b.ask("SELECT pg_last_wal_receive_lsn()")).compareTo(control.checkpoint()) > 0);
     }
 
-    /** Returns a physical standby of a that neither reads nor answers. */
     /**
      * A walsender sleeps until a third of its socket's buffer is free, but fills any smaller room when a signal wakes it. If the shutdown's
      * signal lets it do so, it does not delay the checkpoint, and is rightly left running.
@@ -192,12 +193,19 @@ class HandOverIT extends TwoMembers {
         do {
             before = a.ask(position);
             TestMember.signal("HUP", walsender);
-            while (!Files.readString(Path.of("/proc/" + walsender + "/stat")).contains(") S ")) {
-                Thread.sleep(10);
-            }
+            TestMember.await("the walsender sleeps again", () -> isAsleep(walsender));
         } while (!before.equals(a.ask(position)));
     }
 
+    private static boolean isAsleep(long process) {
+        try {
+            return Files.readString(Path.of("/proc/" + process + "/stat")).contains(") S ");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns a physical standby of a that neither reads nor answers. */
     private Connection standby(String name) throws SQLException {
         Connection standby = replication(name, a.config.authentication().replication(), "true");
         standby.unwrap(PGConnection.class).getCopyAPI().copyDual("START_REPLICATION PHYSICAL " + a.ask("SELECT pg_current_wal_flush_lsn()"));

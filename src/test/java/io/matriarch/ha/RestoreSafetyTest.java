@@ -347,9 +347,9 @@ class RestoreSafetyTest {
 
     @Test
     void aPrimaryWithoutTheLockGetsNoGraceDuringARestoreOrWithTheOldData() {
-        assertTrue(RestoreRules.endsPrimary(new Case(Situation.agentBack().nobodyLeads(), C, Step.STOPPING).facts()));
-        assertFalse(RestoreRules.endsPrimary(new Case(Situation.agentBack(), C, Step.STOPPING).facts()));
-        assertFalse(RestoreRules.endsPrimary(new Case(Situation.agentBack().nobodyLeads(), C, Step.READY).facts()));
+        assertTrue(Cutover.endsPrimary(new Case(Situation.agentBack().nobodyLeads(), C, Step.STOPPING).facts()));
+        assertFalse(Cutover.endsPrimary(new Case(Situation.agentBack(), C, Step.STOPPING).facts()));
+        assertFalse(Cutover.endsPrimary(new Case(Situation.agentBack().nobodyLeads(), C, Step.READY).facts()));
         assertEquals(Rule.FENCE_NOT_RENEWED, Decider.decide(committed(Situation.agentBack()).seen()).rule());
     }
 

@@ -27,7 +27,7 @@ final class LockSafety {
         if (!mayWrite || f.memory().founding()) {
             return f.isHoldContradicted() ? Optional.of(forget(f)) : Optional.empty();
         }
-        if (RestoreRules.endsPrimary(f)) {
+        if (Cutover.endsPrimary(f)) {
             return Optional.of(fence(f, List.of()));
         }
         boolean promised = f.seen().lock().isPromisedAt(f.now()) && f.otherLeader().isEmpty() && !f.isBecomingPrimary();

@@ -82,7 +82,7 @@ final class Recollection {
             memory.unlockedSince = view.leader().isPresent() ? Optional.empty() : Optional.of(facts.now());
             memory.upkeep.yieldedAt = Optional.empty();
         }
-        RestoreRules.remember(facts, view, memory.upkeep);
+        Cutover.remember(facts, view, memory.upkeep);
         if (view.config().isPresent()) {
             memory.upkeep.config = view.config().document();
         }

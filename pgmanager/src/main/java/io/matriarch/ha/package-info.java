@@ -37,6 +37,7 @@
  * {@link Paused}, {@link Appointment}, {@link RestartSchedule}, {@link ScheduledRestart}, {@link RestartConditions},
  * {@link Shutdown}, {@link LeaveRunning}, {@link RestartGrace}, {@link Forecast}, {@link CandidateReplay}, {@link ReplayWait}
  * <li>Backups, and restore of the whole cluster: {@link BackupPlanner},
+ * {@link Cutover}, {@link CutoverKind}, {@link RestoreCutover},
  * {@link RestoreRules}, {@link RestoreDuties}, {@link RestoreFloor}, {@link RestoreFiles}, {@link UnknownOperations}
  * <li>The user's callbacks: {@link Callbacks}, {@link CallbackAction}
  * </ul>

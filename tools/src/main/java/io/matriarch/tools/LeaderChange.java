@@ -13,6 +13,7 @@ import io.matriarch.rest.PlanGround;
 import io.matriarch.rest.TimeText;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.DrainOption;
 import io.matriarch.tools.cli.EventsOfMembers;
 import io.matriarch.tools.cli.MemberApi;
 import java.io.IOException;

@@ -11,6 +11,7 @@ import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlContext;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.DrainOption;
 import io.matriarch.tools.cli.MemberApi;
 import io.matriarch.tools.cli.Pause;
 import io.matriarch.tools.roll.RollException;

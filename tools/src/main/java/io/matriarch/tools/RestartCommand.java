@@ -8,6 +8,7 @@ import io.matriarch.rest.RestartPlan;
 import io.matriarch.rest.TimeText;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.DrainOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberApi;
 import io.matriarch.tools.cli.PlanOption;

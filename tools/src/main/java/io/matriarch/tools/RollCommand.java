@@ -5,6 +5,7 @@ import io.matriarch.rest.Plan;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.DrainOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.PlanOption;
 import io.matriarch.tools.cli.Terminal;

@@ -1,6 +1,7 @@
 package io.matriarch.tools;
 
 import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.DrainOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.PlanOption;
 import java.util.Optional;

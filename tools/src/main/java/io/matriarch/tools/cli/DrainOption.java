@@ -1,6 +1,7 @@
-package io.matriarch.tools;
+package io.matriarch.tools.cli;
 
 import io.matriarch.cluster.DrainTime;
+import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -9,18 +10,19 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** The option {@code --drain} of commands that stop a server on purpose. */
-final class DrainOption {
+@Internal
+public final class DrainOption {
 
     @Option(names = "--drain", paramLabel = "SECONDS", converter = Converter.class,
             description = "Time that open transactions get to finish while routers hold new connections; 2 by default.")
     private Optional<Duration> time = Optional.empty();
 
-    Optional<Duration> time() {
+    public Optional<Duration> time() {
         return time;
     }
 
     /** Adds the field to a request only when the option was given: agents of earlier versions refuse it in a restart. */
-    void addTo(Map<String, Object> body) {
+    public void addTo(Map<String, Object> body) {
         time.ifPresent(given -> body.put(DrainTime.FIELD, DrainTime.seconds(given)));
     }
 

@@ -181,3 +181,10 @@ groups:
         annotations:
           summary: A restore of cluster {{ $labels.scope }} has been open for a day, and its data takes disk space
           description: "For the next step, run: matriarch restore show"
+      - alert: MatriarchUpgradeOpen
+        expr: max by (scope) (matriarch_upgrade_open) == 1
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: A major upgrade of cluster {{ $labels.scope }} has been open for a day, and a replica may be stopped
+          description: "For the next step, run: matriarch upgrade show"

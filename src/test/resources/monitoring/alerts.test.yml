@@ -336,6 +336,19 @@ tests:
             exp_annotations:
               summary: "A restore of cluster main has been open for a day, and its data takes disk space"
               description: "For the next step, run: matriarch restore show"
+  - name: MatriarchUpgradeOpen, not finished for a day
+    interval: 4m
+    input_series:
+      - {series: 'matriarch_upgrade_open{scope="main",name="node1",stage="awaits-finish",from="17",to="18"}', values: 1x370}
+    alert_rule_test:
+      - {eval_time: 20h, alertname: MatriarchUpgradeOpen, exp_alerts: []}
+      - eval_time: 1450m
+        alertname: MatriarchUpgradeOpen
+        exp_alerts:
+          - exp_labels: {scope: main, severity: warning}
+            exp_annotations:
+              summary: "A major upgrade of cluster main has been open for a day, and a replica may be stopped"
+              description: "For the next step, run: matriarch upgrade show"
   - name: a cluster in which all is well
     interval: 1m
     input_series:

@@ -16,16 +16,20 @@ import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineGrants;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.WriteResult;
+import io.matriarch.harness.SampleUpgrade;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** The part of {@link DcsContract} that covers the keys of backups and restores. */
+/** The part of {@link DcsContract} that covers the keys of backups, restores and upgrades. */
 public interface RestoreKeysContract extends LeaderLockContract {
 
     @Test
@@ -83,6 +87,25 @@ public interface RestoreKeysContract extends LeaderLockContract {
             Trio.assertApplied(trio.member(1).commitRestore(commit(view.operation().modified(), Optional.empty()), trio.freshLease(), trio.longLease(),
                     Trio.PATIENCE));
             assertEquals(Optional.empty(), trio.view().sync());
+        }
+    }
+
+    @Test
+    default void anUpgradeIsCommittedOnlyWithAFreeLockAndAnUnchangedRecord(TestInfo test) {
+        try (Trio trio = Trio.open(this, test)) {
+            Revision current = assertConditional(trio, (expected, lock) -> trio.member(0).writeUpgrade(SampleUpgrade.begun(), expected, lock, Trio.PATIENCE));
+            UpgradeOperation committed = SampleUpgrade.committed("6000", "7000");
+            Function<Revision, WriteResult> commit = expected -> trio.member(1).commitUpgrade(new Dcs.UpgradeCommit(committed, expected, Trio.B,
+                    Trio.status(4096), TimelineGrants.of("7000", new Timeline(1), Trio.B), Optional.empty()), trio.freshLease(), trio.longLease(), Trio.PATIENCE);
+            Trio.assertRejected(commit.apply(current));
+            Trio.assertApplied(trio.member(0).releaseLock(trio.view().leader().orElseThrow(), Optional.empty(), Trio.PATIENCE));
+            Trio.assertRejected(commit.apply(Revision.ABSENT));
+            Trio.assertApplied(commit.apply(current));
+            ClusterView view = trio.view();
+            assertEquals(Optional.of(Trio.B), view.leader().map(LeaderLock::holder));
+            assertEquals(Optional.of(committed), UpgradeOperation.in(view));
+            assertEquals(Optional.of("7000"), view.initialize());
+            assertEquals(Trio.status(4096), view.status());
         }
     }
 

@@ -16,8 +16,10 @@ import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.Versioned;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Tick;
+import io.matriarch.harness.SampleUpgrade;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -135,6 +137,8 @@ class ExaminationTest {
                 p -> p.publish("b", "streaming", Map.of(), Map.of("promotion", "refused", "highest_timeline", 1))));
         all.put(Check.OPERATION_OPEN, new Fault(WARNING, "'upgrade' (by unknown, since unknown) is at step PREPARING",
                 p -> p.openOperation("{\"kind\": \"upgrade\", \"step\": \"PREPARING\"}")));
+        all.put(Check.UPGRADE_OPEN, new Fault(WARNING, "has not been finished: c keeps the old version",
+                p -> p.openOperation(Versioned.text(SampleUpgrade.committed("42", "43")))));
         all.put(Check.COLLATION, new Fault(CRITICAL, "different versions of glibc (a: 2.36, b: 2.36, c: 2.41)",
                 p -> p.plant("c", "server.collations.c", "2.41")));
         all.put(Check.XID_AGE, new Fault(CRITICAL, "age of database postgres is 1600 million", p -> p.plant("a", "server.databases.0.age", 1_600_000_000L)));

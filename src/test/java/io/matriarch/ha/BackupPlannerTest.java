@@ -23,6 +23,7 @@ import io.matriarch.cluster.StoredKey;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.Versioned;
 import io.matriarch.config.BackupSettings;
+import io.matriarch.harness.SampleUpgrade;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,6 +52,7 @@ class BackupPlannerTest {
     private List<Long> tablespaces = List.of();
     private Optional<Problem> problem = Optional.empty();
     private boolean backlog;
+    private String upgrade = "";
     private boolean space = true;
     private BackupState state = BackupState.EMPTY.with(next -> {
         next.stanza = Optional.of(new BackupState.Stanza("/backup", IDENTIFIER));
@@ -131,6 +133,15 @@ class BackupPlannerTest {
     }
 
     @Test
+    void theStanzaOfTheDataThatAnUpgradeHasReplacedIsUpgraded() {
+        owner = "7000000000000000000";
+        upgrade = Versioned.text(SampleUpgrade.committed(owner, IDENTIFIER));
+        assertEquals(Optional.of(new BackupPlanner.UpgradeStanza()), planner().next());
+        owner = "7000000000000000001";
+        assertEquals(Optional.of(Fault.OTHER_CLUSTER), planner().obstacle().map(Problem::fault));
+    }
+
+    @Test
     void aTimelineOfAPromotedCopyIsReported() {
         branches = List.of(new BackupCatalog.Branch(new Timeline(2), now, true, List.of(new BackupCatalog.Fork(FIRST, new Lsn(6 * SEGMENT)))));
         assertEquals(Optional.of(Fault.OTHER_TIMELINE), planner().obstacle().map(Problem::fault));
@@ -158,7 +169,8 @@ class BackupPlannerTest {
     private ClusterView view() {
         ClusterKeys keys = ClusterKeys.of("/service", "main");
         return ClusterDocuments.view(keys, new Revision(1), Map.of(keys.initialize(), IDENTIFIER, keys.backup(), Versioned.text(state), keys.member(PRIMARY), member(true),
-                keys.member(REPLICA), member(space)).entrySet().stream().map(key -> new StoredKey(key.getKey(), key.getValue(), new Revision(1), LeaseId.NONE)).toList());
+                keys.member(REPLICA), member(space), keys.currentOperation(), upgrade).entrySet().stream().filter(key -> !key.getValue().isEmpty())
+                .map(key -> new StoredKey(key.getKey(), key.getValue(), new Revision(1), LeaseId.NONE)).toList());
     }
 
     private static String member(boolean hasSpace) {

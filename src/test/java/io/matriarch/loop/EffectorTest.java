@@ -15,6 +15,7 @@ import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.Effect;
@@ -26,6 +27,7 @@ import io.matriarch.ha.RestoreFiles;
 import io.matriarch.ha.ScheduledRestart;
 import io.matriarch.ha.Situation;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,6 +43,10 @@ class EffectorTest {
     private static final ClusterStatus STATUS = ClusterStatus.EMPTY;
     private static final RestoreOperation RESTORE = RestoreOperation.begin("r1", "operator", Situation.WALL, new RestoreOperation.Order(
             new RestoreOperation.Target(RestoreOperation.TargetKind.LATEST, ""), new Timeline(1), "label", Situation.A, false, false, true), Optional.empty());
+    private static final UpgradeOperation UPGRADE = UpgradeOperation.begin("u1", "operator", Situation.WALL, new UpgradeOperation.Order(15, 18,
+            Optional.empty(), List.of(Situation.A), Situation.A, Optional.empty(), Optional.empty(), Duration.ZERO, List.of(), false), Optional.empty());
+    private static final Effect COMMIT_UPGRADE = new Effect.CommitUpgrade(UPGRADE, new Revision(3), new Lsn(4096),
+            TimelineGrants.of("8000", new Timeline(1), Situation.A), Optional.empty());
     private static final Effect COMMIT = new Effect.CommitRestore(RESTORE, new Revision(3),
             new RestoreFiles.Promoted("7000", new Timeline(2), new Lsn(4096), TimelineHistory.ABSENT), Optional.empty());
 
@@ -71,7 +77,9 @@ class EffectorTest {
                 new Effect.RunCallback(io.matriarch.ha.CallbackAction.ON_START, io.matriarch.cluster.PostgresRole.REPLICA),
                 new Effect.ReleaseStandbyNames(), new Effect.ResumeReplay(), new Effect.UnblockReplay(),
                 new Effect.WriteOperation(RESTORE, new Revision(3)), COMMIT, new Effect.PrepareCopy(RESTORE.id(), RESTORE.order()),
-                new Effect.DiscardCopy(), new Effect.DiscardKept(), new Effect.Exit(1, "bye"));
+                new Effect.DiscardCopy(), new Effect.DiscardKept(), new Effect.WriteUpgrade(UPGRADE, new Revision(3)), COMMIT_UPGRADE,
+                new Effect.CheckUpgrade(UPGRADE.id(), UPGRADE.order(), Optional.empty()), new Effect.UpgradeChore(Effect.UpgradeChore.Chore.CLEAR),
+                new Effect.Exit(1, "bye"));
     }
 
     @Test
@@ -90,7 +98,7 @@ class EffectorTest {
                     new Effect.ReleaseLeaderLock(Optional.empty()), new Effect.HandOverLeaderLock(Situation.B, STATUS),
                     new Effect.ClaimInitialize(), new Effect.WriteInitialize("1", true), new Effect.WriteStatus(STATUS),
                     new Effect.ClearFailover(new Revision(9)), new Effect.RestoreConfig(Map.of(), Revision.ABSENT),
-                    new Effect.WriteOperation(RESTORE, new Revision(3)), COMMIT}) {
+                    new Effect.WriteOperation(RESTORE, new Revision(3)), COMMIT, new Effect.WriteUpgrade(UPGRADE, new Revision(3)), COMMIT_UPGRADE}) {
                 assertTrue(effector.perform(effect, seen).isPresent(), effect + " " + result);
             }
         }

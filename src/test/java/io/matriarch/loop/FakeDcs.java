@@ -12,6 +12,7 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.WriteResult;
 import java.time.Duration;
@@ -205,5 +206,15 @@ final class FakeDcs implements Dcs {
     @Override
     public WriteResult commitRestore(RestoreCommit commit, LeaseId lease, Duration duration, Duration timeout) {
         return write("commitRestore at " + commit.status().optime());
+    }
+
+    @Override
+    public WriteResult writeUpgrade(UpgradeOperation upgrade, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
+        return write("writeUpgrade " + upgrade.step());
+    }
+
+    @Override
+    public WriteResult commitUpgrade(UpgradeCommit commit, LeaseId lease, Duration duration, Duration timeout) {
+        return write("commitUpgrade by " + commit.leader());
     }
 }

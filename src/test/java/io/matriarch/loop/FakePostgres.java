@@ -4,14 +4,18 @@ import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.ha.CutVote;
+import io.matriarch.ha.Effect;
 import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.RestoreFiles;
 import io.matriarch.ha.Tick;
+import io.matriarch.ha.UpgradeFiles;
 import io.matriarch.postgres.Postgres;
 import io.matriarch.postgres.RestoreSite;
+import io.matriarch.postgres.UpgradeSite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,6 +176,31 @@ final class FakePostgres implements Postgres {
             @Override
             public void discardKept() {
                 calls.add("discardKept");
+            }
+        });
+    }
+
+    @Override
+    public Optional<UpgradeSite> upgradeSite() {
+        return Optional.of(new UpgradeSite() {
+            @Override
+            public UpgradeFiles files() {
+                return UpgradeFiles.NONE;
+            }
+
+            @Override
+            public void check(Effect.CheckUpgrade order) {
+                calls.add("check " + order.id());
+            }
+
+            @Override
+            public void perform(Effect.UpgradeChore.Chore chore) {
+                calls.add("chore " + chore);
+            }
+
+            @Override
+            public void expect(UpgradeOperation.Release release) {
+                calls.add("expect " + release.major());
             }
         });
     }

@@ -44,7 +44,7 @@ class RecoverySyncTest {
             assertTrue(files.mention(settings, name), file);
             Files.delete(data.resolve(file));
         }
-        assertEquals(Optional.empty(), new RecoverySync(15, parameter -> true).option());
-        assertEquals(Optional.empty(), new RecoverySync(13, parameter -> false).option());
+        assertEquals(Optional.empty(), new RecoverySync(() -> 15, parameter -> true).option());
+        assertEquals(Optional.empty(), new RecoverySync(() -> 13, parameter -> false).option());
     }
 }

@@ -129,6 +129,14 @@ class RouteTableTest {
         assertEquals(List.of(), permitted(Optional.of("10.0.0.9"), Optional.empty()).targets());
     }
 
+    @Test
+    void clientsWaitTwiceAsLongAsAnUpgradeIsExpectedToTake() {
+        says("a", new Lead(1, Optional.empty(), 0, Optional.empty(), Optional.of(Duration.ofSeconds(40))), false);
+        assertEquals(Duration.ofSeconds(80), after(1).extraWait());
+        says("a", lead(2, "a"), true);
+        assertEquals(Duration.ZERO, after(1).extraWait());
+    }
+
     private static Choice permitted(Optional<String> from, Optional<String> open) {
         return ServerPath.permitted(to("a"), report("a", lead(1, "a"), new Server(Optional.empty(), true, false, from, open)));
     }

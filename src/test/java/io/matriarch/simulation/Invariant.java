@@ -54,4 +54,12 @@ interface Invariant {
     /** A restore of this data was committed; the commits that it gives up have not been dropped yet. */
     default void restored(World world, ServerData data) {
     }
+
+    /** The same for an upgrade or its undo. */
+    default void upgraded(World world, ServerData data) {
+    }
+
+    /** Follows each of the two. */
+    default void replaced(World world, ServerData data) {
+    }
 }

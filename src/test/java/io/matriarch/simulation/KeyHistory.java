@@ -6,6 +6,7 @@ import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.StoredKey;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.store.Applied;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.RangeRequest;
@@ -40,6 +41,9 @@ final class KeyHistory {
         }
         if (changes(applied, World.KEYS.operation())) {
             world.restores().written(view().operation().value());
+        }
+        if (changes(applied, World.KEYS.currentOperation())) {
+            world.upgrades().written(UpgradeOperation.in(view()));
         }
     }
 

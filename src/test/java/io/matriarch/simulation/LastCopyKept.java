@@ -1,5 +1,6 @@
 package io.matriarch.simulation;
 
+import io.matriarch.cluster.UpgradeOperation;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,7 +49,9 @@ final class LastCopyKept implements Invariant {
     @Override
     public void granted(World world, Host host) {
         Optional<Branch> led = host.server().filter(PgServer::isPresent).map(PgServer::branch);
-        if (led.isEmpty()) {
+        boolean undoes = UpgradeOperation.in(world.keyHistory().view()).filter(UpgradeOperation::isUndone).isPresent()
+                && world.upgrades().operation().filter(UpgradeOperation::isOpen).isPresent();
+        if (led.isEmpty() || undoes) {
             return;
         }
         // what a foundation that never came under a lock has left is nobody's data
@@ -58,7 +61,7 @@ final class LastCopyKept implements Invariant {
     }
 
     @Override
-    public void restored(World world, ServerData data) {
+    public void replaced(World world, ServerData data) {
         cluster = Optional.of(data.branch());
     }
 

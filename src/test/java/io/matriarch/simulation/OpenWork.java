@@ -2,7 +2,7 @@ package io.matriarch.simulation;
 
 import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.BackupSamples;
-import io.matriarch.simulation.RestoreTrial.Blow;
+import io.matriarch.simulation.OperationTrial.Blow;
 import java.time.Duration;
 import java.util.List;
 

@@ -16,7 +16,7 @@ import io.matriarch.ha.Decision;
 import io.matriarch.ha.Observation;
 import io.matriarch.ha.SyncSettings;
 import io.matriarch.harness.Part;
-import io.matriarch.simulation.RestoreTrial.Blow;
+import io.matriarch.simulation.OperationTrial.Blow;
 import io.matriarch.simulation.RestoreTrial.Layout;
 import java.util.List;
 import java.util.Optional;

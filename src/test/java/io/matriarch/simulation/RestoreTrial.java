@@ -11,23 +11,19 @@ import io.matriarch.cluster.RestoreOperation.Target;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.SyncSettings;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /** One restore in a quiet cluster, from the order to the finish, with faults at chosen moments. */
-final class RestoreTrial implements AutoCloseable {
+final class RestoreTrial extends OperationTrial {
 
     static final String RESTORE = "restore";
-    static final String UNDO = "undo";
     private static final String POINT = "point";
-    private static final double PATIENCE = 150;
 
     /** The cluster, and where the copy is made. */
-    enum Layout {
+    enum Layout implements Setting {
         BESIDE, OVER_OWN_DATA,
         /** Two members and a witness, so that the primary has the only other data. */
         OVER_THE_ONLY_REPLICA,
@@ -35,30 +31,57 @@ final class RestoreTrial implements AutoCloseable {
         NO_SPACE,
         /** The target is on an earlier timeline than the primary. */
         AFTER_SWITCHOVER,
-        SINGLE_NODE, NO_DATA, NEW_CLUSTER
+        SINGLE_NODE, NO_DATA, NEW_CLUSTER;
+
+        @Override
+        public OperationTrial trial(long seed, SyncSettings sync) {
+            return new RestoreTrial(seed, sync, this, Variation.NONE);
+        }
+
+        @Override
+        public String telltale() {
+            return RESTORE + " INSTALL after part 2";
+        }
+
+        @Override
+        public long firstSeed() {
+            return List.of(values()).indexOf(this) * 1_000_000L;
+        }
+
+        @Override
+        public boolean isAlone() {
+            return this == SINGLE_NODE;
+        }
+
+        @Override
+        public boolean allowsStrictMode() {
+            return this != SINGLE_NODE && this != OVER_THE_ONLY_REPLICA;
+        }
+
+        @Override
+        public boolean hasWayBack() {
+            return this != NO_DATA;
+        }
+
+        @Override
+        public boolean differsInUndo() {
+            return this == BESIDE || this == NO_SPACE || this == SINGLE_NODE;
+        }
+
+        @Override
+        public boolean isPlayedWhole() {
+            return this == BESIDE;
+        }
     }
 
-    /** What happens to a member. */
-    enum Blow { AGENT_KILL, POWER_CUT, ISOLATION, FREEZE }
-
-    private final Story story;
-    private final World world;
     private final RestoreOperator operator;
     private final Layout layout;
     private final Host former;
     private final Host restorer;
     private final ServerData target;
-    private final Set<String> moments = new LinkedHashSet<>();
-    private final List<Trigger> triggers = new ArrayList<>();
-    private long healedAt;
-
-    private record Trigger(String moment, Runnable action) {
-    }
 
     RestoreTrial(long seed, SyncSettings sync, Layout layout, Variation variation) {
-        Options three = Options.quiet().with(sync);
-        this.story = new Story(seed, layout == Layout.SINGLE_NODE ? three.of(1, 0) : layout == Layout.OVER_THE_ONLY_REPLICA ? three.of(2, 1) : three, variation);
-        this.world = story.world();
+        super(new Story(seed, options(layout).with(sync), variation));
         this.operator = new RestoreOperator(world);
         this.layout = layout;
         story.until("the backup settings", PATIENCE, once(operator::configureBackups));
@@ -78,11 +101,11 @@ final class RestoreTrial implements AutoCloseable {
         if (layout == Layout.NO_DATA) {
             loseAllData();
         }
-        world.restores().onMoment(moment -> {
-            if (moments.add(moment)) {
-                triggers.stream().filter(trigger -> trigger.moment().equals(moment)).forEach(trigger -> world.loop().after(0, trigger.action()));
-            }
-        });
+        world.restores().onMoment(this::passes);
+    }
+
+    private static Options options(Layout layout) {
+        return layout == Layout.SINGLE_NODE ? Options.quiet().of(1, 0) : layout == Layout.OVER_THE_ONLY_REPLICA ? Options.quiet().of(2, 1) : Options.quiet();
     }
 
     void loseAllData() {
@@ -93,10 +116,6 @@ final class RestoreTrial implements AutoCloseable {
         });
         world.branches().forEach(branch -> branch.dropAfter(0));
         story.pass(5);
-    }
-
-    Story story() {
-        return story;
     }
 
     RestoreOperator operator() {
@@ -113,38 +132,20 @@ final class RestoreTrial implements AutoCloseable {
     }
 
     /** Returns the former primary, the restoring member and the others, each once. */
+    @Override
     List<Host> cast() {
         Set<Host> hosts = new LinkedHashSet<>(List.of(former, restorer));
         hosts.addAll(world.hosts());
         return List.copyOf(hosts);
     }
 
-    /** Returns the moments passed so far, in order. */
-    List<String> moments() {
-        return List.copyOf(moments);
-    }
-
     RestoreOperation operation() {
         return world.restores().operation().orElseThrow();
     }
 
-    /** Runs an action directly after the first occurrence of a moment. */
-    void at(String moment, Runnable action) {
-        triggers.add(new Trigger(moment, action));
-    }
-
-    void strike(Blow blow, Host host, double seconds) {
-        long time = (long) (seconds * Options.SECOND);
-        healedAt = Math.max(healedAt, world.now() + time);
-        host.disturbed(world.now() + time);
-        world.journal().happened(blow + " of " + host.name() + " for " + seconds + " s");
-        switch (blow) {
-            case AGENT_KILL -> world.killAgent(host);
-            case POWER_CUT -> world.crash(host);
-            case ISOLATION -> story.nemesis().isolate(host, time);
-            case FREEZE -> story.nemesis().freezeMachine(host, time);
-        }
-        world.loop().after(time, () -> world.boot(host));
+    @Override
+    void abort() {
+        operator.abort();
     }
 
     void begin() {
@@ -166,12 +167,12 @@ final class RestoreTrial implements AutoCloseable {
             }
             return !operation().isUnderWay();
         });
-        story.until("a primary", PATIENCE, () -> world.locks().current().isPresent() && story.primary().server().orElseThrow().acceptsWrites()
-                && story.primary().machine().isAgentRunning());
+        awaitPrimary();
         return operation().step() == Step.COMMITTED;
     }
 
     /** Restores, optionally undoes that, and finishes. Without an undo the finish does not wait for members that are away. */
+    @Override
     void play(boolean undo) {
         begin();
         boolean restored = conclude();
@@ -209,26 +210,7 @@ final class RestoreTrial implements AutoCloseable {
 
     /** Waits until all members are in place and nothing is left of a restore. A fault may strike during the wait. */
     void settle() {
-        story.until("a whole cluster without leftovers", PATIENCE, () -> world.now() > healedAt && new Liveness(world).missing().isEmpty()
+        story.until("a whole cluster without leftovers", PATIENCE, () -> isHealed() && new Liveness(world).missing().isEmpty()
                 && world.databases().stream().map(world.restores()::volume).allMatch(volume -> volume.copy.isEmpty() && volume.kept.isEmpty()));
-    }
-
-    private void awaitHealing() {
-        story.until("the end of the faults", PATIENCE, () -> world.now() > healedAt);
-    }
-
-    /** Returns a condition that repeats a write until it has been applied, and no further. */
-    private static BooleanSupplier once(BooleanSupplier write) {
-        boolean[] applied = new boolean[1];
-        return () -> {
-            applied[0] = applied[0] || write.getAsBoolean();
-            return applied[0];
-        };
-    }
-
-    /** {@link Story} has reported any breach already. */
-    @Override
-    public void close() {
-        world.close();
     }
 }

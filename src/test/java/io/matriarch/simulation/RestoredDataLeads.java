@@ -2,7 +2,7 @@ package io.matriarch.simulation;
 
 import java.util.Optional;
 
-/** From the commit of a restore on, only data that continues the restored data becomes a primary or acknowledges a commit. */
+/** From the commit of a restore or an upgrade on, only data that continues the restored data becomes a primary or acknowledges a commit. */
 final class RestoredDataLeads implements Invariant {
 
     /** As in {@link OneWriter}: a thawed server may run before its guard does. */
@@ -21,7 +21,7 @@ final class RestoredDataLeads implements Invariant {
     }
 
     @Override
-    public void restored(World world, ServerData data) {
+    public void replaced(World world, ServerData data) {
         restored = Optional.of(data.branch());
     }
 

@@ -114,7 +114,7 @@ final class ServerStatus {
         Timeline timeline = new Timeline(server.branch().timeline());
         Lsn end = new Lsn(server.end());
         return Optional.of(new ControlData(server.systemIdentifier().orElseThrow(), state, timeline,
-                clean ? new Lsn(server.end() - (standby ? 0 : 1)) : new Lsn(Math.max(1, server.end() - 10_000)), standby ? end : Lsn.ZERO,
+                clean ? new Lsn(server.end() - 1) : new Lsn(Math.max(1, server.end() - 10_000)), standby ? end : Lsn.ZERO,
                 standby ? timeline : Timeline.UNKNOWN, true, true));
     }
 

@@ -13,6 +13,7 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.WriteResult;
 import java.time.Duration;
@@ -182,6 +183,16 @@ class SimulatedDcs implements Dcs {
     @Override
     public WriteResult writeOperation(RestoreOperation operation, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
         return real.writeOperation(operation, expected, mine, timeout);
+    }
+
+    @Override
+    public WriteResult writeUpgrade(UpgradeOperation upgrade, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
+        return real.writeUpgrade(upgrade, expected, mine, timeout);
+    }
+
+    @Override
+    public WriteResult commitUpgrade(UpgradeCommit commit, LeaseId lease, Duration duration, Duration timeout) {
+        return real.commitUpgrade(commit, lease, duration, timeout);
     }
 
     @Override

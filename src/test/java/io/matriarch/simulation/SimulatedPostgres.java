@@ -17,6 +17,7 @@ import io.matriarch.ha.SlotStep;
 import io.matriarch.ha.Tick;
 import io.matriarch.postgres.Postgres;
 import io.matriarch.postgres.RestoreSite;
+import io.matriarch.postgres.UpgradeSite;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class SimulatedPostgres implements Postgres {
     private final Chance chance;
     private final Operations operations;
     private Optional<SimulatedRestoreSite> site = Optional.empty();
+    private Optional<SimulatedUpgradeSite> upgrades = Optional.empty();
     private OperationRun run;
     private Optional<Told> told = Optional.empty();
     private Optional<Revision> intended = Optional.empty();
@@ -63,6 +65,12 @@ final class SimulatedPostgres implements Postgres {
 
     void restoreIn(World world, Host host) {
         site = Optional.of(new SimulatedRestoreSite(world, host, this::exited));
+        upgrades = Optional.of(new SimulatedUpgradeSite(world, host, this::exited));
+    }
+
+    @Override
+    public Optional<UpgradeSite> upgradeSite() {
+        return upgrades.map(UpgradeSite.class::cast);
     }
 
     @Override
@@ -102,6 +110,8 @@ final class SimulatedPostgres implements Postgres {
             refused.work(MILLI, () -> refused.fail("some processes of the data directory cannot be killed"));
         } else if (operation instanceof Operation.RestoreStep step) {
             site.orElseThrow().perform(step, run);
+        } else if (operation instanceof Operation.UpgradeStep step) {
+            upgrades.orElseThrow().perform(step, run);
         } else {
             operations.perform(server, run);
         }

@@ -43,6 +43,7 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
     private final Traps traps = new Traps();
     private final UnpromisedTimelines unpromised = new UnpromisedTimelines();
     private final Restores restores = new Restores(this);
+    private final Upgrades upgrades = new Upgrades(this);
     private long disturbedAt = NEVER;
     private Optional<Long> storeLostUntil = Optional.empty();
     private long lostCommits;
@@ -61,7 +62,7 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
                 new ConfirmationsAreTrue(), new TimelinesAreUnique(),
                 new CommitsKept(), new CrashLosesNothing(), new NothingGoesBack(),
                 new LastCopyKept(), new HealthyPrimaryStays(), new TagsKept(), new SlotsKept(), new HoldsEnd(), new StallsProven(),
-                new RestoredDataLeads(), new UndoStaysPossible());
+                new RestoredDataLeads(), new UndoStaysPossible(), new UpgradeKeepsCommits());
         Streaming streaming = new Streaming(loop, network, options.settings().slots(), options.server().lag());
         streaming.onTwin((replica, source) -> {
             tally.count("twins of a timeline that no number and no position tells apart", 1);
@@ -296,6 +297,10 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
         return restores;
     }
 
+    Upgrades upgrades() {
+        return upgrades;
+    }
+
     UnpromisedTimelines unpromised() {
         return unpromised;
     }
@@ -357,8 +362,22 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
     void restored(ServerData data) {
         tally.count("restores committed", 1);
         invariants.forEach(invariant -> invariant.restored(this, data));
+        replaced(data);
+    }
+
+    /** An upgrade or its undo was committed. The commits of other data no longer count, since {@link UpgradeKeepsCommits} has examined them. */
+    void upgraded(ServerData data) {
+        tally.count("upgrades committed", 1);
+        invariants.forEach(invariant -> invariant.upgraded(this, data));
+        replaced(data);
+    }
+
+    private void replaced(ServerData data) {
+        invariants.forEach(invariant -> invariant.replaced(this, data));
         dropWhatLacks(data.branch(), data.end());
-        branches.add(data.branch());
+        if (!branches.contains(data.branch())) {
+            branches.add(data.branch());
+        }
         keyHistory.restored(data);
         writers.restored(data);
     }

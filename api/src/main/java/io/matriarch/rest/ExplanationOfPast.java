@@ -39,9 +39,10 @@ public final class ExplanationOfPast {
         LeaderChange change = changes.get(changes.size() - number);
         String from = change.from().map(MemberName::value).orElse("nobody");
         List<String> lines = new ArrayList<>();
-        lines.add((change.isRestore() ? "Restore" : change.isPlanned() ? "Switchover" : "Failover") + " of " + DAY.format(change.ended().atZone(seen.zone()))
+        lines.add((change.isRestore() ? "Restore" : change.isUpgrade() ? "Upgrade" : change.isPlanned() ? "Switchover" : "Failover")
+                + " of " + DAY.format(change.ended().atZone(seen.zone()))
                 + ": " + from + " -> " + change.to() + ", no write acknowledged for " + Messages.length(change));
-        if (!change.isPlanned() && !change.isRestore()) {
+        if (!change.isPlanned() && !change.isRestore() && !change.isUpgrade()) {
             lines.add("  " + MOMENT.format(change.began().atZone(seen.zone())) + "  " + from + "  last seen as the leader");
         }
         lines.addAll(told(seen, change.events()));
@@ -57,6 +58,9 @@ public final class ExplanationOfPast {
         List<JournalEvent> events = change.events();
         if (change.cause() == LeaderChange.Cause.RESTORE) {
             return "it did not have the restored data";
+        }
+        if (change.cause() == LeaderChange.Cause.UPGRADE_UNDONE) {
+            return "it did not keep the old version";
         }
         if (change.isHandedOver()) {
             return "the lock was handed to " + change.to() + ", without a race";

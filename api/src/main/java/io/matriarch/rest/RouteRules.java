@@ -5,6 +5,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.RouteReport;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.HbaRules;
 import io.matriarch.config.Network;
 import io.matriarch.ha.LongTaskStatus;
@@ -74,7 +75,8 @@ public final class RouteRules {
     /** Without the store a primary may go on in failsafe mode or in a pause; then nobody else knows that it leads. */
     private static RouteReport.Lead lead(NodeStatus status, Tick now, boolean primary) {
         return status.freshCluster(now).map(view -> new RouteReport.Lead(view.revision().value(), view.leader().map(lock -> lock.holder().value()),
-                        view.leader().map(lock -> lock.epoch().value()).orElse(0L), view.hold().filter(hold -> view.isHeld()).map(hold -> hold.since().value())))
+                        view.leader().map(lock -> lock.epoch().value()).orElse(0L), view.hold().filter(hold -> view.isHeld()).map(hold -> hold.since().value()),
+                        UpgradeOperation.in(view).filter(UpgradeOperation::stopsWrites).flatMap(UpgradeOperation::estimate)))
                 .orElseGet(() -> new RouteReport.Lead(0, primary ? Optional.of(status.settings().me().value()) : Optional.empty(), 0, Optional.empty()));
     }
 }

@@ -63,7 +63,7 @@ public final class RouteTable {
         Set<String> members = newest.get().members().keySet();
         return new Routes(primary(lead, now, longestHold), replicas(fresh.stream().filter(one -> one.report.server().replica()
                 && members.contains(one.report.name()) && !lead.leader().equals(Optional.of(one.report.name()))).toList()), lead.leader(), lead.epoch(), members,
-                longestHold.isZero() ? Duration.ZERO : extraWait(lead));
+                longestHold.isZero() ? Duration.ZERO : extraWait(lead).plus(lead.outage().orElse(Duration.ZERO).multipliedBy(2)));
     }
 
     /** {@code router.hold} allows for the default drain, so a longer drain extends the wait by the difference. */

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  *
  * @param leader  who holds the leader lock, whether or not it serves
  * @param members all that the store knows of
- * @param extraWait how much longer than {@code router.hold} clients of the primary wait, because of a long drain
+ * @param extraWait how much longer than {@code router.hold} clients of the primary wait, because of a long drain or a major upgrade
  */
 public record Routes(Choice primary, Choice replicas, Optional<String> leader, long epoch, Set<String> members, Duration extraWait) {
 

@@ -44,7 +44,7 @@ final class Preflight {
     private static Optional<String> atPostgres(AgentConfig config, boolean ports) {
         try {
             if (LocalPostgres.rootComplaint().isPresent()) { // who may check a file that the agent reads as another user
-                PostgresBinaries.find(config.postgresql().tools().binDir(), config.postgresql().tools().binNames());
+                PostgresBinaries.find(PostgresBinaries.directoryFor(config.postgresql()), config.postgresql().tools().binNames());
                 return Optional.empty();
             }
             try (LocalPostgres postgres = LocalPostgres.open(config.postgresql(), config.bootstrap(), config.scope(), new MemberName(config.name()),

@@ -13,7 +13,7 @@ public final class Examination {
             RestPortChecks::look, LoginChecks::look, FailoverSlotChecks::look,
             SyncChecks::look, ReplicationChecks::look, WalChecks::look, DiskChecks::look, ServerChecks::look, HostChecks::look, SettingsChecks::look,
             AgentChecks::look, BalancerChecks::look, BackupChecks::look, RestoreChecks::look, TimelineChecks::look, WaitChecks::promotions,
-            OverrideChecks::look, OpenOperation::look);
+            OverrideChecks::look, OpenOperation::look, UpgradeStatus::look);
 
     private static final Set<Check> OF_THE_GROUP = Set.of(Check.QUORUM_EVEN, Check.QUORUM_MARGIN);
 
@@ -40,6 +40,6 @@ public final class Examination {
     public static List<Finding> of(ClusterFacts cluster) {
         Findings found = new Findings();
         SUBJECTS.forEach(subject -> subject.accept(cluster, found));
-        return VolumeFindings.add(RestoreChecks.withoutEffects(cluster, found.sorted()), cluster.reports());
+        return VolumeFindings.add(UpgradeStatus.withoutEffects(cluster, RestoreChecks.withoutEffects(cluster, found.sorted())), cluster.reports());
     }
 }

@@ -14,7 +14,8 @@ import java.util.Set;
 public record OpenOperation(Severity severity, String meaning, Remedy remedy) {
 
     /** These have checks of their own, which know more. */
-    private static final Set<Source> CHECKED_ELSEWHERE = EnumSet.of(Source.RESTORE, Source.ROLL_PROGRESS);
+    private static final Set<Source> CHECKED_ELSEWHERE =
+            EnumSet.of(Source.RESTORE, Source.UPGRADE, Source.ROLL_PROGRESS);
     private static final String DISCARD = "matriarch operation discard";
     private static final Remedy AWAIT = Remedy.run("Wait for it, or stop it; a killed command counts as running for "
             + RunningCommand.LEASE.toSeconds() + " s. If it hangs and cannot be stopped", DISCARD);
@@ -39,6 +40,8 @@ public record OpenOperation(Severity severity, String meaning, Remedy remedy) {
                     Remedy.of("Resume it with matriarch migrate run, or revert it with matriarch migrate rollback"));
             case RESTORE -> new OpenOperation(Severity.WARNING, RestoreStatus.of(view).orElseThrow().meaning(),
                     Remedy.run("Follow it with matriarch restore show --watch, or", "matriarch restore abort"));
+            case UPGRADE -> UpgradeStatus.of(view)
+                    .map(open -> new OpenOperation(open.severity(), open.meaning(), open.remedy())).orElseThrow();
             case UNKNOWN -> unknown(entry);
         };
     }

@@ -3,10 +3,12 @@ package io.matriarch.explain;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Operations.Source;
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.Remedy;
 import io.matriarch.doctor.RestoreStatus;
+import io.matriarch.doctor.UpgradeStatus;
 import io.matriarch.doctor.Words;
 import io.matriarch.explain.Advice.Kind;
 import io.matriarch.explain.Assessment.Outlook;
@@ -67,9 +69,10 @@ final class Advisor {
             case MINORITY -> regainMajority();
             case NO_LEADER -> provideLeader();
             case UNFENCED, PRIMARY_STOPPING -> steps.add(WAIT);
-            case NO_MEMBERS, PROMOTING, HOLDER_UNREACHABLE, RESTORING -> { }
+            case NO_MEMBERS, PROMOTING, HOLDER_UNREACHABLE, RESTORING, UPGRADING -> { }
         }
         restore.filter(open -> open.stopsWrites() && seen.current() && situation != Situation.HOLDER_UNREACHABLE).ifPresent(this::endRestore);
+        UpgradeStatus.of(seen.view()).ifPresent(open -> endUpgrade(open, situation));
         boolean migrating = seen.view().operations().open().stream().anyMatch(entry -> entry.source() == Source.MIGRATION);
         if (seen.view().isPaused() && !migrating) {
             steps.add(Advice.of(Kind.RESUME, "matriarch resume"));
@@ -86,6 +89,20 @@ final class Advisor {
         steps.add(Advice.about(Kind.START_AGENT, name, START, seen.host(name)));
         open.withoutMember().flatMap(Remedy::command).ifPresent(command -> steps.add(Advice.about(
                 open.stage() == RestoreStatus.Stage.STOPPING ? Kind.ABORT_RESTORE : Kind.UNDO_RESTORE, name, command, Optional.empty())));
+    }
+
+    /** Before the commit the agents abort by themselves. After it, an undo is the last resort if no member with the new data responds. */
+    private void endUpgrade(UpgradeStatus open, Situation situation) {
+        MemberName name = open.member();
+        boolean isThere = seen.reports().containsKey(name) || !seen.survey().whoReaches(name).isEmpty() || seen.has(Check.REST_BLOCKED, name);
+        if (situation == Situation.UPGRADING) {
+            steps.add(isThere || open.stage() != UpgradeStatus.Stage.OPENING ? WAIT : Advice.about(Kind.START_AGENT, name, START, seen.host(name)));
+        }
+        boolean isLeaderless = situation == Situation.UPGRADING || situation == Situation.NO_LEADER;
+        boolean isCommitted = open.stage() == UpgradeStatus.Stage.OPENING || open.stage() == UpgradeStatus.Stage.AWAITS_FINISH;
+        if (isLeaderless && isCommitted && !isThere && open.superseded().containsAll(seen.reports().keySet())) {
+            open.wayBack().ifPresent(member -> steps.add(Advice.about(Kind.UNDO_UPGRADE, member, "matriarch upgrade undo --plan", Optional.empty())));
+        }
     }
 
     private void repair(Fault fault) {
@@ -116,7 +133,9 @@ final class Advisor {
                     Remedy.query("", seen.cluster(), name, "SELECT pg_wal_replay_resume()").command(), Optional.empty(), Optional.empty())));
             case KEEPS_DATA -> member.filter(name -> mayFinishRestore())
                     .ifPresent(name -> steps.add(Advice.about(Kind.FINISH_RESTORE, name, "matriarch restore finish", Optional.empty())));
-            case REPLAY_BACKLOG, CLONING, REWINDING, TOO_FAR_BEHIND, RESTORES_IN_PLACE -> { }
+            case KEEPS_OLD_VERSION -> member.filter(name -> seen.current() && seen.primary().isPresent())
+                    .ifPresent(name -> steps.add(Advice.about(Kind.FINISH_UPGRADE, name, "matriarch upgrade finish", Optional.empty())));
+            case OTHER_VERSION, REPLAY_BACKLOG, CLONING, REWINDING, TOO_FAR_BEHIND, RESTORES_IN_PLACE -> { }
         }
     }
 
@@ -152,7 +171,8 @@ final class Advisor {
     }
 
     private void provideSuccessor() {
-        if (!outlook.successors().isEmpty() || restore.filter(RestoreStatus::stopsWrites).isPresent()) {
+        if (!outlook.successors().isEmpty() || restore.filter(RestoreStatus::stopsWrites).isPresent()
+                || UpgradeStatus.of(seen.view()).filter(UpgradeStatus::stopsWrites).isPresent()) {
             return;
         }
         removeTags();
@@ -171,6 +191,7 @@ final class Advisor {
         }
         removeTags();
         seen.reports().entrySet().stream().filter(entry -> entry.getValue().running() && !blockedBy(Obstacle.Kind.NOFAILOVER).contains(entry.getKey()))
+                .filter(entry -> seen.view().member(entry.getKey()).filter(UpgradeOperation::isSuperseded).isEmpty())
                 .filter(entry -> !RestoreStatus.isSuperseded(seen.view(), entry.getValue().timeline()))
                 .max(Comparator.comparing(entry -> entry.getValue().position())).map(Map.Entry::getKey).ifPresent(name -> steps.add(Advice.about(Kind.PROMOTE,
                         name, "matriarch failover " + cluster + " --candidate " + Words.shell(name.value()) + " --plan", Optional.empty())));

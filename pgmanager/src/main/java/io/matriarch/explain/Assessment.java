@@ -6,6 +6,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Internal;
 import io.matriarch.doctor.BackupStatus;
 import io.matriarch.doctor.RestoreStatus;
+import io.matriarch.doctor.UpgradeStatus;
 import io.matriarch.ha.Succession;
 import java.time.Instant;
 import java.util.List;
@@ -25,19 +26,20 @@ import java.util.Optional;
  * @param lastChange the end of the last outage, if it was within a day
  * @param backups    what can be restored; empty if the dynamic configuration has no section "backup"
  * @param restore    a restore that is open
+ * @param upgrade    a major upgrade that is open
  */
 @Internal
 public record Assessment(String cluster, Optional<MemberName> observer, Instant at, Situation situation, Statement writes, Optional<MemberName> leader,
                          Optional<Instant> since, Optional<FailoverRequest> switchover, Optional<Pause> pause, List<Fault> faults, List<Advice> advice,
                          List<MemberState> members, Outlook outlook, Optional<LeaderChange> lastChange, Optional<BackupStatus> backups,
-                         Optional<RestoreStatus> restore) {
+                         Optional<RestoreStatus> restore, Optional<UpgradeStatus> upgrade) {
 
     /** Creates the assessment of a cluster without managed backups. */
     public Assessment(String cluster, Optional<MemberName> observer, Instant at, Situation situation, Statement writes, Optional<MemberName> leader,
                       Optional<Instant> since, Optional<FailoverRequest> switchover, Optional<Pause> pause, List<Fault> faults, List<Advice> advice,
                       List<MemberState> members, Outlook outlook, Optional<LeaderChange> lastChange) {
         this(cluster, observer, at, situation, writes, leader, since, switchover, pause, faults, advice, members, outlook, lastChange, Optional.empty(),
-                Optional.empty());
+                Optional.empty(), Optional.empty());
     }
 
     /** What was found about the primary, and what follows for writes. */
@@ -69,7 +71,9 @@ public record Assessment(String cluster, Optional<MemberName> observer, Instant 
         HOLDER_NOT_READY(Truth.NO),
         NO_LEADER(Truth.NO),
         /** A restore has stopped the primary, and the restored data does not accept writes yet. */
-        RESTORING(Truth.NO);
+        RESTORING(Truth.NO),
+        /** A major upgrade or its undo has stopped the primary, and no data accepts writes yet. */
+        UPGRADING(Truth.NO);
 
         private final Truth writes;
 

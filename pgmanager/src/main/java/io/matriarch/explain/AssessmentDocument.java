@@ -38,7 +38,7 @@ public final class AssessmentDocument {
         return document;
     }
 
-    /** Returns the fields {@code backups} and {@code restore}. Each is absent if the cluster has no such thing. */
+    /** Returns the fields {@code backups}, {@code restore} and {@code upgrade}. Each is absent if the cluster has no such thing. */
     public static Map<String, Object> backups(Assessment state, Messages messages) {
         Map<String, Object> fields = new LinkedHashMap<>();
         state.backups().ifPresent(status -> fields.put("backups", object("coverage", id(status.coverage()),
@@ -48,6 +48,9 @@ public final class AssessmentDocument {
                 "proof", attempt(status.proof()), "failed_test", attempt(status.failedTest()), "lines", messages.backups())));
         state.restore().ifPresent(restore -> fields.put("restore", object("stage", id(restore.stage()), "member", restore.member().value(),
                 "began", restore.begun().toString(), "text", restore.meaning(), "step", restore.remedy().step(), "command", restore.remedy().command().orElse(null))));
+        state.upgrade().ifPresent(upgrade -> fields.put("upgrade", object("stage", id(upgrade.stage()), "from", upgrade.from(), "to", upgrade.to(),
+                "way_back", name(upgrade.wayBack()), "began", upgrade.begun().toString(), "text", upgrade.meaning(), "step", upgrade.remedy().step(),
+                "command", upgrade.remedy().command().orElse(null))));
         return fields;
     }
 

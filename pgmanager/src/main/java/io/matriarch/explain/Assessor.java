@@ -10,6 +10,7 @@ import io.matriarch.doctor.BackupStatus;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.RestoreStatus;
 import io.matriarch.doctor.Severity;
+import io.matriarch.doctor.UpgradeStatus;
 import io.matriarch.explain.Assessment.MemberState;
 import io.matriarch.explain.Assessment.Outlook;
 import io.matriarch.explain.Assessment.Situation;
@@ -76,7 +77,8 @@ public final class Assessor {
                 .filter(event -> event.name().equals("pause")).reduce((first, second) -> second))) : Optional.empty();
         Statement writes = new Statement(situation.writes(), leader.filter(seen.reports()::containsKey), seen.now());
         return new Assessment(seen.cluster(), seen.survey().observer(), seen.now(), situation, writes, leader, since, switchover, pause, faults,
-                Advisor.advise(seen, situation, faults, outlook, restore), members, outlook, last, BackupStatus.of(seen.view()), restore);
+                Advisor.advise(seen, situation, faults, outlook, restore), members, outlook, last, BackupStatus.of(seen.view()), restore,
+                UpgradeStatus.of(seen.view()));
     }
 
     /** Returns a switchover that was requested for now and has not happened yet. */
@@ -110,8 +112,15 @@ public final class Assessor {
         if (restore.filter(RestoreStatus::stopsWrites).isPresent()) {
             return Situation.RESTORING;
         }
+        if (isStoppedByUpgrade()) {
+            return Situation.UPGRADING;
+        }
         return seen.holder().map(holder -> seen.reports().get(holder).running() ? Situation.PROMOTING : Situation.HOLDER_NOT_READY)
                 .orElse(Situation.NO_LEADER);
+    }
+
+    private boolean isStoppedByUpgrade() {
+        return UpgradeStatus.of(seen.view()).filter(UpgradeStatus::stopsWrites).isPresent();
     }
 
     private Situation ofPrimary(MemberName primary) {
@@ -139,7 +148,7 @@ public final class Assessor {
     private Outlook outlook(Situation situation, Map<MemberName, PeerReport> reports) {
         Succession.Prediction race = Succession.predict(seen.holder(), seen.view(), reports, NOW, seen.now());
         Truth majority = !seen.current() ? Truth.UNKNOWN : situation.hasPrimary() ? majorityWithout(seen.primary().orElseThrow()) : Truth.YES;
-        if (restore.filter(RestoreStatus::stopsWrites).isPresent()) {
+        if (restore.filter(RestoreStatus::stopsWrites).isPresent() || isStoppedByUpgrade()) {
             return new Outlook(majority, List.of(), Map.of(), Optional.empty());
         }
         return majority == Truth.NO ? new Outlook(majority, List.of(), race.obstacles(), Optional.empty())

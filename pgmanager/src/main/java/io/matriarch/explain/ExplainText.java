@@ -47,15 +47,18 @@ public final class ExplainText {
         state.lastChange().ifPresent(change -> lines.addAll(List.of("Last outage, at " + time.apply(change.began()) + ":",
                 "  Why   " + Messages.cause(change) + ".",
                 "  Cost  no write was acknowledged for " + Messages.length(change) + ". " + Messages.loss(change.loss()),
-                "  More  matriarch " + (change.isRestore() ? "restore show" : "explain " + (change.isFailover() ? "failover" : change.to())))));
+                "  More  matriarch " + (change.isRestore() ? "restore show" : change.isUpgrade() ? "upgrade show"
+                        : "explain " + (change.isFailover() ? "failover" : change.to())))));
         return lines;
     }
 
-    /** A restore that stops writes is among the reasons of the headline instead. */
+    /** A restore or an upgrade that stops writes is among the reasons of the headline instead. */
     private List<String> backups() {
         List<String> lines = section("Backups:", messages.backups().stream());
         lines.addAll(section("Restore:", state.restore().filter(restore -> !restore.stopsWrites()).stream()
                 .flatMap(restore -> Stream.of(restore.meaning(), restore.remedy().text()))));
+        lines.addAll(section("Upgrade:", state.upgrade().filter(upgrade -> !upgrade.stopsWrites()).stream()
+                .flatMap(upgrade -> Stream.of(upgrade.meaning(), upgrade.remedy().text()))));
         return lines;
     }
 

@@ -37,7 +37,11 @@ public record Fault(Kind kind, Optional<MemberName> member, String detail, Optio
         /** The member has given up its data to make the copy of a restore. */
         RESTORES_IN_PLACE,
         /** The member reports that the data which it keeps from before a restore prevents its clone. */
-        KEEPS_DATA
+        KEEPS_DATA,
+        /** The member keeps the old major version, so that the upgrade can be undone. */
+        KEEPS_OLD_VERSION,
+        /** The member has data of the major version that the cluster has left, and replaces it once there is a primary. */
+        OTHER_VERSION
     }
 
     static Fault of(Kind kind, MemberName member, String detail) {

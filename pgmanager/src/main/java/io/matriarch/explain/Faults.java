@@ -3,9 +3,11 @@ package io.matriarch.explain;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Tags;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.RestoreStatus;
 import io.matriarch.doctor.Severity;
+import io.matriarch.doctor.UpgradeStatus;
 import io.matriarch.explain.Assessment.MemberState;
 import io.matriarch.explain.Assessment.Outlook;
 import io.matriarch.explain.Assessment.Situation;
@@ -22,7 +24,7 @@ final class Faults {
 
     /** The assessment derives these from current answers, whereas a finding may be a minute old. */
     private static final Set<Check> DERIVED = EnumSet.of(Check.FAILOVER_NOBODY, Check.QUORUM_MARGIN, Check.REPLICA_DOWN, Check.REPLAY_PAUSED,
-            Check.RESTORE_OPEN);
+            Check.RESTORE_OPEN, Check.UPGRADE_OPEN);
 
     private Faults() {
     }
@@ -38,20 +40,25 @@ final class Faults {
             faults.add(new Fault(Kind.NO_MAJORITY, Optional.empty(), "", Optional.empty()));
         }
         brokenLinks(seen).stream().filter(link -> !seen.has(Check.REST_BLOCKED, new MemberName(link.detail()))).forEach(faults::add);
+        Optional<UpgradeStatus> upgrade = UpgradeStatus.of(seen.view());
         for (MemberState member : members) {
             if (!member.answers() && seen.has(Check.REST_BLOCKED, member.name())) {
                 continue;
             }
-            // the restore stops the primary, so no replica streams
-            boolean halted = restore.filter(RestoreStatus::stopsWrites).isPresent() && member.status().flatMap(MemberStatus::problem).isEmpty();
+            // the restore or the upgrade stops the primary, so no replica streams
+            boolean halted = (restore.filter(RestoreStatus::stopsWrites).isPresent() || upgrade.filter(UpgradeStatus::stopsWrites).isPresent())
+                    && member.status().flatMap(MemberStatus::problem).isEmpty();
             if (!member.answers()) {
                 faults.add(Fault.of(member.up().value() == Truth.YES ? Kind.UNREACHABLE_FROM_HERE : Kind.UNREACHABLE, member.name(),
                         seen.survey().errors().getOrDefault(member.name(), "")));
+            } else if (!halted && seen.view().member(member.name()).filter(UpgradeOperation::isSuperseded).isPresent() && !member.running()) {
+                boolean isHeld = upgrade.flatMap(UpgradeStatus::held).equals(Optional.of(member.name()));
+                faults.add(Fault.of(isHeld ? Kind.KEEPS_OLD_VERSION : Kind.OTHER_VERSION, member.name(), ""));
             } else if (!halted && restore.filter(open -> open.excluded().contains(member.name())).isPresent() && !member.running()) {
                 boolean overwrites = seen.view().operation().value().filter(open -> open.isUnderWay() && open.order().overOwnData()
                         && open.order().member().equals(member.name())).isPresent();
                 faults.add(Fault.of(overwrites ? Kind.RESTORES_IN_PLACE : Kind.KEEPS_DATA, member.name(), ""));
-            } else if (!halted && (!seen.holder().equals(Optional.of(member.name())) || situation == Situation.RESTORING)) {
+            } else if (!halted && (!seen.holder().equals(Optional.of(member.name())) || situation == Situation.RESTORING || situation == Situation.UPGRADING)) {
                 ofReplica(seen, member, outlook).ifPresent(faults::add);
             }
         }

@@ -56,7 +56,12 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         /** PostgreSQL was not running during a pause, so its agent released the lock. */
         STOPPED_IN_PAUSE,
         /** The lock expired, and the journals do not show why. */
-        LOCK_EXPIRED
+        LOCK_EXPIRED,
+        /** A major upgrade was committed. */
+        UPGRADE,
+        UPGRADE_UNDONE,
+        /** An upgrade or its undo stopped the primary, and the journals show no commit, as after an abort. */
+        UPGRADE_NOT_COMMITTED
     }
 
     /**
@@ -67,7 +72,8 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
      */
     public record Loss(Truth lost, Reason reason, long bytes) {
 
-        public enum Reason { SAME_PRIMARY, HANDED_OVER, SYNCHRONOUS, ASYNCHRONOUS, FORCED, JOURNAL_INCOMPLETE, RESTORED, RESTORE_UNCERTAIN, BY_HAND }
+        public enum Reason { SAME_PRIMARY, HANDED_OVER, SYNCHRONOUS, ASYNCHRONOUS, FORCED, JOURNAL_INCOMPLETE, RESTORED, RESTORE_UNCERTAIN, BY_HAND,
+            UPGRADE_UNDONE, UPGRADE_UNCERTAIN }
     }
 
     public boolean isFailover() {
@@ -76,7 +82,7 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
 
     /** Returns whether this was a switchover that ran to its end. A race for the lock shows that it was interrupted. */
     public boolean isPlanned() {
-        return during(Rule.SWITCHOVER_STOPS).findAny().isPresent() && during(Rule.ACQUIRE).findAny().isEmpty() && !isRestore();
+        return during(Rule.SWITCHOVER_STOPS).findAny().isPresent() && during(Rule.ACQUIRE).findAny().isEmpty() && !isRestore() && !isUpgrade();
     }
 
     /** Returns whether a restore caused the outage, whether or not it was committed. */
@@ -84,8 +90,17 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         return during(Rule.RESTORE_STOPS, Rule.RESTORE_RELEASES, Rule.RESTORE_COMMITS, Rule.RESTORE_INSTALLS).findAny().isPresent();
     }
 
+    /** Returns whether a major upgrade or its undo caused the outage, whether or not it was committed. */
+    public boolean isUpgrade() {
+        return during(Rule.UPGRADE_STOPS, Rule.UPGRADE_RELEASES, Rule.UPGRADE_COMMITS, Rule.UPGRADE_UNDOES).findAny().isPresent();
+    }
+
+    private boolean hasSucceeded(Rule rule) {
+        return during(rule).anyMatch(event -> !event.facts().containsKey("failed"));
+    }
+
     private boolean isCommitted() {
-        return during(Rule.RESTORE_INSTALLS).findAny().isPresent() || during(Rule.RESTORE_COMMITS).anyMatch(event -> !event.facts().containsKey("failed"));
+        return during(Rule.RESTORE_INSTALLS).findAny().isPresent() || hasSucceeded(Rule.RESTORE_COMMITS);
     }
 
     /** Returns whether the new leader received the lock from another member, without a race. */
@@ -100,6 +115,12 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
     public Cause cause() {
         if (isRestore()) {
             return isCommitted() ? Cause.RESTORE : Cause.RESTORE_NOT_COMMITTED;
+        }
+        if (hasSucceeded(Rule.UPGRADE_UNDOES)) {
+            return Cause.UPGRADE_UNDONE;
+        }
+        if (isUpgrade()) {
+            return hasSucceeded(Rule.UPGRADE_COMMITS) || hasSucceeded(Rule.UPGRADE_INSTALLS) ? Cause.UPGRADE : Cause.UPGRADE_NOT_COMMITTED;
         }
         if (isPlanned()) {
             return Cause.SWITCHOVER;
@@ -156,6 +177,12 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         }
         if (isRestore() && (isFailover() || during(Rule.RESTORE_COMMITS).findAny().isPresent())) {
             return new Loss(Truth.UNKNOWN, Loss.Reason.RESTORE_UNCERTAIN, 0);
+        }
+        if (hasSucceeded(Rule.UPGRADE_UNDOES)) {
+            return new Loss(Truth.YES, Loss.Reason.UPGRADE_UNDONE, 0);
+        }
+        if (isUpgrade() && isFailover()) {
+            return new Loss(Truth.UNKNOWN, Loss.Reason.UPGRADE_UNCERTAIN, 0);
         }
         if (during(Rule.FORCED_PROMOTION).findAny().isPresent()) {
             return new Loss(Truth.UNKNOWN, Loss.Reason.FORCED, 0);

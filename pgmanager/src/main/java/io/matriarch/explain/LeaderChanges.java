@@ -22,7 +22,8 @@ public final class LeaderChanges {
 
     private static final Rule[] LEADS = {Rule.LEADING, Rule.LEADING_STANDBY};
     /** Clients are served until these decisions. */
-    private static final Rule[] STOPS = {Rule.SWITCHOVER_STOPS, Rule.RESTART, Rule.SCHEDULED_RESTART, Rule.SHUTDOWN_STOPS, Rule.RESTORE_STOPS};
+    private static final Rule[] STOPS = {Rule.SWITCHOVER_STOPS, Rule.RESTART, Rule.SCHEDULED_RESTART, Rule.SHUTDOWN_STOPS, Rule.RESTORE_STOPS,
+        Rule.UPGRADE_STOPS};
     private static final Rule[] FENCES = {Rule.FENCE_NO_LOCK, Rule.FENCE_NOT_RENEWED, Rule.FENCE_STORE_UNREACHABLE, Rule.FENCE_DURING_TASK,
         Rule.FENCE_WITHOUT_DATA};
     private static final Rule[] HANDS_OVER = {Rule.HAND_OVER, Rule.HAND_OVER_TO_ELECT, Rule.HAND_OVER_TO_VOTER, Rule.HAND_OVER_STANDBY,
@@ -104,7 +105,7 @@ public final class LeaderChanges {
     /** Returns when the leader stopped, or last renewed its lock. A member may still remember a renewal by an earlier leader. */
     private static Optional<Instant> began(List<JournalEvent> between, Optional<MemberName> from, Instant leading) {
         Optional<Instant> stopped = between.stream().filter(event -> (from.equals(Optional.of(event.member())) && endsLeadership(event))
-                || is(event, Rule.RESTORE_COMMITS, Rule.RESTORE_INSTALLS)).map(JournalEvent::at).findFirst();
+                || is(event, Rule.RESTORE_COMMITS, Rule.RESTORE_INSTALLS, Rule.UPGRADE_UNDOES)).map(JournalEvent::at).findFirst();
         Optional<Instant> renewed = between.stream().filter(event -> isWitnessOf(from, event)).flatMap(event -> renewed(event).stream())
                 .max(Instant::compareTo).filter(at -> at.plus(AFTERWARDS).isAfter(leading)).map(at -> at.isBefore(leading) ? leading : at);
         return Stream.concat(stopped.stream(), renewed.stream()).min(Instant::compareTo);
@@ -144,7 +145,7 @@ public final class LeaderChanges {
     static boolean endsLeadership(JournalEvent event) {
         return is(event, STOPS) || is(event, FENCES) || event.name().equals(GuardKill.EVENT)
                 || is(event, Rule.CRASH_FENCES, Rule.START_PRIMARY, Rule.LOCK_LOST, Rule.FROZEN_PRIMARY, Rule.STALLED_PRIMARY, Rule.RESTORE_RELEASES,
-                        Rule.OPERATION_RELEASES);
+                        Rule.OPERATION_RELEASES, Rule.UPGRADE_RELEASES);
     }
 
     /** Returns whether an event is a hand-over of the lock that the store has confirmed. */

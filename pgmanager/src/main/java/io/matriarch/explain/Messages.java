@@ -4,6 +4,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
 import io.matriarch.doctor.RestoreStatus;
+import io.matriarch.doctor.UpgradeStatus;
 import io.matriarch.doctor.Words;
 import io.matriarch.explain.Assessment.MemberState;
 import io.matriarch.explain.Assessment.Situation;
@@ -66,7 +67,7 @@ public final class Messages {
                     + ", but an unreachable member may still be a primary.";
             case NOTHING_KNOWN -> unknown + observer() + " cannot read the store, and knows no member.";
             case NO_MEMBERS -> "The store has no member of cluster " + state.cluster() + ". Check the cluster name, and that an agent is running.";
-            case NO_MAJORITY, PROMOTING, HOLDER_NOT_READY, NO_LEADER, RESTORING -> cluster + " has NO PRIMARY" + outage + ". Writes fail.";
+            case NO_MAJORITY, PROMOTING, HOLDER_NOT_READY, NO_LEADER, RESTORING, UPGRADING -> cluster + " has NO PRIMARY" + outage + ". Writes fail.";
         };
     }
 
@@ -84,6 +85,7 @@ public final class Messages {
             default -> { }
         }
         state.restore().filter(RestoreStatus::stopsWrites).ifPresent(restore -> lines.add(restore.meaning()));
+        state.upgrade().filter(UpgradeStatus::stopsWrites).ifPresent(upgrade -> lines.add(upgrade.meaning()));
         if (state.situation() == Situation.HOLDER_NOT_READY || state.situation() == Situation.NO_LEADER) {
             state.outlook().successors().forEach(name -> lines.add(name + " can lead as soon as the lock is free."));
             state.outlook().obstacles().entrySet().stream().filter(entry -> entry.getValue().kind() != Obstacle.Kind.UNREACHABLE)
@@ -121,6 +123,8 @@ public final class Messages {
             case TOO_FAR_BEHIND -> name + " is too far behind to take over.";
             case RESTORES_IN_PLACE -> name + " is not a replica now: it has given up its data for the copy of a restore.";
             case KEEPS_DATA -> name + " is not a replica now: it keeps the data from before the restore, which leaves no room for a clone.";
+            case KEEPS_OLD_VERSION -> name + " is not a replica now: it keeps the old major version, so that the upgrade can be undone.";
+            case OTHER_VERSION -> name + " is not a replica yet: its data is of the major version that the cluster has left.";
             case UNCHECKED -> "The checks of " + name + " gave no result, so a full or hanging disk cannot be ruled out" + error + ".";
         };
     }
@@ -151,6 +155,8 @@ public final class Messages {
             case ABORT_RESTORE -> "if " + name + " does not return, continue with the present data, which loses nothing";
             case UNDO_RESTORE -> "if " + name + " does not return, go back to the data from before the restore";
             case FINISH_RESTORE -> "when an undo is no longer needed, remove that data, so that " + name + " rejoins";
+            case UNDO_UPGRADE -> "if no member with the new version returns, see what a return to the old version on " + name + " would lose";
+            case FINISH_UPGRADE -> "when an undo is no longer needed, remove the old data, so that " + name + " rejoins";
             case RUN_DOCTOR -> "see which checks fail";
             case REMEDY -> (name.isEmpty() ? "" : name + ": ") + step.finding().map(finding -> finding.fix().step()).filter(text -> !text.isEmpty()).orElse("run");
         };
@@ -195,6 +201,9 @@ public final class Messages {
         if (state.restore().filter(RestoreStatus::stopsWrites).isPresent()) {
             return List.of(name + " waits for a restore. " + state.restore().get().meaning());
         }
+        if (state.upgrade().filter(upgrade -> upgrade.stopsWrites() || upgrade.superseded().contains(name)).isPresent()) {
+            return List.of(name + " waits for an upgrade. " + state.upgrade().get().meaning());
+        }
         if (state.restore().filter(restore -> restore.excluded().contains(name)).isPresent()) {
             return List.of(name + " is stopped for a restore. " + state.restore().get().meaning());
         }
@@ -221,6 +230,9 @@ public final class Messages {
                     .flatMap(event -> LeaderChanges.fact(event, "from")).map(address -> " from " + address).orElse("");
             case RESTORE -> "an operator restored the cluster to other data";
             case RESTORE_NOT_COMMITTED -> former + " was stopped for a restore, and the journals do not show that it was committed";
+            case UPGRADE -> "an operator upgraded PostgreSQL to a new major version";
+            case UPGRADE_UNDONE -> "an operator undid a major upgrade";
+            case UPGRADE_NOT_COMMITTED -> former + " was stopped for a major upgrade or its undo, and the journals do not show a commit";
             case DECISION -> former + ": " + change.decision().orElseThrow().text();
             case GUARD -> "the guard on " + former + " fenced PostgreSQL, because the agent did not renew the leader lock in time";
             case NO_MAJORITY -> former + " was running, but could not reach a majority of the store: it was partitioned, or the other voters were down";
@@ -241,6 +253,8 @@ public final class Messages {
                     : "The most recent commits may be lost: replication is asynchronous.";
             case RESTORED -> "The restore gave up the commits that the restored data does not contain.";
             case RESTORE_UNCERTAIN -> "It is unknown whether commits are lost: a restore was under way.";
+            case UPGRADE_UNDONE -> "The undo gave up the commits that were made on the new version.";
+            case UPGRADE_UNCERTAIN -> "It is unknown whether commits are lost: a major upgrade or its undo was under way.";
             case FORCED -> "Acknowledged commits may be lost: an operator forced the promotion.";
             case BY_HAND -> "Acknowledged commits may be lost: the new primary was promoted by hand.";
             case JOURNAL_INCOMPLETE -> "It is unknown whether commits are lost: another member may have been the primary in between.";

@@ -158,7 +158,7 @@ public final class ApplicationNames {
                     .withSync(new StandbyNames(plain(names.text()), plain(names.configured()), names.managed()), postgres.cutEpoch());
         }
         return new Observation(raw.now(), raw.wall(), raw.cluster(), raw.lock(), postgres, raw.peers(), raw.task(), raw.intent(), raw.settings(),
-                raw.memory().with(m -> m.sync.naming = now), raw.cuts(), raw.restore());
+                raw.memory().with(m -> m.sync.naming = now), raw.cuts(), raw.restore(), raw.upgrade());
     }
 
     private String plain(String standbyNames) {

@@ -11,8 +11,10 @@ import io.matriarch.cluster.BackupState.Kind;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.Internal;
 import java.time.Duration;
@@ -48,6 +50,10 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
     public record CreateStanza(List<String> requests) implements Task {
     }
 
+    /** The stanza is still that of the data which a major upgrade or its undo has replaced. */
+    public record UpgradeStanza() implements Task {
+    }
+
     public record TakeBackup(boolean full, String reason, List<String> requests) implements Task {
     }
 
@@ -70,6 +76,15 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
         return view.operation().value().filter(RestoreOperation::isUnderWay).isPresent();
     }
 
+    /** Checks whether a restore needs the space of a restore test, or an upgrade is about to change its binaries. */
+    public static boolean forbidsTests(ClusterView view) {
+        return isRestoring(view) || UpgradeOperation.in(view).filter(UpgradeOperation::stopsWrites).isPresent();
+    }
+
+    private boolean isOfReplacedData() {
+        return UpgradeOperation.supersedes(view, catalog.map(BackupCatalog::systemIdentifier));
+    }
+
     /**
      * Returns a problem if a member does not see what the primary had published before the member looked.
      *
@@ -86,6 +101,10 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
 
     /** Returns why the primary takes no backups. */
     public Optional<Problem> obstacle() {
+        if (isOfReplacedData()) {
+            return state().lastBackup().flatMap(BackupState.Outcome::error)
+                    .map(error -> new Problem(Fault.UNREACHABLE, "the stanza is still that of the other major version: " + error)).or(() -> problem);
+        }
         return catalog.filter(found -> !found.systemIdentifier().equals(primary.systemIdentifier)).map(found -> new Problem(Fault.OTHER_CLUSTER,
                         settings.location() + " holds the backups of another cluster, with system identifier " + found.systemIdentifier()
                         + ": restore them with 'matriarch restore --to latest', or choose another repository"))
@@ -106,6 +125,9 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
         boolean listed = problem.filter(found -> found.fault() != Fault.ARCHIVE_MODE && found.fault() != Fault.OWN_ARCHIVE_COMMAND).isEmpty();
         boolean ours = obstacle.filter(found -> found.fault() == Fault.OTHER_CLUSTER).isEmpty();
         boolean mayRetry = !hasJustFailed() || !state().open(Kind.FULL, Kind.INCREMENTAL, Kind.TEST).isEmpty();
+        if (isOfReplacedData()) {
+            return !busy && listed && mayRetry ? Optional.of(new UpgradeStanza()) : Optional.empty();
+        }
         if (!busy && listed && ours && (!state().open(Kind.CREATE).isEmpty() || (!Retention.hasStanza(view, settings) && mayRetry))) {
             return Optional.of(new CreateStanza(state().open(Kind.CREATE)));
         }
@@ -154,7 +176,7 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
         if (!newest.tablespaces().containsAll(primary.tablespaces)) {
             return Optional.of("a tablespace is new");
         }
-        return view.operation().value().flatMap(RestoreOperation::floor).filter(floor -> newest.timeline().compareTo(floor.timeline()) < 0)
+        return Operations.restoreFloor(view).filter(floor -> newest.timeline().compareTo(floor.timeline()) < 0)
                 .map(floor -> "the cluster was restored");
     }
 

@@ -30,7 +30,8 @@ public final class Chronicle {
     private static final Set<Rule> TELLING = EnumSet.of(Rule.STORE_UNREACHABLE, Rule.FAILSAFE, Rule.LAPSE, Rule.CUT_OFF, Rule.WRONG_CLUSTER,
             Rule.DATA_UNREADABLE, Rule.DATA_DAMAGED, Rule.PRIMARY_SILENT, Rule.FROZEN_PRIMARY, Rule.NOBODY_ELSE, Rule.PAUSED_PRIMARY,
             Rule.RACE_ASKS, Rule.RACE_NOT_ALLOWED, Rule.RACE_NOT_HEALTHIEST, Rule.RACE_AWAITS_RESUME, Rule.RACE_AWAITS_MEMBERS,
-            Rule.RACE_AWAITS_PRIMARY, Rule.RACE_YIELDS, Rule.VOLUME_HANGS, Rule.RESTORE_SUPERSEDED);
+            Rule.RACE_AWAITS_PRIMARY, Rule.RACE_YIELDS, Rule.VOLUME_HANGS, Rule.RESTORE_SUPERSEDED, Rule.UPGRADE_SUPERSEDED,
+            Rule.UPGRADE_ABORTS);
     private static final Set<Rule> LEADS = EnumSet.of(Rule.LEADING, Rule.LEADING_STANDBY);
 
     private final Map<String, Tick> told = new LinkedHashMap<>();
@@ -108,6 +109,7 @@ public final class Chronicle {
     /** Upkeep and questions leave the cluster as it is. */
     private static boolean weighs(Effect effect) {
         return !(effect instanceof Effect.PrepareCopy || effect instanceof Effect.DiscardCopy || effect instanceof Effect.DiscardKept
+                || effect instanceof Effect.CheckUpgrade || effect instanceof Effect.UpgradeChore || effect instanceof Effect.WriteUpgrade
                 || effect instanceof Effect.WriteOperation || effect instanceof Effect.WriteStatus || effect instanceof Effect.WriteFailsafe || effect instanceof Effect.WriteHistory
                 || effect instanceof Effect.SyncSlots || effect instanceof Effect.ApplySettings || effect instanceof Effect.Nudge
                 || effect instanceof Effect.ResumeReplay || effect instanceof Effect.SetStandbyNames || effect instanceof Effect.ReleaseStandbyNames

@@ -37,6 +37,9 @@ public final class CutRules {
         if (seen.postgres().dataDirectory() != PostgresStatus.DataDirectory.PRESENT) {
             return Optional.of("there is no data to vote with");
         }
+        if (seen.hasSupersededData()) {
+            return Optional.of("the data is of another major version");
+        }
         if (seen.cluster().isEmpty() || seen.cluster().get().revision().compareTo(request.epoch()) < 0) {
             return Optional.empty(); // the store may show it in a moment
         }

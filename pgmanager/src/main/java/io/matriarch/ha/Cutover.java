@@ -6,6 +6,7 @@ import io.matriarch.cluster.RestoreOperation.Former;
 import io.matriarch.cluster.RestoreOperation.Step;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.BackupSettings;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,7 +33,7 @@ final class Cutover {
 
     private static boolean isUninformed(Facts f) {
         boolean lastSeenFree = f.memory().unlockedSince().isPresent();
-        boolean hasFiles = f.seen().restore().copy().isPresent();
+        boolean hasFiles = f.seen().restore().copy().isPresent() || !f.seen().upgrade().id().isEmpty();
         boolean possible = lastSeenFree || hasFiles || f.memory().upkeep().config().containsKey(BackupSettings.KEY);
         Revision epoch = f.seen().lock().lock().orElseThrow().epoch();
         return possible && f.view().filter(view -> view.revision().compareTo(epoch) >= 0).isEmpty();
@@ -44,7 +45,8 @@ final class Cutover {
 
     private static boolean isHalted(ClusterView view) {
         boolean restores = view.operation().value().filter(restore -> restore.step() == Step.STOPPING).isPresent();
-        return view.isUnlocked() && restores;
+        boolean upgrades = UpgradeOperation.in(view).filter(UpgradeOperation::forbidsPromotions).isPresent();
+        return view.isUnlocked() && (restores || upgrades);
     }
 
     /** Checks whether the lock has been free, and promotions forbidden, for at least this time. */
@@ -59,7 +61,8 @@ final class Cutover {
     static boolean endsPrimary(Facts f) {
         boolean forbidden = f.view().filter(ClusterView::isUnlocked)
                 .flatMap(view -> view.operations().forbiddingPromotions()).isPresent();
-        return forbidden || f.view().filter(Cutover::isHalted).isPresent() || RestoreFloor.isSuperseded(f);
+        boolean isSuperseded = RestoreFloor.isSuperseded(f) || SupersededData.isPresent(f);
+        return forbidden || f.view().filter(Cutover::isHalted).isPresent() || isSuperseded;
     }
 
     /** Returns the next step towards the commit; empty while the usual rules apply. No task may be running. */

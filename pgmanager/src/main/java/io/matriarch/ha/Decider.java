@@ -25,7 +25,7 @@ public final class Decider {
     private static Decision judge(Observation seen) {
         Facts facts = Recollection.of(seen);
         Decision decision = Callbacks.attend(facts, GuardDuty.attend(facts, CutRules.forget(facts, CandidateReplay.attend(facts,
-                RestoreDuties.attend(facts, decide(facts))))));
+                UpgradeDuties.attend(facts, RestoreDuties.attend(facts, decide(facts)))))));
         HaMemory left = SyncRelease.after(facts, decision);
         // the answers to a question are for the next decision alone: later they may be too old, unless some are still awaited
         decision = new Decision(decision.rule(), decision.reason(), decision.effects(), left,
@@ -50,6 +50,7 @@ public final class Decider {
                 .or(() -> Shutdown.decide(f))
                 .or(() -> Founding.afterBootstrap(f))
                 .or(() -> RestoreRules.decide(f))
+                .or(() -> UpgradeRules.decide(f))
                 .or(() -> UnknownOperations.decide(f))
                 .or(() -> UnfinishedPromotion.decide(f))
                 .or(() -> RunningTask.decide(f))

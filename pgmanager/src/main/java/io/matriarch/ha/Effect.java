@@ -3,6 +3,7 @@ package io.matriarch.ha;
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.RestoreOperation;
@@ -10,6 +11,7 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.util.Map;
@@ -29,7 +31,8 @@ public sealed interface Effect {
                 || this instanceof AdoptLeaderLock || this instanceof SetStandbyNames || this instanceof UnblockReplay
                 || this instanceof ReleaseStandbyNames || this instanceof ArmGuard || this instanceof DisarmGuard
                 || this instanceof DropScheduledRestart || this instanceof RunCallback || this instanceof Exit
-                || this instanceof PrepareCopy || this instanceof DiscardCopy || this instanceof DiscardKept || this instanceof WriteTimelines);
+                || this instanceof PrepareCopy || this instanceof DiscardCopy || this instanceof DiscardKept || this instanceof WriteTimelines
+                || this instanceof CheckUpgrade || this instanceof UpgradeChore);
     }
 
     /** Whether something rests on it that comes after it. A lasting trouble with one of the others must not keep the rest from being done. */
@@ -190,6 +193,39 @@ public sealed interface Effect {
     /** Has the data from before all restores removed in the background. */
     @Internal
     record DiscardKept() implements Effect {
+    }
+
+    /** Writes the record of an upgrade on the same conditions as {@link WriteOperation}. */
+    @Internal
+    record WriteUpgrade(UpgradeOperation upgrade, Revision expected) implements Effect {
+    }
+
+    /** Makes the data that {@code timelines} names the cluster's in the store, takes the leader lock and starts renewing it. */
+    @Internal
+    record CommitUpgrade(UpgradeOperation upgrade, Revision expected, Lsn checkpoint, TimelineGrants timelines, Optional<SyncState> sync) implements Effect {
+    }
+
+    /**
+     * Has this member checked for an upgrade in the background.
+     *
+     * @param primary empty on the primary itself
+     */
+    @Internal
+    record CheckUpgrade(String id, UpgradeOperation.Order order, Optional<Upstream> primary) implements Effect {
+    }
+
+    /** Has work done in the background after an upgrade. */
+    @Internal
+    record UpgradeChore(Chore chore) implements Effect {
+        /** The kinds of work. */
+        public enum Chore {
+            /** Rebuilds the planner's statistics. */
+            ANALYZE, ANALYZE_AND_UPDATE_EXTENSIONS,
+            /** Removes the old data directory, whose tables the new one has taken over. */
+            REMOVE_SPENT,
+            /** Cancels a check, and removes all files of the upgrade. */
+            CLEAR
+        }
     }
 
     /** Kills every process of the data directory that may write, now: stop, kill, scan until none is left. */

@@ -17,11 +17,24 @@ import java.util.Optional;
  */
 public record Observation(Tick now, Instant wall, Optional<ClusterView> cluster, LockHold lock,
                           PostgresStatus postgres, Map<MemberName, PeerReport> peers, Optional<LongTaskStatus> task,
-                          OperatorIntent intent, HaSettings settings, HaMemory memory, Map<MemberName, CutVote> cuts, RestoreFiles restore) {
+                          OperatorIntent intent, HaSettings settings, HaMemory memory, Map<MemberName, CutVote> cuts, RestoreFiles restore,
+                          UpgradeFiles upgrade) {
 
     public Observation {
         peers = Map.copyOf(peers);
         cuts = Map.copyOf(cuts);
+    }
+
+    /** An observation of a member on which no upgrade has left anything. */
+    public Observation(Tick now, Instant wall, Optional<ClusterView> cluster, LockHold lock, PostgresStatus postgres, Map<MemberName, PeerReport> peers,
+                       Optional<LongTaskStatus> task, OperatorIntent intent, HaSettings settings, HaMemory memory, Map<MemberName, CutVote> cuts,
+                       RestoreFiles restore) {
+        this(now, wall, cluster, lock, postgres, peers, task, intent, settings, memory, cuts, restore, UpgradeFiles.NONE);
+    }
+
+    /** Whether the data directory has the data that the last major upgrade or its undo has replaced. */
+    public boolean hasSupersededData() {
+        return SupersededData.isPresent(new Facts(this, memory));
     }
 
     /** An observation of a member on which no restore has left anything. */

@@ -262,6 +262,41 @@ public sealed interface Operation {
         }
     }
 
+    /**
+     * A step of the major upgrade with this id. Each leaves no server running in the data directory.
+     *
+     * @param primary for {@code LINK}, the server that has the new catalogs
+     */
+    @Internal
+    record UpgradeStep(Kind kind, String id, Optional<Upstream> primary) implements Operation {
+        /** The steps. */
+        public enum Kind {
+            /** Moves the data of the stopped primary aside, and runs {@code pg_upgrade --link} on it. */
+            CONVERT,
+            /** Does the same for the follower, with the primary's result. After a failure, the old data is back. */
+            LINK,
+            /** Moves the converted data into the data directory. */
+            INSTALL,
+            /** Removes the converted data, and puts the old data back. */
+            REVERT,
+            /** Stops the server, and records that its data is superseded. */
+            RETIRE,
+            /** Removes superseded data. Its configuration files are kept for the clone. */
+            REMOVE,
+            /** Keeps superseded data as a reinitialization does, or removes it if a clone would then be impossible. */
+            SET_ASIDE
+        }
+
+        public UpgradeStep(Kind kind, String id) {
+            this(kind, id, Optional.empty());
+        }
+
+        @Override
+        public String label() {
+            return "upgrade";
+        }
+    }
+
     /** PostgreSQL's own ways to stop. */
     enum StopMode { SMART, FAST, IMMEDIATE }
 }

@@ -22,6 +22,9 @@ public final class OperatorRequests {
         if (f.otherLeader().isEmpty()) {
             return Optional.of("I am the leader, can not reinitialize");
         }
+        if (SupersededData.isPresent(f) || f.seen().upgrade().isSetAside()) {
+            return Optional.of("this member has the data of another major version, can not reinitialize; see 'matriarch upgrade show'");
+        }
         boolean forced = seen.intent().reinitialize().filter(OperatorIntent.Reinitialize::force).isPresent();
         if (!forced && f.running().isPresent()) {
             return f.running().map(task -> task.operation().label() + " already in progress");

@@ -59,7 +59,7 @@ final class Recovery {
 
     /** As for Patroni, a server that shut down cleanly has failed only if this agent has seen it running. */
     private static boolean wasStoppedOnPurpose(Facts f) {
-        return f.shutdownPosition().isPresent() && (f.memory().hooks().role().isEmpty() || RestoreFloor.isToOpen(f));
+        return f.shutdownPosition().isPresent() && (f.memory().hooks().role().isEmpty() || RestoreFloor.isToOpen(f) || UpgradeRules.isToOpen(f));
     }
 
     static Decision startPrimary(Facts f, Rule rule, String reason, Effect... more) {

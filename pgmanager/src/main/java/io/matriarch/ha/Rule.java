@@ -214,6 +214,23 @@ public enum Rule {
     RESTORE_SUPERSEDED,
     RESTORE_WAITS,
 
+    // Major upgrade
+    /** The upgrade or its undo is confirmed: the primary stops, and then releases the lock. */
+    UPGRADE_STOPS, UPGRADE_RELEASES,
+    /** A replica shows that it has all WAL of the old version. */
+    UPGRADE_PROVES,
+    /** The primary's data is converted, committed in the store, and moved into the data directory. */
+    UPGRADE_CONVERTS, UPGRADE_COMMITS, UPGRADE_INSTALLS,
+    /** The upgrade cannot go on: the cluster returns to its old data. */
+    UPGRADE_ABORTS, UPGRADE_REVERTS,
+    /** The local data is of the version that the cluster has left, and may not lead. */
+    UPGRADE_SUPERSEDED,
+    /** Such data is linked to the new catalogs, or replaced by a base backup. */
+    UPGRADE_LINKS, UPGRADE_REPLACES,
+    /** The replica with the old data commits the undo. */
+    UPGRADE_UNDOES,
+    UPGRADE_WAITS,
+
     // An operation of a later version
     /** Its header forbids promotions, or the local data is from before it. */
     OPERATION_RELEASES, OPERATION_WAITS,

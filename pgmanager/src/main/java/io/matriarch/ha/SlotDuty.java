@@ -7,6 +7,7 @@ import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Tags;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.ha.Decision.Note;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -204,6 +205,7 @@ final class SlotDuty {
                 seen.put(SlotName.of(member.name()), f.now());
             }
         }
+        f.view().flatMap(UpgradeOperation::in).flatMap(upgrade -> upgrade.order().held().filter(upgrade::holdsBack)).map(SlotName::of).ifPresent(seen::remove);
         seen.values().removeIf(at -> f.now().since(at).toMillis() >= ttl);
         return slots.withLastSeen(seen);
     }

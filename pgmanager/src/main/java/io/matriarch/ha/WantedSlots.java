@@ -63,7 +63,7 @@ final class WantedSlots {
     private void ofMembers() {
         boolean everywhere = !f.settings().options().slots().memberTtl().isZero();
         for (Member member : members) {
-            if (member.name().equals(f.me()) || Tags.nostream(member.record().tags())) {
+            if (member.name().equals(f.me()) || Tags.nostream(member.record().tags()) || UpgradeRules.isHeld(f, member.name())) {
                 continue;
             }
             boolean active = isExpected(member);

@@ -39,6 +39,7 @@
  * <li>Backups, and restore of the whole cluster: {@link BackupPlanner},
  * {@link Cutover}, {@link CutoverKind}, {@link RestoreCutover},
  * {@link RestoreRules}, {@link RestoreDuties}, {@link RestoreFloor}, {@link RestoreFiles}, {@link UnknownOperations}
+ * <li>A major upgrade: {@link UpgradeRules}, {@link UpgradeCutover}, {@link UpgradeUndo}, {@link SupersededData}, {@link UpgradeDuties}, {@link UpgradeFiles}
  * <li>The user's callbacks: {@link Callbacks}, {@link CallbackAction}
  * </ul>
  */

@@ -100,8 +100,8 @@ public final class BackupKeeper implements AutoCloseable {
         if (jobLock.isPresent() && status.filter(now -> now.postgres().alive() && now.lock().lock().isPresent()).isEmpty()) {
             job.interrupt();
         }
-        if (jobLock.isEmpty() && status.flatMap(NodeStatus::cluster).filter(BackupPlanner::isRestoring).isPresent()) {
-            job.interrupt(); // a restore needs the space and the bandwidth of the test
+        if (jobLock.isEmpty() && status.flatMap(NodeStatus::cluster).filter(BackupPlanner::forbidsTests).isPresent()) {
+            job.interrupt();
         }
         if (status.flatMap(NodeStatus::cluster).filter(view -> view.config().document().get(BackupSettings.KEY) != null).isEmpty()) {
             return Map.of();
@@ -251,7 +251,9 @@ public final class BackupKeeper implements AutoCloseable {
 
     private void begin(Round round, BackupPlanner.Task task) {
         if (task instanceof BackupPlanner.CreateStanza create) {
-            createStanza(round, create);
+            createStanza(round, create.requests(), false);
+        } else if (task instanceof BackupPlanner.UpgradeStanza) {
+            createStanza(round, List.of(), true);
         } else if (task instanceof BackupPlanner.TakeBackup backup) {
             BackupCatalog before = catalog.orElseThrow();
             start(round.lock, () -> backup(round, backup, before));
@@ -265,14 +267,18 @@ public final class BackupKeeper implements AutoCloseable {
         }
     }
 
-    private void createStanza(Round round, BackupPlanner.CreateStanza task) {
+    private void createStanza(Round round, List<String> requests, boolean upgrade) {
         Outcome outcome = perform(round, () -> {
-            round.backups.create();
+            if (upgrade) {
+                round.backups.upgrade();
+            } else {
+                round.backups.create();
+            }
             return Optional.empty();
         });
-        outcome.error().ifPresent(error -> LOG.error("backups: cannot create the stanza: {}", error));
+        outcome.error().ifPresent(error -> LOG.error("backups: cannot {} the stanza: {}", upgrade ? "upgrade" : "create", error));
         list(round, Optional.empty());
-        List<String> answered = outcome.error().isEmpty() ? task.requests() : round.state().open(Kind.FULL, Kind.INCREMENTAL, Kind.TEST, Kind.CREATE);
+        List<String> answered = outcome.error().isEmpty() ? requests : round.state().open(Kind.FULL, Kind.INCREMENTAL, Kind.TEST, Kind.CREATE);
         publish(round, state -> state.answering(answered, outcome).with(next -> {
             next.lastBackup = Optional.of(outcome).filter(failed -> failed.error().isPresent());
             if (outcome.error().isEmpty()) {
@@ -280,6 +286,7 @@ public final class BackupKeeper implements AutoCloseable {
                         state.stanza().flatMap(BackupState.Stanza::owner)));
                 next.lastTest = Optional.empty();
                 next.proof = Optional.empty();
+                next.test = state.test().filter(order -> !upgrade);
             }
         }));
     }
@@ -309,7 +316,7 @@ public final class BackupKeeper implements AutoCloseable {
     }
 
     private void test(Round round, TestOrder order) {
-        if (key.read().filter(view -> !BackupPlanner.isRestoring(view)).flatMap(view -> view.backup().value()).flatMap(BackupState::test).filter(order::equals).isEmpty()) {
+        if (key.read().filter(view -> !BackupPlanner.forbidsTests(view)).flatMap(view -> view.backup().value()).flatMap(BackupState::test).filter(order::equals).isEmpty()) {
             return;
         }
         start(Optional.empty(), () -> {

@@ -18,6 +18,7 @@ import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Ungranted;
 import io.matriarch.postgres.Postgres;
 import io.matriarch.postgres.RestoreSite;
+import io.matriarch.postgres.UpgradeSite;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -96,7 +97,7 @@ final class Effector {
             return Optional.empty();
         }
         return onLock(effect, seen).or(() -> onPostgres(effect, seen)).or(() -> onSync(effect, seen))
-                .or(() -> onKeys(effect, seen)).or(() -> onRestore(effect, seen))
+                .or(() -> onKeys(effect, seen)).or(() -> onRestore(effect, seen)).or(() -> onUpgrade(effect, seen))
                 .orElseThrow(() -> new IllegalStateException("no component performs " + effect)).failure();
     }
 
@@ -371,6 +372,26 @@ final class Effector {
             site.ifPresent(RestoreSite::discardCopy);
         } else if (effect instanceof Effect.DiscardKept) {
             site.ifPresent(RestoreSite::discardKept);
+        } else {
+            return Optional.empty();
+        }
+        return Optional.of(Outcome.of(site.isPresent(), "PostgreSQL cannot be used on this node"));
+    }
+
+    private Optional<Outcome> onUpgrade(Effect effect, Observation seen) {
+        if (effect instanceof Effect.WriteUpgrade e) {
+            return Optional.of(changed(ports.dcs().writeUpgrade(e.upgrade(), e.expected(), seen.lock().lock(), deadline.of(WRITE, seen.mayWrite()))));
+        }
+        if (effect instanceof Effect.CommitUpgrade e) {
+            Dcs.UpgradeCommit commit = new Dcs.UpgradeCommit(e.upgrade(), e.expected(), seen.settings().me(),
+                    new ClusterStatus(e.checkpoint(), Map.of(), List.of()), e.timelines(), e.sync());
+            return Optional.of(acquire(seen, (lease, duration) -> ports.dcs().commitUpgrade(commit, lease, duration, WRITE)));
+        }
+        Optional<UpgradeSite> site = ports.postgres().upgradeSite();
+        if (effect instanceof Effect.CheckUpgrade e) {
+            site.ifPresent(found -> found.check(e));
+        } else if (effect instanceof Effect.UpgradeChore e) {
+            site.ifPresent(found -> found.perform(e.chore()));
         } else {
             return Optional.empty();
         }

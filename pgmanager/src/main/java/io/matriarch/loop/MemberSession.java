@@ -11,6 +11,7 @@ import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineGrants;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.ha.HaSettings;
 import io.matriarch.ha.LongTaskStatus;
@@ -133,7 +134,7 @@ final class MemberSession {
     private MemberRecord record(Observation seen, Optional<String> problem) {
         PostgresStatus postgres = seen.postgres();
         MemberCard card = ports.settings().card();
-        boolean positions = isRunning(postgres.state()) && seen.task().filter(LongTaskStatus::isRunning)
+        boolean positions = isRunning(postgres.state()) && !seen.hasSupersededData() && seen.task().filter(LongTaskStatus::isRunning)
                 .filter(task -> !(task.operation() instanceof Operation.Promote)).isEmpty();
         boolean primary = postgres.role() == PostgresRole.PRIMARY;
         boolean standby = positions && !primary;
@@ -141,10 +142,14 @@ final class MemberSession {
         extra.putAll(ports.settings().remarks());
         problem.ifPresent(text -> extra.put("problem", text));
         PromotionTrouble.of(seen).ifPresent(trouble -> extra.put(PromotionTrouble.FIELD, trouble.wire()));
-        extra.put(TimelineGrants.HIGHEST_FIELD, postgres.lineage().highest().value());
+        extra.put(TimelineGrants.HIGHEST_FIELD, seen.hasSupersededData() ? 0 : postgres.lineage().highest().value());
+        if (seen.hasSupersededData()) {
+            extra.put(UpgradeOperation.SUPERSEDED_FIELD, true);
+        }
         extra.put(Operations.KINDS_FIELD, Operations.KINDS);
         // A primary with the lock is about to record its timeline.
-        if (!seen.lock().isValidAt(seen.now()) && seen.cluster().filter(view -> new Ungranted(view, seen.settings().me(), postgres.lineage()).holds()).isPresent()) {
+        if (!seen.lock().isValidAt(seen.now()) && !seen.hasSupersededData()
+                && seen.cluster().filter(view -> new Ungranted(view, seen.settings().me(), postgres.lineage()).holds()).isPresent()) {
             extra.put(TimelineGrants.UNGRANTED_FIELD, true);
         }
         if (postgres.guard().trouble().isPresent()) {
@@ -193,7 +198,7 @@ final class MemberSession {
 
     /** Without data that can be used there is no role. A primary that is down is no primary to others, unless it holds the lock and is being started again. */
     private static PostgresRole role(Observation seen) {
-        if (seen.postgres().dataDirectory() != PostgresStatus.DataDirectory.PRESENT) {
+        if (seen.postgres().dataDirectory() != PostgresStatus.DataDirectory.PRESENT || seen.hasSupersededData()) {
             return PostgresRole.UNINITIALIZED;
         }
         PostgresRole role = seen.postgres().role();

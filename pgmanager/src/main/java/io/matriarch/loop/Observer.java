@@ -5,6 +5,7 @@ import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.HaMemory;
 import io.matriarch.ha.HaSettings;
@@ -18,7 +19,9 @@ import io.matriarch.ha.RestoreFiles;
 import io.matriarch.ha.StallClock;
 import io.matriarch.ha.Tick;
 import io.matriarch.ha.Ungranted;
+import io.matriarch.ha.UpgradeFiles;
 import io.matriarch.postgres.RestoreSite;
+import io.matriarch.postgres.UpgradeSite;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +61,8 @@ final class Observer {
         Optional<ClusterView> view = view(v -> isCalm(v, ports.settings().settings(config), intent, synced),
                 () -> deadline.of(VIEW_TIMEOUT, urgent));
         view.ifPresent(lease::seen);
+        view.filter(known -> UpgradeOperation.floorIn(known).isPresent()).flatMap(UpgradeOperation::in).flatMap(UpgradeOperation::release)
+                .ifPresent(release -> ports.postgres().upgradeSite().ifPresent(site -> site.expect(release)));
         view.map(ClusterView::config).filter(c -> c.isPresent()).ifPresent(c -> config = c.document());
         // Read first: an operation that counts as finished must not be paired with the server's state from before its end.
         Optional<LongTaskStatus> task = ports.postgres().task();
@@ -71,7 +76,11 @@ final class Observer {
         lastView = view.isPresent() ? view : lastView;
         PostgresStatus counted = lastView.map(known -> new Ungranted(known, settings.me(), postgres.lineage()).limit(postgres)).orElse(postgres);
         return new Observation(now, ports.wall().instant(), view, hold, stalls.complete(counted, now, config, settings), peers, task,
-                wanted, settings, memory, cuts, ports.postgres().restoreSite().map(RestoreSite::files).orElse(RestoreFiles.NONE));
+                wanted, settings, memory, cuts, ports.postgres().restoreSite().map(RestoreSite::files).orElse(RestoreFiles.NONE), upgrade());
+    }
+
+    private UpgradeFiles upgrade() {
+        return ports.postgres().upgradeSite().map(UpgradeSite::files).orElse(UpgradeFiles.NONE);
     }
 
     /** In a pause whoever ends the server means it: nobody waits for its return. */
@@ -91,7 +100,7 @@ final class Observer {
     private boolean isCalm(ClusterView view, HaSettings settings, OperatorIntent intent, Revision synced) {
         boolean behind = view.revision().compareTo(synced) < 0
                 || intent.cut().filter(cut -> view.revision().compareTo(cut.epoch()) < 0).isPresent();
-        return !behind && isCalm(view, settings);
+        return !behind && !upgrade().isSetAside() && isCalm(view, settings);
     }
 
     private boolean isCalm(ClusterView view, HaSettings settings) {

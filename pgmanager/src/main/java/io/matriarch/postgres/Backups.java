@@ -77,6 +77,9 @@ public interface Backups {
     /** Creates the stanza of the running primary. */
     void create() throws Failure;
 
+    /** Lets the stanza continue with the major version and the system identifier of the running primary. */
+    void upgrade() throws Failure;
+
     /** Takes a backup of the running primary, and marks it as taken by this owner. */
     void backup(boolean full, String owner, Consumer<Activity> progress) throws Failure;
 

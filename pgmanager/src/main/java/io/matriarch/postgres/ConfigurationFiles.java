@@ -44,12 +44,25 @@ final class ConfigurationFiles {
     private final DataDirectory dataDirectory;
     private final Path configDir;
     private final UnaryOperator<SortedMap<String, String>> accepted;
+    private final UnaryOperator<SortedMap<String, String>> unhurried;
     private final RestoreGate gate;
     private volatile String baseName = "postgresql";
     private volatile boolean writtenForReplica;
 
     /** @param accepted leaves out the parameters that the server would not take */
     ConfigurationFiles(DataDirectory dataDirectory, Path configDir, UnaryOperator<SortedMap<String, String>> accepted) {
+        this(dataDirectory, configDir, accepted, accepted);
+    }
+
+    /** Lets the server judge the parameters. */
+    static ConfigurationFiles judgedBy(Programs programs, DataDirectory dataDirectory, Path configDir) {
+        return new ConfigurationFiles(dataDirectory, configDir, new KnownParameters(programs, dataDirectory.path())::accepted,
+                KnownParameters.unhurried(programs, dataDirectory.path())::accepted);
+    }
+
+    private ConfigurationFiles(DataDirectory dataDirectory, Path configDir, UnaryOperator<SortedMap<String, String>> accepted,
+                               UnaryOperator<SortedMap<String, String>> unhurried) {
+        this.unhurried = unhurried;
         this.dataDirectory = dataDirectory;
         this.accepted = accepted;
         this.configDir = configDir;
@@ -89,6 +102,28 @@ final class ConfigurationFiles {
     /** The file that is included: the user's own. */
     private Path users(ServerSettings settings) {
         return settings.customConf().map(configDir::resolve).orElse(base());
+    }
+
+    /** Returns the files that the user writes, without those that they include. */
+    List<Path> usersOwn(ServerSettings settings) {
+        return List.of(users(settings), dataDirectory.path().resolve(CopyConfiguration.AUTO));
+    }
+
+    /** Returns what a server would read now. */
+    Map<String, String> inEffect() throws IOException {
+        Map<String, String> values = SettingsTree.read(main());
+        values.putAll(SettingsTree.read(dataDirectory.path().resolve(CopyConfiguration.AUTO)));
+        return values;
+    }
+
+    /** Before the first start after a change of major version: brings the member's own files back, and fits them to the version. */
+    void takeOverCarried(ServerSettings settings) throws IOException {
+        CarriedFiles carried = new CarriedFiles(dataDirectory);
+        if (carried.areWaiting()) {
+            carried.deliver();
+            VersionSettings.fit(usersOwn(settings), unhurried);
+            carried.discard();
+        }
     }
 
     /** Takes the name that is configured for the main file. Only before a start: a running server keeps the file it has. */

@@ -409,6 +409,16 @@ final class DataDirectory {
         return entries;
     }
 
+    /** Lists everything below a directory, parents first; empty if there is none. Symbolic links are not followed. */
+    static List<Path> below(Path directory) throws IOException {
+        List<Path> all = new ArrayList<>();
+        for (Path entry : entries(directory)) {
+            all.add(entry);
+            all.addAll(Files.isSymbolicLink(entry) ? List.of() : below(entry));
+        }
+        return all;
+    }
+
     /** Removes a directory with everything below it; symbolic links are removed, not followed. */
     static void removeTree(Path root) throws IOException {
         if (!Files.exists(root, java.nio.file.LinkOption.NOFOLLOW_LINKS)) {

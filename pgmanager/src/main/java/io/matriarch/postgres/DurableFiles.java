@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -71,6 +72,14 @@ final class DurableFiles {
             AtomicFile.sync(file.toAbsolutePath().getParent());
         }
         return deleted;
+    }
+
+    /** Renames a file or a directory, and returns its new name. */
+    static Path move(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.sync(to.getParent());
+        AtomicFile.sync(from.getParent());
+        return to;
     }
 
     /** A superuser's file would be unreadable for the server; for everyone else the owner is right already. */

@@ -32,23 +32,36 @@ final class KnownParameters {
     /** Also keeps out {@code include}, which is no parameter and would be obeyed. */
     private static final Pattern NAME = Pattern.compile("(?!include)[a-z_][a-z0-9_$]*(\\.[a-z_][a-z0-9_$]*)*");
     private static final Pattern COMPLAINT = Pattern.compile("(?m)^.*?(?:LOG|FATAL|ERROR): +(.*\\bparameter (?:name )?\"([^\"]+)\".*)$");
-    private static final Pattern REASON = Pattern.compile("(?m)^.*?(?:LOG|FATAL|ERROR): +(.*)$");
+    private static final Pattern REASON = Pattern.compile("(?m)^.*?(?:LOG|FATAL|ERROR): +(?!skipping missing)(.*)$");
     private static final Pattern OUTSIDE = Pattern.compile("^(\\S+)(?: \\w+)? is outside .* \\((\\S+)( \\w+)? \\.\\. (\\S+)( \\w+)?\\)$");
     private static final Pattern PAGES = Pattern.compile("(\\d+)(\\D+)");
 
     private final Programs programs;
     private final Path dataDir;
+    private final Duration patience;
     /** What becomes of a name with a value; empty when it is left out. */
     private final Map<Map.Entry<String, String>, Optional<String>> judged = new HashMap<>();
+    private int judgedBy;
 
     KnownParameters(Programs programs, Path dataDir) {
+        this(programs, dataDir, PATIENCE);
+    }
+
+    /** For work that the loop does not wait for. A value that is not judged in time counts as accepted. */
+    static KnownParameters unhurried(Programs programs, Path dataDir) {
+        return new KnownParameters(programs, dataDir, Duration.ofMinutes(2));
+    }
+
+    private KnownParameters(Programs programs, Path dataDir, Duration patience) {
+        this.patience = patience;
         this.programs = programs;
         this.dataDir = dataDir;
     }
 
     /** The parameters that the server will take; a number out of range becomes the nearest that is in it. */
     synchronized SortedMap<String, String> accepted(SortedMap<String, String> wanted) {
-        if (judged.size() > REMEMBERED) {
+        if (judged.size() > REMEMBERED || judgedBy != programs.binaries().majorVersion()) {
+            judgedBy = programs.binaries().majorVersion();
             judged.clear();
         }
         SortedMap<String, String> unknown = new TreeMap<>(wanted);
@@ -69,7 +82,7 @@ final class KnownParameters {
         long begun = System.nanoTime();
         try {
             for (int i = 0; i < MOST_TRIALS && !left.isEmpty(); i++) {
-                Programs.Result result = trial(left, PATIENCE.minusNanos(System.nanoTime() - begun));
+                Programs.Result result = trial(left, patience.minusNanos(System.nanoTime() - begun));
                 if (result.ok()) {
                     left.forEach((name, value) -> judged.put(Map.entry(name, value), Optional.of(value)));
                     return;
@@ -101,13 +114,13 @@ final class KnownParameters {
         while (suspects.size() > 1) {
             String middle = List.copyOf(suspects.keySet()).get(suspects.size() / 2);
             SortedMap<String, String> half = suspects.headMap(middle);
-            boolean good = trial(half, PATIENCE.minusNanos(System.nanoTime() - begun)).ok();
+            boolean good = trial(half, patience.minusNanos(System.nanoTime() - begun)).ok();
             if (good) { // remembered, so that a slow machine is done the next time
                 half.forEach((name, value) -> judged.put(Map.entry(name, value), Optional.of(value)));
             }
             suspects = good ? suspects.tailMap(middle) : half;
         }
-        Programs.Result alone = trial(suspects, PATIENCE.minusNanos(System.nanoTime() - begun));
+        Programs.Result alone = trial(suspects, patience.minusNanos(System.nanoTime() - begun));
         if (!alone.ok()) {
             Matcher m = REASON.matcher(alone.errors());
             settle(left, suspects.firstKey(), m.find() ? m.group(1) : alone.complaint(), Optional.empty());
@@ -138,7 +151,7 @@ final class KnownParameters {
     }
 
     /** Has the server read a file with these parameters alone, and tell any one of them. */
-    private Programs.Result trial(SortedMap<String, String> parameters, Duration patience) throws IOException, OperationFailedException {
+    private Programs.Result trial(SortedMap<String, String> parameters, Duration left) throws IOException, OperationFailedException {
         StringBuilder text = new StringBuilder();
         SortedMap<String, String> others = new TreeMap<>(parameters);
         String language = others.remove("lc_messages");
@@ -149,7 +162,8 @@ final class KnownParameters {
         Path file = dataDir.resolve("postgresql.conf.trial");
         try {
             DurableFiles.write(file, text.toString(), false);
-            return programs.run("postgres", List.of("-C", "port", "-D", dataDir.toString(), "--config-file=" + file), Map.of(), patience);
+            // Not the data directory: one bad line in its postgresql.auto.conf would fail every trial.
+            return programs.run("postgres", List.of("-C", "port", "-D", "/", "--config-file=" + file), Map.of(), left);
         } finally {
             Files.deleteIfExists(file);
         }

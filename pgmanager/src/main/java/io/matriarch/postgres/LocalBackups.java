@@ -174,32 +174,21 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
         return Connections.open(primary.get(), "Matriarch", QUERY_TIMEOUT.plusSeconds(1), QUERY_TIMEOUT);
     }
 
-    /** libpq tries only one password, and during a rotation the server may still have the other. */
-    private Connections.Target accepted() throws SQLException {
-        Connections.Target both = primary.get();
-        if (both.login().alternate().isEmpty() || both.login().password().isEmpty()) {
-            return both;
-        }
-        try {
-            Connections.Target first = new Connections.Target(both.host(), both.port(), both.database(), both.login().withOnly(both.login().password().get()),
-                    both.sockets(), true);
-            Connections.open(first, "Matriarch", QUERY_TIMEOUT, QUERY_TIMEOUT).close();
-            return first;
-        } catch (SQLException e) {
-            if (!Connections.isWrongPassword(e)) {
-                throw e;
-            }
-            return new Connections.Target(both.host(), both.port(), both.database(), both.login().withOnly(both.login().alternate().get()), both.sockets(), true);
-        }
-    }
-
     @Override
     public void create() throws Failure {
         if (settings.local().backup().emptyPassphrase() && labels().isEmpty()) {
             throw new Failure(Fault.UNREADABLE, BackupAccess.EMPTY_PASSPHRASE);
         }
         attempt(() -> {
-            repository.create(accepted());
+            repository.create(ClientLogin.accepted(primary.get()));
+            return null;
+        });
+    }
+
+    @Override
+    public void upgrade() throws Failure {
+        attempt(() -> {
+            repository.upgrade(ClientLogin.accepted(primary.get()));
             return null;
         });
     }
@@ -211,7 +200,7 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
             try (Connection connection = connect()) { // pgBackRest is told to wait long for the archive, so a broken one is detected here
                 awaitArchive(LocalSql.ask(connection, SWITCH).orElseThrow(), false, STALLED_BEFORE_BACKUP);
             }
-            repository.backup(accepted(), full, owner, percent -> progress.accept(new Activity(Phase.BACKING_UP, false, Optional.of(percent))));
+            repository.backup(ClientLogin.accepted(primary.get()), full, owner, percent -> progress.accept(new Activity(Phase.BACKING_UP, false, Optional.of(percent))));
             return null;
         });
     }

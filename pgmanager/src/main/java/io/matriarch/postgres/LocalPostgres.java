@@ -23,8 +23,6 @@ import io.matriarch.ha.StandbyNames;
 import io.matriarch.ha.TaskProgress;
 import io.matriarch.ha.Tick;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -70,6 +68,7 @@ public final class LocalPostgres implements Postgres {
     private final WaitingCommits waitingCommits;
     private final PostgresFactFinder facts;
     private final LocalRestoreSite restores;
+    private final LocalUpgradeSite upgrades;
     private final Backups.Source backups;
     private volatile Timeline timeline = Timeline.UNKNOWN;
     private boolean applied;
@@ -83,8 +82,7 @@ public final class LocalPostgres implements Postgres {
         PostgresqlConfig local = initial.local();
         dataDirectory = new DataDirectory(local.dataDir());
         cache = new ConfigCache(dataDirectory);
-        files = new ConfigurationFiles(dataDirectory, local.configDir().toAbsolutePath().normalize(),
-                new KnownParameters(programs, dataDirectory.path())::accepted);
+        files = ConfigurationFiles.judgedBy(programs, dataDirectory, local.configDir().toAbsolutePath().normalize());
         files.renameAsStarted(initial.configBaseName());
         settings.set(initial.withStandbyNames(standbyNamesOnDisk()));
         control = new ControlFile(dataDirectory.path(), programs);
@@ -106,7 +104,7 @@ public final class LocalPostgres implements Postgres {
         slots = new Slots(sql, proofs);
         monitor = new Monitor(dataDirectory, control, server, heartbeat, new PendingRestart(heartbeat, control, settings::get), proofs,
                 new HandoverProbe(heartbeat, dataDirectory.path(), new CrashProbe(dataDirectory.path(), control, server, exits)));
-        RecoverySync sync = new RecoverySync(programs.binaries().majorVersion(), name -> files.mention(settings.get(), name));
+        RecoverySync sync = new RecoverySync(() -> programs.binaries().majorVersion(), name -> files.mention(settings.get(), name));
         Starter starter = new Starter(dataDirectory, files, control, server, sql, sync, settings::get);
         Founding founding = new Founding(dataDirectory, programs, files, starter, bootstrap,
                 new Founding.Tools(settings::get, address, sql, pgpass));
@@ -116,11 +114,16 @@ public final class LocalPostgres implements Postgres {
                 new ReplicaCreation(dataDirectory, programs, new BaseBackup(dataDirectory, programs), ports), new Rewind(dataDirectory, control, files, programs), founding, hooks);
         operations = new Operations(parts, settings::get, pgpass, drain);
         restores = new LocalRestoreSite(dataDirectory, programs, settings::get, exits::tell);
+        upgrades = new LocalUpgradeSite(parts, programs, settings::get, pgpass, exits::tell);
         backups = dynamic -> LocalBackups.of(settings.get().withDynamic(dynamic), programs, address::ordinary, restores);
         archive = new ArchiveAccess(new ArchiveAccess.Parts(dataDirectory, files, control, server, pgpass), settings::get);
         runner = new OperationRunner(work -> {
             if (!isRunning()) {
                 ports.removeStaleLocks(settings.get());
+                programs.refit(dataDirectory, settings.get().tools());
+            }
+            if (work.operation() instanceof Operation.UpgradeStep step) {
+                return upgrades.run(work, step);
             }
             return work.operation() instanceof Operation.RestoreStep step ? restores.run(work, step, parts) : archive.during(work, operations::run);
         }, exits::tell);
@@ -181,14 +184,7 @@ public final class LocalPostgres implements Postgres {
 
     /** Why the server cannot be run by the present operating system user; empty when it can. */
     public static Optional<String> rootComplaint() {
-        try {
-            return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)
-                    ? Optional.of("PostgreSQL refuses to run as root: start the agent as the operating system user that owns the"
-                            + " data directory, for example postgres")
-                    : Optional.empty();
-        } catch (IOException e) {
-            return Optional.of("cannot read /proc, which is needed to watch PostgreSQL: " + e.getMessage());
-        }
+        return Premises.rootComplaint();
     }
 
     @Override
@@ -280,14 +276,7 @@ public final class LocalPostgres implements Postgres {
 
     @Override
     public void nudge() {
-        Optional<ProcessTable.Identity> startup = server.startupProcess();
-        if (startup.isPresent()) {
-            try {
-                server.signal(startup.get(), "HUP");
-            } catch (OperationFailedException e) {
-                LOG.info("cannot nudge the startup process: {}", e.getMessage());
-            }
-        }
+        server.nudge();
     }
 
     @Override
@@ -439,6 +428,11 @@ public final class LocalPostgres implements Postgres {
         return Optional.of(restores);
     }
 
+    @Override
+    public Optional<UpgradeSite> upgradeSite() {
+        return Optional.of(upgrades);
+    }
+
     /** Returns the port for managed backups. */
     public Backups.Source backups() {
         return backups;
@@ -486,6 +480,7 @@ public final class LocalPostgres implements Postgres {
     public void close() {
         runner.cancel(Duration.ofSeconds(5));
         restores.close();
+        upgrades.close();
         archiver.close();
         archive.close();
         waitingCommits.close();

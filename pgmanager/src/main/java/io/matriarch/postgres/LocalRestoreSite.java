@@ -6,7 +6,6 @@ import io.matriarch.cluster.RestoreOperation.Order;
 import io.matriarch.cluster.RestoreOperation.Recovered;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.TimelineHistory;
-import io.matriarch.config.AtomicFile;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.RestoreFiles;
@@ -16,7 +15,6 @@ import io.matriarch.ha.RestoreFiles.State;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,26 +38,19 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
     private record Marker(String id, String place) {
     }
 
-    private interface Chore {
-        void run() throws OperationFailedException, IOException;
-    }
-
     private final DataDirectory live;
     private final Programs programs;
     private final Supplier<ServerSettings> settings;
-    private final Runnable changed;
+    private final SideWorker worker;
     private volatile RestoreFiles files;
     private volatile Optional<RestoredCopy> copy = Optional.empty();
     private volatile Optional<Activity> activity = Optional.empty();
-    private volatile Thread worker = new Thread();
-    /** The id of the copy that the worker makes; empty while it removes something. */
-    private volatile Optional<String> making = Optional.empty();
 
     LocalRestoreSite(DataDirectory live, Programs programs, Supplier<ServerSettings> settings, Runnable changed) {
         this.live = live;
         this.programs = programs;
         this.settings = settings;
-        this.changed = changed;
+        this.worker = new SideWorker("restore", changed);
     }
 
     @Override
@@ -67,7 +58,7 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
         if (files == null) {
             scan(false);
             if (!files.kept().isEmpty()) {
-                start(Optional.empty(), this::scan);
+                worker.start(Optional.empty(), this::scan);
             }
         }
         if (files.copy().filter(found -> found.state() == State.READY).isPresent()
@@ -150,18 +141,10 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
 
     @Override
     public void prepare(String id, Order order) {
-        if (isFree(Optional.of(id))) {
+        if (worker.isFree(Optional.of(id))) {
             show(Copy.of(id, order.overOwnData() || files.copy().filter(Copy::overOwnData).isPresent(), State.WORKING));
-            start(Optional.of(id), () -> make(id, order));
+            worker.start(Optional.of(id), () -> make(id, order));
         }
-    }
-
-    /** Cancels the making of another copy. The caller comes again when that has ended. */
-    private boolean isFree(Optional<String> wanted) {
-        if (making.isPresent() && !making.equals(wanted)) {
-            worker.interrupt();
-        }
-        return !worker.isAlive();
     }
 
     private void make(String id, Order order) {
@@ -200,8 +183,8 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
 
     @Override
     public void discardCopy() {
-        if (isFree(Optional.empty())) {
-            start(Optional.empty(), () -> {
+        if (worker.isFree(Optional.empty())) {
+            worker.start(Optional.empty(), () -> {
                 remove();
                 scan();
             });
@@ -225,8 +208,8 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
 
     @Override
     public void discardKept() {
-        if (!worker.isAlive()) {
-            start(Optional.empty(), () -> {
+        if (!worker.isBusy()) {
+            worker.start(Optional.empty(), () -> {
                 for (Path kept : keptDirectories()) {
                     Files.deleteIfExists(kept.resolve("global/pg_control")); // what is half removed cannot be started
                     directory().removeData(kept);
@@ -237,28 +220,11 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
         }
     }
 
-    private void start(Optional<String> id, Chore chore) {
-        making = id;
-        worker = new Thread(() -> {
-            try {
-                chore.run();
-                changed.run();
-            } catch (OperationFailedException | IOException e) {
-                LOG.warn("cannot remove the directories of a restore; retrying: {}", e.toString());
-            }
-        }, "restore");
-        worker.setDaemon(true);
-        worker.start();
-    }
-
     /** Performs a step on the thread of the operations. */
     String run(Work work, Operation.RestoreStep step, Operations.Parts parts) throws OperationFailedException {
         try {
             work.show(PostgresState.STOPPING);
-            if (making.isPresent()) {
-                worker.interrupt();
-            }
-            worker.join();
+            worker.finish();
             parts.server().stop(Operation.StopMode.IMMEDIATE, ServerProcess.after(Duration.ofSeconds(1)), () -> { });
             parts.starter().killLeftovers();
             work.show(PostgresState.STOPPED);
@@ -268,7 +234,7 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
                 case INSTALL -> install(step.id());
                 case KEEP -> {
                     parts.rewind().archiveRest(work, false);
-                    yield "kept the previous data in " + move(live.realPath(), live.sibling(KEPT + step.id()));
+                    yield "kept the previous data in " + DurableFiles.move(live.realPath(), live.sibling(KEPT + step.id()));
                 }
             };
         } catch (IOException e) {
@@ -290,7 +256,7 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
         mark(new Marker(id, OWN));
         new CopyConfiguration(directory(), directory().data(), programs).save();
         live.unmarkRewind();
-        return "the replica's data is now in " + move(live.realPath(), directory().data());
+        return "the replica's data is now in " + DurableFiles.move(live.realPath(), directory().data());
     }
 
     private String promote(Operation.RestoreStep step) throws OperationFailedException, IOException {
@@ -305,33 +271,23 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
         Path data = data(marker().orElseThrow(() -> new IOException(directory().home() + " has no marker")));
         new CopyConfiguration(directory(), data, programs).install();
         if (!OuterDirectories.isVacant(live.realPath())) {
-            move(live.realPath(), live.sibling(KEPT + id));
+            DurableFiles.move(live.realPath(), live.sibling(KEPT + id));
         }
         live.unmarkRewind();
         copy = Optional.empty();
-        return "moved the restored data to " + move(data, live.realPath());
-    }
-
-    private static Path move(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        AtomicFile.sync(to.getParent());
-        AtomicFile.sync(from.getParent());
-        return to;
+        return "moved the restored data to " + DurableFiles.move(data, live.realPath());
     }
 
     /** Stops the private server. The next agent makes the copy again. */
     @Override
     public void close() {
-        worker.interrupt();
+        worker.close();
         try {
-            worker.join(Duration.ofSeconds(1).toMillis());
             if (copy.isPresent()) {
                 stopCopy();
             }
         } catch (IOException e) {
             LOG.warn("cannot stop the copy of a restore: {}", e.toString());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

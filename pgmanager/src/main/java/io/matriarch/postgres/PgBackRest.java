@@ -15,9 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -48,7 +46,6 @@ final class PgBackRest implements Repository {
     private static final Pattern OF_TLS = Pattern.compile("certificate|TLS|CA (file|path)");
     private static final Set<Integer> NO_STANZA = Set.of(1, 3);
     private static final Set<Integer> READABLE = Set.of(0, 2);
-    private static final List<String> LIBPQ_OPTIONS = List.of("sslmode", "sslcert", "sslkey", "sslrootcert", "sslcrl", "krbsrvname");
     /** The exit codes of {@code env} and the like for a program that cannot be run. */
     private static final Set<Integer> NOT_RUN = Set.of(126, 127);
     /** Since 2.60, a backup with a damaged page would not be restored. Earlier versions refuse the option, but ignore the variable. */
@@ -211,6 +208,11 @@ final class PgBackRest implements Repository {
     }
 
     @Override
+    public void upgrade(Connections.Target primary) throws OperationFailedException {
+        check(onPrimary(primary, List.of("stanza-upgrade"), "UTC", percent -> { }));
+    }
+
+    @Override
     public void backup(Connections.Target primary, boolean full, String owner, IntConsumer percent) throws OperationFailedException {
         List<String> command = new ArrayList<>(List.of("--type=" + (full ? "full" : "incr"), "--no-expire-auto", annotation(owner), "backup"));
         if (config.options().containsKey("annotation")) { // the command line replaces the value in the file
@@ -248,13 +250,11 @@ final class PgBackRest implements Repository {
     /** pgBackRest connects as the agent does. libpq takes the host from the environment. */
     private Programs.Result onPrimary(Connections.Target primary, List<String> command, String zone, IntConsumer percent) throws OperationFailedException {
         Path passwords = config.directory().resolve("pgpass");
-        Map<String, String> environment = new HashMap<>(Map.of("PGHOST", primary.libpqHost(), "PGPASSFILE", passwords.toString(),
-                "PGOPTIONS", SessionOptions.unlimited(programs.binaries().majorVersion()), "TZ", zone));
-        LIBPQ_OPTIONS.stream().filter(primary.login().options()::containsKey)
-                .forEach(name -> environment.put("PG" + name.toUpperCase(Locale.ROOT), primary.login().options().get(name)));
+        Map<String, String> environment;
         try {
             config.write();
-            DurableFiles.write(passwords, PgPass.content("*", primary.port(), List.of(primary.login())), false);
+            environment = ClientLogin.environment(primary, programs.binaries().majorVersion(), passwords);
+            environment.put("TZ", zone);
         } catch (IOException e) {
             throw new OperationFailedException("cannot write " + passwords + ": " + e);
         }

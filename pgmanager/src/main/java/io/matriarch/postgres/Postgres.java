@@ -171,6 +171,11 @@ public interface Postgres extends AutoCloseable {
     void onExit(Runnable listener);
 
     /** Ends the agent's own connections and threads; PostgreSQL keeps running. */
+    /** Returns the place of major upgrades; empty if this member cannot take part in one. */
+    default Optional<UpgradeSite> upgradeSite() {
+        return Optional.empty();
+    }
+
     /** Returns the place of restores; empty if this member cannot take part in one. */
     default Optional<RestoreSite> restoreSite() {
         return Optional.empty();

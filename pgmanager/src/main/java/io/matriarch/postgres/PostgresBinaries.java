@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.platform.PostgresLayout;
 import java.io.IOException;
 import java.io.InputStream;
@@ -75,6 +76,11 @@ public record PostgresBinaries(Path directory, Map<String, String> names, int ma
                     + " or newer, or set postgresql.bin_dir");
         }
         return best;
+    }
+
+    /** Returns where to look for a node's binaries: in {@code bin_dir}, unless a major upgrade has recorded others for its data. */
+    public static Optional<Path> directoryFor(PostgresqlConfig node) {
+        return FittingPrograms.directory(new DataDirectory(node.dataDir()), node.tools());
     }
 
     /** The path of a program by its usual name. */

@@ -27,6 +27,18 @@ final class Premises {
         this.ports = ports;
     }
 
+    /** Why the server cannot be run by the present operating system user; empty when it can. */
+    static Optional<String> rootComplaint() {
+        try {
+            return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)
+                    ? Optional.of("PostgreSQL refuses to run as root: start the agent as the operating system user that owns the"
+                            + " data directory, for example postgres")
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("cannot read /proc, which is needed to watch PostgreSQL: " + e.getMessage());
+        }
+    }
+
     /** The first thing found to be in the way, with the way out. */
     Optional<String> obstacle(ServerSettings settings, boolean port) {
         return inDirectory(settings.local()).or(() -> port ? ports.obstacle(settings) : Optional.empty());

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Credentials;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ final class PrivateServer {
     private final Map<String, Integer> limits = new TreeMap<>();
     private Map<String, String> configuration = Map.of();
     private boolean hotStandby = true;
+    private Optional<String> role = Optional.empty();
 
     /** @param home a private directory for the socket, the configuration and the log */
     PrivateServer(Path home, Path data, Programs programs, ServerSettings settings) {
@@ -50,13 +52,19 @@ final class PrivateServer {
         this.sockets = home;
     }
 
+    /** Has the agent connect as another role, to the database {@code postgres}. */
+    PrivateServer as(String role) {
+        this.role = Optional.of(role);
+        return this;
+    }
+
     Path log() {
         return home.resolve("postgresql.log");
     }
 
     Connections.Target target() {
-        return new Connections.Target("localhost", settings.local().listenPort(), settings.tools().database(), settings.authentication().superuser(),
-                Optional.of(sockets), true);
+        return new Connections.Target("localhost", settings.local().listenPort(), role.isPresent() ? "postgres" : settings.tools().database(),
+                role.map(name -> new Credentials(name, Optional.empty(), Map.of())).orElse(settings.authentication().superuser()), Optional.of(sockets), true);
     }
 
     Optional<ControlFile.Contents> control() {

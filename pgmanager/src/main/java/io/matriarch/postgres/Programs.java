@@ -1,7 +1,9 @@
 package io.matriarch.postgres;
 
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Secret;
+import io.matriarch.config.ToolSettings;
 import io.matriarch.ha.TaskProgress;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,7 +33,8 @@ final class Programs {
             + "|DATA|TZ|DATESTYLE|GEQO|TTY|REALM|SYSCONFDIR|LOCALEDIR|CLIENTENCODING|CONNECT_TIMEOUT|CHANNELBINDING|TARGETSESSIONATTRS"
             + "|LOADBALANCEHOSTS|MINPROTOCOLVERSION|MAXPROTOCOLVERSION|KRBSRVNAME|(SERVICE|SSL|GSS|REQUIRE|OAUTH).*|_GRANDPARENT_PID|_COLORS?)");
 
-    private final PostgresBinaries binaries;
+    private volatile PostgresBinaries binaries;
+    private volatile Optional<UpgradeOperation.Release> expected = Optional.empty();
     private final CommandPrefix prefix;
     private final Map<String, String> exported;
     private volatile Map<String, Secret> configured = Map.of();
@@ -74,6 +77,32 @@ final class Programs {
 
     PostgresBinaries binaries() {
         return binaries;
+    }
+
+    /** Returns the same environment with other binaries. */
+    Programs with(PostgresBinaries other) {
+        Programs programs = new Programs(other, prefix, exported);
+        programs.configure(configured);
+        return programs;
+    }
+
+    /** As {@link #with}, without asking the binaries in that directory for their version. */
+    Programs in(Path directory) {
+        return with(new PostgresBinaries(directory, binaries.names(), 0, "unknown"));
+    }
+
+    /** Sets the major version with which an empty data directory is to be filled. */
+    void expect(UpgradeOperation.Release release) {
+        expected = Optional.of(release);
+    }
+
+    /** Changes to the binaries of the data, or of the expected version if there is none. No server of the data directory may run. */
+    void refit(DataDirectory data, ToolSettings tools) throws OperationFailedException {
+        try {
+            binaries = FittingPrograms.refit(binaries, data, tools, expected);
+        } catch (PostgresSetupException | IOException e) {
+            throw new OperationFailedException(e.getMessage(), e);
+        }
     }
 
     /** What stands before every program. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,18 +25,18 @@ final class RecoverySync {
     private static final Pattern WAITING = Pattern.compile("(?m)^(?:Dirty|Writeback):\\s+(\\d+) kB$");
     private static final Pattern KERNEL = Pattern.compile("(\\d+)\\.(\\d+).*");
 
-    private final int serverVersion;
+    private final IntSupplier serverVersion;
     private final Predicate<String> chosen;
 
     /** @param chosen whether the user has set a parameter, wherever that is */
-    RecoverySync(int serverVersion, Predicate<String> chosen) {
+    RecoverySync(IntSupplier serverVersion, Predicate<String> chosen) {
         this.serverVersion = serverVersion;
         this.chosen = chosen;
     }
 
     /** The option for the server's command line, if one is due at this moment. */
     Optional<String> option() {
-        if (serverVersion < KNOWS_PARAMETER || !reportsErrors(System.getProperty("os.version", "")) || chosen.test(PARAMETER)) {
+        if (serverVersion.getAsInt() < KNOWS_PARAMETER || !reportsErrors(System.getProperty("os.version", "")) || chosen.test(PARAMETER)) {
             return Optional.empty();
         }
         try {

@@ -38,6 +38,12 @@ final class ReplicaCreation {
         if (dataDirectory.kind() != PostgresStatus.DataDirectory.EMPTY) {
             throw new OperationFailedException("the data directory " + dataDirectory.path() + " is not empty");
         }
+        programs.refit(dataDirectory, settings.tools());
+        fill(work, source, settings);
+        programs.refit(dataDirectory, settings.tools());
+    }
+
+    private void fill(Work work, Optional<UpstreamServer> source, ServerSettings settings) throws OperationFailedException {
         requirePort(settings);
         work.show(PostgresState.CREATING_REPLICA);
         ReplicaMethods methods = settings.replicaMethods(source.isEmpty() || source.get().isRemote());

@@ -57,6 +57,9 @@ interface Repository {
     /** Creates the stanza of the running primary. May be repeated. */
     void create(Connections.Target primary) throws OperationFailedException;
 
+    /** Lets the stanza continue with the data of the running primary. May be repeated. */
+    void upgrade(Connections.Target primary) throws OperationFailedException;
+
     /** Takes a backup of the running primary, and marks it as taken by this owner. */
     void backup(Connections.Target primary, boolean full, String owner, IntConsumer percent) throws OperationFailedException;
 

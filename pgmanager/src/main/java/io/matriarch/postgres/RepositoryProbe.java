@@ -6,7 +6,6 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.Internal;
-import io.matriarch.config.ToolSettings;
 import io.matriarch.ha.BackupPlanner;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,9 +35,9 @@ public record RepositoryProbe(Optional<String> user, List<String> prefix, Map<St
     /** Returns why the repository cannot be used. A missing pgBackRest is left to the check of programs. */
     public Optional<String> problem(AgentConfig node, BackupSettings settings, Optional<ClusterView> cluster) {
         try {
-            ToolSettings tools = node.postgresql().tools();
-            Programs programs =
-                    new Programs(PostgresBinaries.find(tools.binDir(), tools.binNames()), new CommandPrefix(prefix));
+            PostgresBinaries binaries = PostgresBinaries.find(PostgresBinaries.directoryFor(node.postgresql()),
+                    node.postgresql().tools().binNames());
+            Programs programs = new Programs(binaries, new CommandPrefix(prefix));
             if (settings.isDirectory() && !isWritable(settings.storage().path(), programs)) {
                 return Optional.of("the agent's user cannot write there; mount it, and give it to that user");
             }

@@ -346,6 +346,18 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
+    /** Makes a replica retry its connection at once. */
+    void nudge() {
+        Optional<ProcessTable.Identity> process = startupProcess();
+        if (process.isPresent()) {
+            try {
+                signal(process.get(), "HUP");
+            } catch (OperationFailedException e) {
+                LOG.info("cannot nudge the startup process: {}", e.getMessage());
+            }
+        }
+    }
+
     /** The startup process of the postmaster, recognised by its title. */
     Optional<ProcessTable.Identity> startupProcess() {
         ProcessTable.Identity last = startup;

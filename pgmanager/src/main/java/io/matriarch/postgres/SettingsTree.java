@@ -3,9 +3,12 @@ package io.matriarch.postgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,14 +26,33 @@ final class SettingsTree {
     /** Returns the values by their names in lower case. A missing file has none. */
     static Map<String, String> read(Path file) throws IOException {
         Map<String, String> values = new TreeMap<>();
-        read(file, values, 0);
+        read(file, values, new HashSet<>(), 0);
         return values;
     }
 
-    private static void read(Path file, Map<String, String> values, int depth) throws IOException {
+    /** Returns those of the files that exist, with all that they include. */
+    static Set<Path> files(List<Path> roots) throws IOException {
+        Set<Path> files = new LinkedHashSet<>();
+        for (Path root : roots) {
+            read(root, new TreeMap<>(), files, 0);
+        }
+        return files;
+    }
+
+    /** Returns the values in the text of one file, without those of the files that it includes. */
+    static Map<String, String> own(String text) {
+        Map<String, String> values = new TreeMap<>();
+        LINE.matcher(text).results().forEach(line ->
+                values.put(line.group(1).toLowerCase(Locale.ROOT), SettingsFile.unquoted(line.group(2))));
+        values.keySet().removeAll(List.of("include", "include_if_exists", "include_dir"));
+        return values;
+    }
+
+    private static void read(Path file, Map<String, String> values, Set<Path> files, int depth) throws IOException {
         if (depth > DEEPEST || !Files.isRegularFile(file) || !Files.isReadable(file)) {
             return;
         }
+        files.add(file);
         Matcher line = LINE.matcher(DurableFiles.read(file));
         while (line.find()) {
             String name = line.group(1).toLowerCase(Locale.ROOT);
@@ -42,7 +64,7 @@ final class SettingsTree {
                 default -> values.put(name, value);
             }
             for (Path next : included) {
-                read(next, values, depth + 1);
+                read(next, values, files, depth + 1);
             }
         }
     }

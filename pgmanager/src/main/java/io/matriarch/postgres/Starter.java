@@ -67,6 +67,7 @@ final class Starter {
         try {
             dataDirectory.unmarkStandby();
             files.rename(settings.get().configBaseName());
+            files.takeOverCarried(settings.get());
             Map<String, String> controlled = settings.get().parameters().controlledFor(limitsOfPreparedTransactions());
             files.write(settings.get(), controlled, Optional.empty());
             files.stripAutoConf();
@@ -167,6 +168,7 @@ final class Starter {
         try {
             dataDirectory.markStandby();
             files.rename(settings.get().configBaseName());
+            files.takeOverCarried(settings.get());
             files.restoreMissing(settings.get());
             Map<String, Integer> recorded = control.read().map(ControlFile.Contents::limits).orElse(Map.of());
             Map<String, String> controlled = settings.get().parameters().controlledFor(recorded);

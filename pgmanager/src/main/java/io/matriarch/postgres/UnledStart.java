@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,7 +22,8 @@ public final class UnledStart {
      */
     public static Optional<Operation> of(Path dataDir, Duration patience) {
         DataDirectory data = new DataDirectory(dataDir);
-        if (data.kind() != PostgresStatus.DataDirectory.PRESENT || data.isHalfRewound() || data.isHalfFounded() || !new ConfigCache(data).saysManaged()) {
+        if (data.kind() != PostgresStatus.DataDirectory.PRESENT || data.isHalfRewound() || data.isHalfFounded() || !new ConfigCache(data).saysManaged()
+                || Files.exists(new UpgradeHome(data).path())) { // the data may be of a version that the cluster has left
             return Optional.empty();
         }
         return Optional.of(data.isMarkedStandby() ? new Operation.Restart(patience) : new Operation.StartReplica(Optional.empty(), patience));

@@ -144,6 +144,11 @@ final class UpstreamServer {
         return Connections.open(target(rewindLogin()), "Matriarch", QUESTION.plusSeconds(2), QUESTION.plusSeconds(1));
     }
 
+    /** As {@link #connect()}, for statements that may take this long. */
+    Connection connect(Duration patience) throws SQLException {
+        return Connections.open(target(rewindLogin()), "Matriarch", patience.plusSeconds(1), patience);
+    }
+
     /** Where it has its tablespaces; nothing where it does not say. */
     List<Path> tablespaces() {
         List<Path> places = new ArrayList<>();
@@ -165,7 +170,7 @@ final class UpstreamServer {
     void awaitCheckpointOnTimeline(Work work, Duration timeout) throws OperationFailedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         boolean forced = false;
-        try (Connection connection = Connections.open(target(rewindLogin()), "Matriarch", timeout.plusSeconds(1), timeout)) {
+        try (Connection connection = connect(timeout)) {
             while (!isCheckpointed(connection)) {
                 if (System.nanoTime() - deadline > 0) {
                     throw new OperationFailedException("Waiting for checkpoint on " + name() + " before rewind");

@@ -46,7 +46,10 @@
  * {@link RepositoryProbe}, {@link PgBackRestOutput}, {@link RestoreMark}, {@link RestorePoints},
  * {@link CopyConfiguration}, {@link CopySettings}, {@link SettingsTree}, {@link CopyForks},
  * {@link PgBackRestListing}, {@link RepositoryClone}, {@link RestoreSite}, {@link LocalRestoreSite}, {@link RestoredCopy}, {@link CopyDirectory},
- * {@link CopyRecovery}, {@link PrivateServer}
+ * {@link CopyRecovery}, {@link PrivateServer}, {@link SideWorker}, {@link ClientLogin}
+ * <li>A major upgrade: {@link UpgradeSite}, {@link LocalUpgradeSite}, {@link UpgradeHome}, {@link UpgradeCheck}, {@link UpgradeFindings},
+ * {@link UpgradeInventory}, {@link UpgradeRehearsal}, {@link ScratchCluster}, {@link UpgradeSteps}, {@link DataExchange}, {@link PgUpgrade},
+ * {@link PgUpgradeOutput}, {@link CatalogPack}, {@link CarriedFiles}, {@link VersionSettings}, {@link UpgradeAftercare}
  * </ul>
  */
 package io.matriarch.postgres;

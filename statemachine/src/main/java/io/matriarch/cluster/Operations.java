@@ -12,12 +12,17 @@ import java.util.stream.Stream;
 
 /** The keys of all long operations as one view: what is open, whether promotions are forbidden, and the floor. */
 @Internal
-public record Operations(List<Entry> entries) {
+public record Operations(List<Entry> entries, Versioned<UpgradeOperation> upgrade) {
 
     public static final Operations NONE = new Operations(List.of());
     /** The field of a member key that lists the kinds of operation that its agent can carry out. */
     public static final String KINDS_FIELD = "operations";
-    public static final List<String> KINDS = List.of(RestoreOperation.KIND);
+    public static final List<String> KINDS = List.of(RestoreOperation.KIND, UpgradeOperation.KIND);
+
+    /** The keys of a cluster that has never begun a major upgrade. */
+    public Operations(List<Entry> entries) {
+        this(entries, Versioned.absent());
+    }
 
     /** What a key is about. */
     public enum Source {
@@ -29,6 +34,8 @@ public record Operations(List<Entry> entries) {
         MIGRATION,
         /** A {@link RestoreOperation} that this version can read. */
         RESTORE,
+        /** An {@link UpgradeOperation} that this version can read. */
+        UPGRADE,
         /** A record of another kind or format. */
         UNKNOWN
     }
@@ -36,7 +43,8 @@ public record Operations(List<Entry> entries) {
     /**
      * One key that exists.
      *
-     * @param open      whether it runs, or an operator still has to act. A committed restore is not open
+     * @param open      whether it runs, or an operator still has to act. A committed restore is not open, but a
+     *                  committed upgrade is
      * @param unreached the floor of an unknown operation, if the data of every member is below it
      */
     public record Entry(Source source, StoredKey stored, Optional<OperationHeader> header, boolean open,
@@ -70,6 +78,8 @@ public record Operations(List<Entry> entries) {
     static Operations read(ClusterKeys keys, Map<String, StoredKey> byKey, Optional<RestoreOperation> restore,
                            DynamicConfig config, Collection<Member> members) {
         Optional<String> systemIdentifier = Optional.ofNullable(byKey.get(keys.initialize())).map(StoredKey::value);
+        Versioned<UpgradeOperation> upgrade =
+                Versioned.read(Optional.ofNullable(byKey.get(keys.currentOperation())), UpgradeOperation.class);
         List<Entry> entries = new ArrayList<>();
         for (String key : keys(keys)) {
             StoredKey stored = byKey.get(key);
@@ -87,6 +97,8 @@ public record Operations(List<Entry> entries) {
                 entries.add(new Entry(Source.MIGRATION, stored, header, isMigrating(stored, config)));
             } else if (key.equals(keys.operation()) && restore.isPresent()) {
                 entries.add(new Entry(Source.RESTORE, stored, header, restore.get().isUnderWay()));
+            } else if (key.equals(keys.currentOperation()) && upgrade.value().isPresent()) {
+                entries.add(new Entry(Source.UPGRADE, stored, header, upgrade.value().get().isOpen()));
             } else {
                 Optional<Floor> unreached = header.flatMap(OperationHeader::floor)
                         .filter(floor -> applies(floor, systemIdentifier) && !isReached(floor, members));
@@ -94,7 +106,7 @@ public record Operations(List<Entry> entries) {
                 entries.add(new Entry(Source.UNKNOWN, stored, header, open, unreached));
             }
         }
-        return new Operations(List.copyOf(entries));
+        return new Operations(List.copyOf(entries), upgrade);
     }
 
     private static boolean isReached(Floor floor, Collection<Member> members) {
@@ -126,6 +138,9 @@ public record Operations(List<Entry> entries) {
     /** Returns why an order to change the primary cannot be carried out, as a clause. */
     public Optional<String> obstacleToPromotion() {
         for (Entry entry : entries) {
+            if (entry.source() == Source.UPGRADE && entry.forbidsPromotions()) {
+                return Optional.of("a major upgrade forbids promotions");
+            }
             if (entry.source() == Source.UNKNOWN && (entry.forbidsPromotions() || entry.unreached().isPresent())) {
                 return Optional.of("the operation '" + entry.header().orElseThrow().kind()
                         + "', which this version does not know, "

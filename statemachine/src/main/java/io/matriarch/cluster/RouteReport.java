@@ -22,8 +22,12 @@ public record RouteReport(String scope, String name, Lead lead, Map<String, Stri
      *
      * @param revision of the store; zero when this member has not read it lately
      * @param hold     {@link Hold#since} of a hold under that lock
+     * @param outage   how long a major upgrade that has stopped the writes is expected to take
      */
-    public record Lead(long revision, Optional<String> leader, long epoch, Optional<Long> hold) {
+    public record Lead(long revision, Optional<String> leader, long epoch, Optional<Long> hold, Optional<Duration> outage) {
+        public Lead(long revision, Optional<String> leader, long epoch, Optional<Long> hold) {
+            this(revision, leader, epoch, hold, Optional.empty());
+        }
     }
 
     /**
@@ -44,7 +48,7 @@ public record RouteReport(String scope, String name, Lead lead, Map<String, Stri
 
     /** A report with its tag. */
     public static RouteReport of(String scope, String name, Lead lead, Map<String, String> members, Server server) {
-        int content = Objects.hash(scope, name, lead.revision == 0, lead.leader, lead.epoch, lead.hold, members, server);
+        int content = Objects.hash(scope, name, lead.revision == 0, lead.leader, lead.epoch, lead.hold, lead.outage, members, server);
         return new RouteReport(scope, name, lead, members, server, Integer.toHexString(content));
     }
 
@@ -56,6 +60,7 @@ public record RouteReport(String scope, String name, Lead lead, Map<String, Stri
         lead.leader.ifPresent(leader -> json.put("leader", leader));
         json.put("epoch", lead.epoch);
         lead.hold.ifPresent(hold -> json.put("hold", hold));
+        lead.outage.ifPresent(outage -> json.put("outage_ms", outage.toMillis()));
         json.put("members", members);
         server.connUrl.ifPresent(url -> json.put("conn_url", url));
         json.put("primary", server.primary);
@@ -77,7 +82,7 @@ public record RouteReport(String scope, String name, Lead lead, Map<String, Stri
         Map<String, String> members = new TreeMap<>();
         listed.forEach((member, url) -> members.put(String.valueOf(member), String.valueOf(url)));
         Lead lead = new Lead(Json.number(json.get("revision")).orElse(0L), Json.text(json.get("leader")), Json.number(json.get("epoch")).orElse(0L),
-                Json.number(json.get("hold")));
+                Json.number(json.get("hold")), Json.number(json.get("outage_ms")).map(Duration::ofMillis));
         Server server = new Server(Json.text(json.get("conn_url")), Objects.equals(json.get("primary"), true), Objects.equals(json.get("replica"), true),
                 Json.text(json.get("from")), Json.text(json.get("without_password")), DrainTime.parse(json.get(DrainTime.FIELD)));
         return Optional.of(new RouteReport(scope, name, lead, members, server, tag));

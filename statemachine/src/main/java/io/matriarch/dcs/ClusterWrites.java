@@ -10,7 +10,9 @@ import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineGrants;
+import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.cluster.Versioned;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command.DeleteRange;
@@ -146,12 +148,26 @@ final class ClusterWrites {
     Txn commitRestore(Dcs.RestoreCommit commit, LeaseId lease, Duration duration) {
         RestoreOperation operation = commit.operation();
         RestoreOperation.Floor floor = operation.floor().orElseThrow();
-        return new Txn(List.of(Compare.absent(leader()), Compare.modified(Bytes.of(keys.operation()), commit.expected().value())),
-                List.of(grant(lease, duration), put(leader(), operation.order().member().value(), lease), put(keys.operation(), Versioned.text(operation)),
-                        put(keys.initialize(), floor.systemIdentifier()), put(keys.status(), ClusterDocuments.status(commit.status())),
-                        put(keys.history(), ClusterDocuments.history(commit.history())), clearFailoverIfAsked(),
-                        put(keys.timeline(), Versioned.text(TimelineGrants.of(floor.systemIdentifier(), floor.timeline(), operation.order().member()))),
-                        commit.sync().map(sync -> put(keys.sync(), ClusterDocuments.sync(sync))).orElseGet(() -> delete(Bytes.of(keys.sync())))),
+        MemberName leader = operation.order().member();
+        NewData data = new NewData(leader, commit.status(), commit.history(), TimelineGrants.of(floor.systemIdentifier(), floor.timeline(), leader), commit.sync());
+        return commitCutover(keys.operation(), operation, commit.expected(), data, lease, duration);
+    }
+
+    Txn commitUpgrade(Dcs.UpgradeCommit commit, LeaseId lease, Duration duration) {
+        NewData data = new NewData(commit.leader(), commit.status(), new TimelineHistory(true, List.of()), commit.timelines(), commit.sync());
+        return commitCutover(keys.currentOperation(), commit.upgrade(), commit.expected(), data, lease, duration);
+    }
+
+    /** What the keys say after a cutover. */
+    private record NewData(MemberName leader, ClusterStatus status, TimelineHistory history, TimelineGrants timelines, Optional<SyncState> sync) {
+    }
+
+    private Txn commitCutover(String key, Record operation, Revision expected, NewData data, LeaseId lease, Duration duration) {
+        return new Txn(List.of(Compare.absent(leader()), Compare.modified(Bytes.of(key), expected.value())),
+                List.of(grant(lease, duration), put(leader(), data.leader.value(), lease), put(key, Versioned.text(operation)),
+                        put(keys.initialize(), data.timelines.systemIdentifier()), put(keys.status(), ClusterDocuments.status(data.status)),
+                        put(keys.history(), ClusterDocuments.history(data.history)), clearFailoverIfAsked(), put(keys.timeline(), Versioned.text(data.timelines)),
+                        data.sync.map(sync -> put(keys.sync(), ClusterDocuments.sync(sync))).orElseGet(() -> delete(Bytes.of(keys.sync())))),
                 List.of(read(leader())));
     }
 

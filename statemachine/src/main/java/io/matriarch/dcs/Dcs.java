@@ -12,6 +12,7 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.util.Map;
@@ -189,6 +190,26 @@ public interface Dcs extends LeaseRenewals, AutoCloseable {
      */
     @Internal
     record RestoreCommit(RestoreOperation operation, Revision expected, ClusterStatus status, TimelineHistory history, Optional<SyncState> sync) {
+    }
+
+    /** Replaces the record of an upgrade on the same conditions as {@link #writeBackup}. */
+    default WriteResult writeUpgrade(UpgradeOperation upgrade, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
+        return new WriteResult.Rejected("this store keeps no operations");
+    }
+
+    /** Commits an upgrade or its undo on the same conditions as {@link #commitRestore}. */
+    default WriteResult commitUpgrade(UpgradeCommit commit, LeaseId lease, Duration duration, Duration timeout) {
+        return new WriteResult.Rejected("this store keeps no operations");
+    }
+
+    /**
+     * The keys that describe the data after an upgrade or its undo. The history becomes empty.
+     *
+     * @param sync empty removes the key
+     */
+    @Internal
+    record UpgradeCommit(UpgradeOperation upgrade, Revision expected, MemberName leader, ClusterStatus status, TimelineGrants timelines,
+                         Optional<SyncState> sync) {
     }
 
     /** Empties the failover key when its revision is still {@code expected}. */

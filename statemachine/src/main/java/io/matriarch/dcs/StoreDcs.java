@@ -16,6 +16,7 @@ import io.matriarch.cluster.StoredKey;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.dcs.ReplicatedStore.Consistency;
 import io.matriarch.dcs.ReplicatedStore.Outcome;
@@ -319,6 +320,16 @@ public final class StoreDcs implements Dcs {
     @Override
     public WriteResult commitRestore(RestoreCommit commit, LeaseId lease, Duration duration, Duration timeout) {
         return acquire(writes.commitRestore(commit, lease, duration), commit.operation().order().member(), lease, timeout);
+    }
+
+    @Override
+    public WriteResult writeUpgrade(UpgradeOperation upgrade, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
+        return write(writes.record(keys.currentOperation(), upgrade, expected, mine), timeout);
+    }
+
+    @Override
+    public WriteResult commitUpgrade(UpgradeCommit commit, LeaseId lease, Duration duration, Duration timeout) {
+        return acquire(writes.commitUpgrade(commit, lease, duration), commit.leader(), lease, timeout);
     }
 
     @Override

@@ -32,6 +32,8 @@ final class AssessmentMetrics {
         state.faults().stream().map(fault -> Map.of("kind", AssessmentDocument.id(fault.kind()), "member", fault.member().map(MemberName::value).orElse("")))
                 .distinct().forEach(labels -> all.add(new Measurement(Metric.CLUSTER_FAULT, labels, 1)));
         state.backups().ifPresent(status -> addBackups(status, all));
+        state.upgrade().ifPresent(open -> all.add(new Measurement(Metric.UPGRADE_OPEN,
+                Map.of("stage", AssessmentDocument.id(open.stage()), "from", Integer.toString(open.from()), "to", Integer.toString(open.to())), 1)));
         return all;
     }
 

@@ -108,6 +108,9 @@ final class LeaderHistory {
             if (outage.isRestore()) {
                 document.put("restore", true);
             }
+            if (outage.isUpgrade()) {
+                document.put("upgrade", true);
+            }
             document.put("seconds", outage.length().toMillis() / MILLIS);
             document.put("lower_bound", outage.lowerBound());
             document.put("cause", Messages.cause(outage));

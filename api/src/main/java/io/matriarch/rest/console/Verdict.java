@@ -43,7 +43,7 @@ final class Verdict {
             case PRIMARY, STANDBY_LEADER -> state.isHealthy() ? "fine" : "degraded";
             case PRIMARY_UNCHECKED, PRIMARY_STOPPING, HOLDER_UNREACHABLE, PRIMARY_WITHOUT_LOCK -> "degraded";
             case PRIMARY_IMPAIRED, PRIMARY_SILENT, MINORITY, UNFENCED, NOTHING_KNOWN, NO_MEMBERS, NO_MAJORITY, PROMOTING, HOLDER_NOT_READY, NO_LEADER,
-                    RESTORING -> "down";
+                    RESTORING, UPGRADING -> "down";
         };
     }
 }

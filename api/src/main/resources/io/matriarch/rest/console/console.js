@@ -45,6 +45,7 @@ function toggleUtc() {
 const details = button => html`
   ${parts.members(state, button)}
   <div class="pair">${sections.quorum(state)}${sections.leftBehind(state)}</div>
+  ${sections.upgrade(state)}
   ${sections.backups(state)}
   ${parts.history(state, heard + clock.offset)}
   <div class="pair">

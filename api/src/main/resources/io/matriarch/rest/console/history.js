@@ -7,7 +7,8 @@ const RANGES = [['5 min', 300e3], ['1 h', 3600e3], ['24 h', 86400e3]];
 let chosenRange;
 let opened;
 
-const title = outage => outage.restore ? `Restore on ${outage.to}` : outage.from === outage.to ? `Interruption on ${outage.to}`
+const title = outage => outage.restore ? `Restore on ${outage.to}` : outage.upgrade ? `Upgrade on ${outage.to}`
+  : outage.from === outage.to ? `Interruption on ${outage.to}`
   : `${outage.planned ? 'Switchover' : 'Failover'} ${outage.from ?? ''} → ${outage.to}`;
 
 export async function explain(outage) {

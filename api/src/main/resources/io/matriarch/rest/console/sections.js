@@ -91,6 +91,13 @@ export const backups = ({backups: status, restore}) => !status && !restore ? not
     ${restore ? html`<p><b>${sentence(restore.text)}</b> ${restore.step}</p>${command(restore.command)}` : nothing}
   </section>`;
 
+export const upgrade = ({upgrade: open}) => !open ? nothing : html`
+  <section class="card" id="upgrade">
+    <h2>Major upgrade</h2>
+    <p class="figure">${open.from} <small>to</small> ${open.to}</p>
+    <p><b>${sentence(open.text)}</b> ${open.step}</p>${command(open.command)}
+  </section>`;
+
 const remedy = finding => finding.command
   ? html`${finding.step}${finding.on ? ` (on ${finding.on})` : ''}${command(finding.command)}` : finding.remedy;
 

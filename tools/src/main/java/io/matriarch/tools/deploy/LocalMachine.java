@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.platform.Platform;
+import io.matriarch.postgres.PostgresBinaries;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.HttpMemberApi;
 import io.matriarch.tools.drill.DrillException;
@@ -53,6 +55,11 @@ final class LocalMachine implements Machine {
     LocalMachine(CtlConfig ctl, boolean https) {
         this.api = new HttpMemberApi(ctl, false);
         this.https = https;
+    }
+
+    @Override
+    public Optional<Path> binDir(PostgresqlConfig node) {
+        return PostgresBinaries.directoryFor(node);
     }
 
     @Override

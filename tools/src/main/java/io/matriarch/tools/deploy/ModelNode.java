@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.ToolSettings;
 import io.matriarch.tools.cli.ConfigEdits;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 final class ModelNode {
 
     private static final String ADDITIONS = ClusterFiles.PLACE + "/conf.d/";
+    private static final String BIN_DIR = "postgresql.bin_dir";
     private static final String WAL_OPTION = "--waldir=";
     private static final Pattern ISSUED =
             Pattern.compile(ClusterFiles.PLACE + "/((node|raft)\\.(crt|key)|(raft-)?ca\\.crt|matriarch\\.yml)");
@@ -31,6 +33,7 @@ final class ModelNode {
     private static final String OF_SERVER = """
             SELECT json_build_object(
               'sharedir', (SELECT setting FROM pg_config WHERE name = 'SHAREDIR'),
+              'bindir', (SELECT setting FROM pg_config WHERE name = 'BINDIR'),
               'databases', ARRAY(SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2),
               'settings', (SELECT json_object_agg(name, setting) FROM pg_settings
                 WHERE name ~ '_command$|^krb_server_keyfile$'))""";
@@ -50,7 +53,9 @@ final class ModelNode {
 
     private ModelNode(Deployment deployment, ClusterNode node, String configuration) {
         this.node = node;
-        this.configuration = configuration;
+        Map<?, ?> server = RunningServer.json(deployment.sql(deployment.primary(), "postgres", OF_SERVER));
+        boolean wasUpgraded = UpgradeOperation.floorIn(deployment.cluster().view()).isPresent();
+        this.configuration = wasUpgraded ? withBinaries(configuration, server.get("bindir").toString()) : configuration;
         hosts = deployment.hosts();
         dynamic = deployment.cluster().view().config().document();
         additions = read(List.of(ADDITIONS + "*.yml", ADDITIONS + "*.yaml")).stream()
@@ -61,7 +66,7 @@ final class ModelNode {
         references.addSettings("", dynamic);
         references.addSettings("environment.", service.environment());
         service.commands().forEach(command -> references.addCommand("matriarch.service", command));
-        askServer(deployment);
+        addUsesOf(server, deployment);
         dataDirectory = path("postgresql.data_dir", deployment.directory().config(node).postgresql().dataDir());
         references.paths().keySet().removeIf(this::needsNoProvision);
         List<String> shared = references.paths().entrySet().stream()
@@ -147,9 +152,8 @@ final class ModelNode {
     }
 
     /** The server also has settings from {@code ALTER SYSTEM} and from its own files. */
-    private void askServer(Deployment deployment) {
+    private void addUsesOf(Map<?, ?> server, Deployment deployment) {
         ClusterNode primary = deployment.primary();
-        Map<?, ?> server = RunningServer.json(deployment.sql(primary, "postgres", OF_SERVER));
         references.addSettings("", (Map<?, ?>) server.get("settings"));
         for (Object database : (List<?>) server.get("databases")) {
             Map<?, ?> answer = RunningServer.json(deployment.sql(primary, database.toString(), OF_DATABASE));
@@ -157,6 +161,13 @@ final class ModelNode {
                 extensions.put(name.toString(), Path.of(server.get("sharedir") + "/extension/" + name + ".control"));
             }
         }
+    }
+
+    /** A major upgrade leaves the old version in the members' files. */
+    private String withBinaries(String text, String inUse) {
+        parse(node.file(), text);
+        YamlEdit file = new YamlEdit(text);
+        return file.get(BIN_DIR).isPresent() ? file.setPath(BIN_DIR, Path.of(inUse)).text() : text;
     }
 
     private Map<String, Object> settings() {

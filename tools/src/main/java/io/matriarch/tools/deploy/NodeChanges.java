@@ -98,6 +98,7 @@ final class NodeChanges {
         ClusterView view = cluster.view();
         NodeRules.requireRemovable(removed, view, here);
         NodeRules.neededByRestore(removed, view, group).ifPresent(procedure::note);
+        NodeRules.neededByUpgrade(removed, view, group).ifPresent(procedure::note);
     }
 
     private void noteQuorum(ChangeReport plan) {

@@ -2,6 +2,7 @@ package io.matriarch.tools.deploy;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.RestoreOperation;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.HostPort;
 import io.matriarch.raft.ChangeReport;
 import io.matriarch.raft.GroupStatus;
@@ -106,6 +107,18 @@ final class NodeRules {
             throw new CtlError(need + ". See matriarch restore show. If that is no longer needed, first run: " + end);
         }
         return Optional.of(need + ", which is impossible without it. Afterwards run: " + end);
+    }
+
+    /** Refuses a running node that keeps the old version for an upgrade. For a lost one, returns what is lost with it. */
+    static Optional<String> neededByUpgrade(ClusterNode removed, ClusterView view, GroupStatus group) {
+        if (UpgradeOperation.in(view).filter(upgrade -> upgrade.holdsBack(removed.member())).isEmpty()) {
+            return Optional.empty();
+        }
+        String need = removed.name() + " keeps the data to which matriarch upgrade undo returns";
+        if (isRunning(group, removed) && view.member(removed.member()).isPresent()) {
+            throw new CtlError(need + ". If that is no longer needed, first run: matriarch upgrade finish");
+        }
+        return Optional.of(need + ", which is impossible without it. Afterwards run: matriarch upgrade finish");
     }
 
     /** Returns what the cluster could tolerate before a removal, but not after it. */

@@ -121,6 +121,7 @@ final class TopScreen {
                 : optional("", state.at("/group/answer"), " of " + text("/group/voters") + " voters up, " + text("/group/may_fail") + " more may fail"));
         add(Style.PLAIN, "Backups", state.at("/backups/lines").valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")));
         add(Style.DEGRADED, "Restore", text("/restore/text"));
+        add(Style.DEGRADED, "Upgrade", text("/upgrade/text"));
         state.path("left_behind").forEach(left -> add(Style.PLAIN, "Pending", left.asText()));
         JsonNode gap = state.at("/outages/0");
         add(Style.PLAIN, "Last gap", optional((gap.path("lower_bound").asBoolean() ? "at least " : "") + seconds(gap.path("seconds")) + " s without writes at ",

@@ -2,6 +2,7 @@ package io.matriarch.tools.setup;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Internal;
+import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.platform.Platform;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -101,5 +102,10 @@ public interface Machine {
      */
     @Internal
     record Permissions(boolean ownedByRoot, int mode) {
+    }
+
+    /** Returns where the node's server programs are to be looked for. After a major upgrade, that may differ from {@code bin_dir}. */
+    default Optional<Path> binDir(PostgresqlConfig node) {
+        return node.tools().binDir();
     }
 }

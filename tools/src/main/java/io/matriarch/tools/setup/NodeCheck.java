@@ -78,7 +78,7 @@ public final class NodeCheck {
     /** The same for a cluster that runs with this dynamic configuration. */
     public List<String> agent(AgentConfig config, Path file, Map<String, Object> dynamic) {
         PostgresqlConfig postgresql = config.postgresql();
-        Optional<Path> binDir = postgresql.tools().binDir();
+        Optional<Path> binDir = machine.binDir(postgresql);
         boolean inService = machine.neighbour(config.restapi().connectAddress()).filter(own -> own.name().equals(config.name())).isPresent();
         readable(file);
         config.raft().flatMap(RaftConfig::tls).map(PeerTls::own).ifPresent(this::readable);

@@ -1,0 +1,140 @@
+package io.matriarch.ha;
+
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.UpgradeOperation;
+import io.matriarch.cluster.UpgradeOperation.Order;
+import io.matriarch.cluster.UpgradeOperation.Step;
+import io.matriarch.ha.Operation.UpgradeStep;
+import io.matriarch.ha.UpgradeFiles.Phase;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The steps of a major upgrade that replace the usual rules. The old data stays usable until the commit. After it, only
+ * the new data may lead, until an undo returns to the replica that has kept the old.
+ */
+final class UpgradeRules {
+    /** How far a replica may be behind when the primary stops. Clients would wait while it catches up. */
+    private static final long CAUGHT_UP_BYTES = 16L << 20;
+
+    private UpgradeRules() {
+    }
+
+    static Optional<Decision> decide(Facts f) {
+        Optional<UpgradeOperation> upgrade = f.view().flatMap(UpgradeOperation::in);
+        if (f.running().isPresent()) {
+            return upgrade.flatMap(found -> cancel(f, found));
+        }
+        Optional<Decision> local = SupersededData.afterConversion(f);
+        if (local.isPresent() || upgrade.isEmpty()) {
+            return local.or(() -> SupersededData.decide(f));
+        }
+        return cutover(f, upgrade.get()).or(() -> SupersededData.decide(f));
+    }
+
+    private static Optional<Decision> cutover(Facts f, UpgradeOperation upgrade) {
+        if (f.paused()) {
+            boolean waits = upgrade.forbidsPromotions() && !f.postgres().mayWrite();
+            return waits ? Optional.of(waits(f, "waiting for the end of the pause")) : Optional.empty();
+        }
+        return switch (upgrade.step()) {
+            case CONFIRMED -> obstacle(f, upgrade).map(why -> abort(f, upgrade, why))
+                    .or(() -> Cutover.decide(f, new UpgradeCutover(upgrade)));
+            case STOPPING -> Cutover.decide(f, new UpgradeCutover(upgrade));
+            case REVERTING -> Optional.of(new UpgradeCutover(upgrade).revert(f));
+            case UNDO_ORDERED -> new UpgradeUndo(upgrade).agree(f);
+            case UNDOING -> Cutover.decide(f, new UpgradeUndo(upgrade));
+            case CHECKING, COMMITTED, ABORTED, FINISHED -> Optional.empty();
+        };
+    }
+
+    /** An order that cannot be carried out now is aborted, or it would stop the cluster at an unforeseen time. */
+    private static Optional<String> obstacle(Facts f, UpgradeOperation upgrade) {
+        if (!f.holds() || !f.postgres().isRunningPrimary()) {
+            return Optional.empty();
+        }
+        if (!upgrade.order().primary().equals(f.me())) {
+            return Optional.of(f.me() + " has become the primary since the plan was made");
+        }
+        if (f.standbyCluster().isPresent()) {
+            return Optional.of("the cluster is to become a standby cluster");
+        }
+        return upgrade.order().witnesses().stream().filter(name -> !SyncCandidates.connected(f).containsKey(name))
+                .findFirst().map(name -> name + " does not stream from the primary");
+    }
+
+    /** Checks whether the follower has replayed, and the held replica has received, nearly all WAL. */
+    static boolean areCaughtUp(Facts f, Order order) {
+        Map<MemberName, PostgresStatus.Replica> connected = SyncCandidates.connected(f);
+        for (MemberName name : order.witnesses()) {
+            PostgresStatus.Replica row = connected.get(name);
+            if (row == null) {
+                return false;
+            }
+            Lsn position = order.follower().equals(Optional.of(name)) ? row.replayed() : row.flushed();
+            if (f.postgres().flushed().value() - position.value() > CAUGHT_UP_BYTES) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static Optional<Decision> cancel(Facts f, UpgradeOperation upgrade) {
+        Operation running = f.running().orElseThrow().operation();
+        boolean isInVain;
+        if (running instanceof UpgradeStep step) {
+            boolean isWanted = upgrade.step() == Step.STOPPING && upgrade.id().equals(step.id());
+            isInVain = step.kind() == UpgradeStep.Kind.CONVERT && !isWanted;
+        } else {
+            isInVain = SupersededData.isPresent(f) && !(running instanceof Operation.Stop);
+        }
+        if (!isInVain) {
+            return Optional.empty();
+        }
+        return Optional.of(f.decide(Rule.UPGRADE_WAITS, "Cancelling long running task " + running.label(), Facts.SOON,
+                new Effect.CancelOperation()));
+    }
+
+    static Decision abort(Facts f, UpgradeOperation upgrade, String why) {
+        String what = upgrade.isUnderWay() ? "upgrade: aborted: " : "upgrade: the undo is aborted: ";
+        // The reason is published with the decision, and the message of a program may quote the schema.
+        return Facts.noting(f.decide(Rule.UPGRADE_ABORTS, what + "see 'matriarch upgrade show'", Facts.SOON,
+                write(f, upgrade.aborted(Optional.of(why)).orElseThrow())), List.of(Decision.Note.warning(what + why)));
+    }
+
+    static Effect write(Facts f, UpgradeOperation next) {
+        return new Effect.WriteUpgrade(next, f.view().orElseThrow().operations().upgrade().modified());
+    }
+
+    static Decision waits(Facts f, String reason) {
+        return f.decide(Rule.UPGRADE_WAITS, "upgrade: " + reason, Facts.CALM);
+    }
+
+    /** Begins a step, unless the last operation has just failed. */
+    static Decision begin(Facts f, Rule rule, String reason, Operation step) {
+        if (!f.memory().backoff().isOver(f.now())) {
+            return f.decide(Rule.UPGRADE_WAITS, "upgrade: " + reason, Facts.SOON);
+        }
+        return f.decide(rule, "upgrade: " + reason, Facts.CALM, new Effect.Begin(step));
+    }
+
+    /** Returns the message of a step of this kind that has just failed. */
+    static Optional<String> failure(Facts f, UpgradeStep.Kind kind) {
+        return f.ended().filter(task -> !task.succeeded())
+                .filter(task -> task.operation() instanceof UpgradeStep step && step.kind() == kind)
+                .flatMap(LongTaskStatus::outcome).map(LongTaskStatus.Outcome::message);
+    }
+
+    /** Checks whether a member keeps its old data, so that no WAL must be retained for it. */
+    static boolean isHeld(Facts f, MemberName member) {
+        return f.view().flatMap(UpgradeOperation::in).filter(upgrade -> upgrade.holdsBack(member)).isPresent();
+    }
+
+    /** Checks whether this member has converted the data, and no primary has run with it yet. */
+    static boolean isToOpen(Facts f) {
+        return f.seen().upgrade().phase() == Phase.INSTALLED
+                && f.view().flatMap(UpgradeOperation::in).filter(UpgradeOperation::stopsWrites).isPresent();
+    }
+}

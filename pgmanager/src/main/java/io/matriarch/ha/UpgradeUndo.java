@@ -1,0 +1,122 @@
+package io.matriarch.ha;
+
+import io.matriarch.cluster.DrainTime;
+import io.matriarch.cluster.Member;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RestoreOperation.Floor;
+import io.matriarch.cluster.RestoreOperation.Former;
+import io.matriarch.cluster.TimelineGrants;
+import io.matriarch.cluster.UpgradeOperation;
+import io.matriarch.cluster.UpgradeOperation.Commit;
+import io.matriarch.cluster.UpgradeOperation.Release;
+import io.matriarch.cluster.UpgradeOperation.Shutdown;
+import io.matriarch.cluster.UpgradeOperation.Step;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The cutover back to the old version. Once no member can write, the replica with the old data takes the lock, and is
+ * promoted by the usual rules.
+ */
+record UpgradeUndo(UpgradeOperation upgrade) implements CutoverKind {
+    /** A store that was away has dropped the keys of living members, too. They write them again within this time. */
+    private static final Duration KEY_RETURNS = Duration.ofSeconds(5);
+
+    @Override
+    public Labels labels() {
+        return new Labels("upgrade undo", Rule.UPGRADE_STOPS, Rule.UPGRADE_RELEASES);
+    }
+
+    @Override
+    public boolean forbidsPromotions() {
+        return upgrade.forbidsPromotions();
+    }
+
+    @Override
+    public boolean isDue(Facts f) {
+        return false; // promotions are forbidden by the member with the old data, in agree
+    }
+
+    @Override
+    public Optional<Former> former() {
+        return upgrade.former();
+    }
+
+    @Override
+    public Effect record(Facts f, Former former) {
+        return UpgradeRules.write(f, upgrade.with(next -> next.former = Optional.of(former)));
+    }
+
+    @Override
+    public Duration drain() {
+        return DrainTime.USUAL;
+    }
+
+    @Override
+    public Set<MemberName> successors(Facts f) {
+        return Candidates.eligible(f, f.me()).stream().map(Member::name).collect(Collectors.toSet());
+    }
+
+    /** The primary stops only after the member with the old data has shown that it is alive and still has it. */
+    Optional<Decision> agree(Facts f) {
+        if (!isMine(f)) {
+            boolean isGone = f.holds() && f.member(upgrade.returnsTo().orElseThrow()).isEmpty();
+            return isGone ? Optional.of(abortWithoutMember(f)) : Optional.empty();
+        }
+        if (!hasOldData(f)) {
+            return Optional.of(abortWithoutData(f));
+        }
+        return Optional.of(f.decide(Rule.UPGRADE_STOPS, "upgrade undo: no member may be promoted from now on",
+                Facts.SOON, UpgradeRules.write(f, upgrade.with(next -> next.step = Step.UNDOING))));
+    }
+
+    private boolean isMine(Facts f) {
+        return upgrade.returnsTo().equals(Optional.of(f.me()));
+    }
+
+    private boolean hasOldData(Facts f) {
+        return SupersededData.isPresent(f) && upgrade.proven().contains(f.me());
+    }
+
+    private Decision abortWithoutData(Facts f) {
+        return UpgradeRules.abort(f, upgrade, f.me() + " no longer has the old data");
+    }
+
+    private Decision abortWithoutMember(Facts f) {
+        return UpgradeRules.abort(f, upgrade, upgrade.returnsTo().orElseThrow() + " is not running");
+    }
+
+    @Override
+    public Decision whileHalted(Facts f) {
+        MemberName target = upgrade.returnsTo().orElseThrow();
+        if (!isMine(f)) {
+            boolean isGone = f.member(target).isEmpty() && Cutover.isHaltedFor(f, KEY_RETURNS);
+            return isGone ? abortWithoutMember(f) : UpgradeRules.waits(f, "waiting for " + target + " to take over");
+        }
+        if (!hasOldData(f)) {
+            return abortWithoutData(f);
+        }
+        if (!Cutover.nobodyWrites(f, this)) {
+            return f.decide(Rule.UPGRADE_WAITS, "upgrade undo: waiting for the primary to stop", Facts.SOON);
+        }
+        return commit(f, f.systemIdentifier().orElseThrow(), upgrade.shutdown().orElseThrow());
+    }
+
+    /** The timeline key returns to what it said of the old data, so that the promotion takes an unused number. */
+    private Decision commit(Facts f, String old, Shutdown end) {
+        UpgradeOperation undone = upgrade.with(next -> {
+            next.step = Step.FINISHED;
+            next.commit = upgrade.commit()
+                    .map(commit -> new Commit(commit.at(), commit.checkpoint(), Optional.empty(), commit.aftercare()));
+            next.floor = Optional.of(new Floor(upgrade.id(), old, end.timeline(), f.clusterIdentifier()));
+            next.release = Optional.of(new Release(upgrade.order().from(), Optional.empty()));
+        });
+        TimelineGrants timelines =
+                TimelineGrants.of(old, end.timeline(), upgrade.order().primary()).reserving(end.highest());
+        return f.decide(Rule.UPGRADE_UNDOES, "upgrade undo: the cluster continues with PostgreSQL "
+                + upgrade.order().from(), Facts.SOON, Cutover.committing(f),
+                UpgradeCutover.committing(f, undone, end.checkpoint(), timelines, Set.of()));
+    }
+}

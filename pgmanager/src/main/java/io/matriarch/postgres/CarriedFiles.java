@@ -1,0 +1,92 @@
+package io.matriarch.postgres;
+
+import io.matriarch.config.AtomicFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/**
+ * The files of a data directory that are not PostgreSQL's data: configuration, certificates, logs. They wait in
+ * {@code main.carried}, as hard links, from the end of the old data until the first start of the new.
+ */
+record CarriedFiles(DataDirectory live) {
+    private static final String OF_THE_DATA = "base|global|PG_VERSION|pg_(commit_ts|dynshmem|logical|multixact|notify"
+            + "|replslot|serial|snapshots|stat|stat_tmp|subtrans|tblspc|twophase|wal|xact|upgrade_output\\.d)"
+            + "|postmaster\\.(pid|opts)|(backup_label|tablespace_map)(\\.old)?|backup_manifest|promote"
+            + "|(standby|recovery)\\.signal|current_logfiles|pgsql_tmp.*|lost\\+found|patroni\\.dynamic\\.json"
+            + "|\\.s\\.PGSQL\\..*|autoprewarm\\.blocks";
+
+    private Path place() {
+        return live.sibling("carried");
+    }
+
+    void save() throws IOException {
+        Path building = live.sibling("carrying");
+        discard();
+        Files.createDirectory(building, PosixFilePermissions.asFileAttribute(Files.getPosixFilePermissions(data())));
+        linkInto(building);
+        for (Path entry : DataDirectory.below(building)) {
+            if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+                AtomicFile.sync(entry);
+            }
+        }
+        AtomicFile.sync(building);
+        DurableFiles.move(building, place());
+    }
+
+    private Path data() {
+        return live.realPath();
+    }
+
+    /** Gives a directory on the same file system these files, in place of its own of the same names. */
+    void linkInto(Path target) throws IOException {
+        for (Path entry : CopyDirectory.entries(data(), "(?!(?:" + OF_THE_DATA + ")$).*")) {
+            link(entry, target.resolve(entry.getFileName()));
+        }
+    }
+
+    /** A file of root, such as a private key, may be closed to links. It is copied, with a private mode. */
+    private static void link(Path from, Path to) throws IOException {
+        if (Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS)) {
+            if (!Files.isDirectory(to)) {
+                Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+            }
+            for (Path entry : DataDirectory.entries(from)) {
+                link(entry, to.resolve(entry.getFileName()));
+            }
+            return;
+        }
+        DataDirectory.removeTree(to);
+        if (Files.isSymbolicLink(from)) {
+            Files.createSymbolicLink(to, Files.readSymbolicLink(from));
+        } else if (Files.isRegularFile(from) && Files.getOwner(from).equals(Files.getOwner(to.getParent()))) {
+            Files.createLink(to, from);
+        } else if (Files.isRegularFile(from)) {
+            DurableFiles.replace(to, Files.readAllBytes(from), false);
+        }
+    }
+
+    boolean areWaiting() {
+        return Files.exists(place());
+    }
+
+    /** Puts the files into the data directory. They keep waiting until {@link #discard}, so this may be repeated. */
+    void deliver() throws IOException {
+        for (Path entry : DataDirectory.entries(place())) {
+            link(entry, data().resolve(entry.getFileName()));
+        }
+        AtomicFile.sync(data());
+    }
+
+    void discard() throws IOException {
+        Path building = live.sibling("carrying");
+        DataDirectory.removeTree(building);
+        if (areWaiting()) {
+            DurableFiles.move(place(), building);
+            DataDirectory.removeTree(building);
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.matriarch.postgres;
+
+import io.matriarch.config.AtomicFile;
+import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.UpgradeFiles.Phase;
+import io.matriarch.postgres.UpgradeHome.Marker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Moves the data directories of a major upgrade. Every change is one rename or can be repeated, so after a crash the
+ * disk shows what has happened.
+ */
+record DataExchange(UpgradeHome home) {
+    /** In a WAL directory outside the data directory: the old WAL. pg_rewind ignores names that begin like this. */
+    private static final String OLD_WAL = "pgsql_tmp.upgrade";
+    /** The same, while its files are moved in or out. */
+    private static final String OLD_WAL_MOVING = OLD_WAL + "_moving";
+    private static final String WAL_FILES = "(?!lost\\+found|pgsql_tmp).*";
+
+    private DataDirectory live() {
+        return home.live();
+    }
+
+    /** From now on no server can be started on the old data by mistake, because the data directory is absent. */
+    void setOldAside(Marker marker) throws IOException {
+        new CarriedFiles(live()).save();
+        home.mark(marker);
+        DurableFiles.move(live().realPath(), home.oldData());
+    }
+
+    /** Completes the new data, which the caller has synced. The old data can no longer be started. */
+    void complete(Marker marker) throws IOException {
+        Path control = home.oldData().resolve("global/pg_control");
+        if (Files.exists(control)) {
+            DurableFiles.move(control, control.resolveSibling("pg_control.old"));
+        }
+        Optional<Path> wal = outerWal(home.oldData());
+        if (wal.isPresent()) {
+            moveWalTo(wal.get());
+        }
+        home.mark(marker.in(Phase.CONVERTED));
+    }
+
+    private static Optional<Path> outerWal(Path data) throws IOException {
+        Path link = data.resolve("pg_wal");
+        return Files.isSymbolicLink(link) ? Optional.of(OuterDirectories.end(link)) : Optional.empty();
+    }
+
+    private void moveWalTo(Path place) throws IOException {
+        Path moving = Files.createDirectories(place.resolve(OLD_WAL_MOVING));
+        moveEntries(place, moving);
+        DurableFiles.move(moving, place.resolve(OLD_WAL));
+        Path inner = home.newData().resolve("pg_wal");
+        List<Path> files = DataDirectory.below(inner);
+        for (Path file : files) {
+            Files.copy(file, place.resolve(inner.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        for (Path file : files) {
+            AtomicFile.sync(place.resolve(inner.relativize(file)));
+        }
+        AtomicFile.sync(place);
+        DataDirectory.removeTree(inner);
+        Files.createSymbolicLink(inner, place);
+        AtomicFile.sync(home.newData());
+    }
+
+    private static void moveEntries(Path from, Path to) throws IOException {
+        for (Path entry : CopyDirectory.entries(from, WAL_FILES)) {
+            Files.move(entry, to.resolve(entry.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        }
+        AtomicFile.sync(to);
+        AtomicFile.sync(from);
+    }
+
+    void install() throws IOException {
+        new OwnTimelineFile(live()).delete();
+        DurableFiles.move(home.newData(), live().realPath());
+    }
+
+    /**
+     * Puts the old data back. No process may work on either directory, and the new data must never have served.
+     *
+     * @param phase what the marker says afterwards
+     */
+    void revert(Marker marker, Phase phase) throws IOException {
+        home.mark(marker.in(Phase.CONVERTING));
+        Path old = home.oldData();
+        if (Files.exists(old)) {
+            removeTablespaceFiles(old, new DataDirectory(home.newData()).majorVersion());
+            Optional<Path> wal = outerWal(old);
+            if (wal.isPresent()) {
+                putWalBack(wal.get());
+            }
+            Path control = old.resolve("global/pg_control");
+            if (!Files.exists(control)) {
+                DurableFiles.move(control.resolveSibling("pg_control.old"), control);
+            }
+            DurableFiles.move(old, live().realPath());
+        }
+        new CarriedFiles(live()).discard();
+        DataDirectory.removeTree(home.newData());
+        home.mark(marker.in(phase));
+    }
+
+    private static void putWalBack(Path place) throws IOException {
+        Path moving = place.resolve(OLD_WAL_MOVING);
+        if (Files.exists(place.resolve(OLD_WAL))) {
+            removeEntries(place, WAL_FILES);
+            DurableFiles.move(place.resolve(OLD_WAL), moving);
+        }
+        if (Files.exists(moving)) {
+            moveEntries(moving, place);
+            Files.delete(moving);
+        }
+    }
+
+    /** Removes the old data directory. Files that the new data has taken over live on under their other names. */
+    void removeSpent() throws IOException {
+        Path old = home.oldData();
+        removeTablespaceFiles(old, new DataDirectory(old).majorVersion());
+        Optional<Path> wal = outerWal(old);
+        if (wal.isPresent()) {
+            boolean isTakenOver = live().kind() != PostgresStatus.DataDirectory.EMPTY;
+            removeEntries(wal.get(), isTakenOver ? Pattern.quote(OLD_WAL) : "(?!lost\\+found).*");
+        }
+        DataDirectory.removeTree(old);
+    }
+
+    /** Each major version has a directory of its own in the location of a tablespace. */
+    private static void removeTablespaceFiles(Path data, Optional<Integer> version) throws IOException {
+        if (version.isPresent()) {
+            for (Path location : locations(data).values()) {
+                removeEntries(location, ofVersion(version.get()));
+            }
+        }
+    }
+
+    static String ofVersion(int major) {
+        return "PG_" + major + "_\\d+";
+    }
+
+    /** Returns the locations of the tablespaces by their OIDs. */
+    static Map<Long, Path> locations(Path data) throws IOException {
+        Map<Long, Path> locations = new TreeMap<>();
+        for (long oid : CopyDirectory.tablespaces(data)) {
+            locations.put(oid, OuterDirectories.end(data.resolve("pg_tblspc").resolve(Long.toString(oid))));
+        }
+        return locations;
+    }
+
+    private static void removeEntries(Path directory, String names) throws IOException {
+        for (Path entry : CopyDirectory.entries(directory, names)) {
+            DataDirectory.removeTree(entry);
+        }
+    }
+}

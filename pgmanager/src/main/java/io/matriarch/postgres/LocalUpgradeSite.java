@@ -1,0 +1,176 @@
+package io.matriarch.postgres;
+
+import io.matriarch.cluster.UpgradeOperation.Release;
+import io.matriarch.cluster.UpgradeOperation.Report;
+import io.matriarch.ha.ControlData;
+import io.matriarch.ha.Effect;
+import io.matriarch.ha.Effect.UpgradeChore.Chore;
+import io.matriarch.ha.Operation;
+import io.matriarch.ha.UpgradeFiles;
+import io.matriarch.ha.UpgradeFiles.Phase;
+import io.matriarch.postgres.UpgradeHome.Marker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The files and the background work of a major upgrade on this machine. */
+final class LocalUpgradeSite implements UpgradeSite, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalUpgradeSite.class);
+
+    private final UpgradeHome home;
+    private final Operations.Parts parts;
+    private final Programs programs;
+    private final Supplier<ServerSettings> settings;
+    private final PgPass pgpass;
+    private final SideWorker worker;
+    private volatile UpgradeFiles onDisk;
+    private volatile Optional<Report> report = Optional.empty();
+    private volatile Optional<String> aftercare = Optional.empty();
+
+    /** @param changed is called when background work has ended */
+    LocalUpgradeSite(Operations.Parts parts, Programs programs, Supplier<ServerSettings> settings, PgPass pgpass,
+                     Runnable changed) {
+        this.home = new UpgradeHome(parts.dataDirectory());
+        this.parts = parts;
+        this.programs = programs;
+        this.settings = settings;
+        this.pgpass = pgpass;
+        this.worker = new SideWorker("upgrade", changed);
+    }
+
+    @Override
+    public UpgradeFiles files() {
+        if (onDisk == null) {
+            scan();
+        }
+        Optional<Report> checked = report; // read first: the marker is complete before the report appears
+        UpgradeFiles now = onDisk;
+        return new UpgradeFiles(now.id(), now.phase(), now.converted(), now.spent(), checked, aftercare);
+    }
+
+    private void scan() {
+        try {
+            Optional<Marker> marker = home.marker();
+            onDisk = marker.isPresent() ? describe(marker.get()) : UpgradeFiles.NONE;
+        } catch (IOException e) {
+            LOG.warn("cannot read the marker in {}: {}", home.path(), e.toString());
+            onDisk = onDisk == null ? UpgradeFiles.NONE : onDisk;
+        }
+    }
+
+    private UpgradeFiles describe(Marker marker) throws IOException {
+        Phase phase = home.phase(marker);
+        Optional<UpgradeFiles.Converted> converted = Optional.empty();
+        if (phase == Phase.CONVERTED) {
+            ControlData data = new ControlFile(home.newData(), programs.in(Path.of(marker.binDir()))).read()
+                    .orElseThrow(() -> new IOException("the control file of " + home.newData() + " cannot be read"))
+                    .data();
+            converted = Optional.of(
+                    new UpgradeFiles.Converted(data.systemIdentifier(), data.checkpointTimeline(), data.checkpoint()));
+        }
+        boolean spent = (phase == Phase.INSTALLED || phase == Phase.RETIRED) && Files.exists(home.oldData());
+        return new UpgradeFiles(marker.id(), phase, converted, spent, Optional.empty(), Optional.empty());
+    }
+
+    private Connections.Target local() {
+        return new LocalAddress(home.live(), settings).ordinary();
+    }
+
+    @Override
+    public void check(Effect.CheckUpgrade order) {
+        if (worker.isFree(Optional.of(order.id())) && (report.isEmpty() || !onDisk.id().equals(order.id()))) {
+            worker.start(Optional.of(order.id()), () -> {
+                Report result = examine(order);
+                scan();
+                report = Optional.of(result).filter(found -> !Thread.currentThread().isInterrupted());
+            });
+        }
+    }
+
+    private Report examine(Effect.CheckUpgrade order) throws IOException {
+        clear();
+        home.mark(Marker.of(order.id(), Phase.JOINED));
+        scan();
+        ServerSettings now = settings.get();
+        return new UpgradeCheck(home, parts.files(), programs, now, order.order()).run(order.id(), local(),
+                order.primary().map(primary -> new UpstreamServer(primary, now, pgpass)));
+    }
+
+    @Override
+    public void perform(Chore chore) {
+        if (worker.isFree(Optional.empty())) {
+            worker.start(Optional.empty(), () -> {
+                switch (chore) {
+                    case CLEAR -> clear();
+                    case REMOVE_SPENT -> new DataExchange(home).removeSpent();
+                    default -> analyze(chore == Chore.ANALYZE_AND_UPDATE_EXTENSIONS);
+                }
+                scan();
+            });
+        }
+    }
+
+    private void clear() throws IOException {
+        report = Optional.empty();
+        aftercare = Optional.empty();
+        ScratchCluster.clear(home, programs, settings.get());
+        if (onDisk.spent()) {
+            new DataExchange(home).removeSpent();
+        }
+        Files.deleteIfExists(home.live().path().resolve(CatalogPack.FILE));
+        home.remove();
+    }
+
+    /** A failure is no result if the server has stopped meanwhile, as for a switchover. */
+    private void analyze(boolean updateExtensions) throws OperationFailedException, IOException {
+        if (aftercare.isPresent()) {
+            return; // asked for again before the loop had seen the result
+        }
+        Optional<ProcessTable.Identity> server = parts.server().postmaster();
+        String failures;
+        try {
+            failures = new UpgradeAftercare(programs, local(), home.live().sibling("upgrade-pgpass"))
+                    .run(updateExtensions);
+        } catch (SQLException e) {
+            failures = "The statistics or the extensions could not be updated: " + e.getMessage();
+        }
+        if (failures.isEmpty() || (parts.server().postmaster().equals(server) && home.live().acceptsConnections())) {
+            aftercare = Optional.of(failures);
+        }
+    }
+
+    @Override
+    public void expect(Release release) {
+        programs.expect(release);
+    }
+
+    /** Performs a step on the thread of the operations. */
+    String run(Work work, Operation.UpgradeStep step) throws OperationFailedException {
+        try {
+            worker.cancel();
+            return new UpgradeSteps(home, parts, programs, settings.get(), pgpass).run(work, step);
+        } catch (IOException | PostgresSetupException e) {
+            throw new OperationFailedException("a step of the upgrade has failed: " + e, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new OperationFailedException("cancelled", e);
+        } finally {
+            boolean interrupted = Thread.interrupted();
+            scan();
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Cancels a check. The next agent begins it again. */
+    @Override
+    public void close() {
+        worker.close();
+    }
+}

@@ -1,0 +1,130 @@
+package io.matriarch.postgres;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.UpgradeOperation.Order;
+import io.matriarch.cluster.UpgradeOperation.Report;
+import io.matriarch.ha.SlotName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Collects the report of one member, and judges what needs no program. Pure. */
+final class UpgradeFindings {
+    private static final int CARRIES_SLOTS = 17;
+    /** The first release of pgBackRest 2 that supports each major version. */
+    private static final Map<Integer, Integer> PGBACKREST = Map.of(14, 35, 15, 41, 16, 46, 17, 54, 18, 55);
+    private static final Pattern PGBACKREST_VERSION = Pattern.compile("pgBackRest (\\d+)\\.(\\d+)");
+
+    private final Order order;
+    private final List<String> obstacles = new ArrayList<>();
+    private final List<String> remarks = new ArrayList<>();
+
+    UpgradeFindings(Order order) {
+        this.order = order;
+    }
+
+    void obstacle(String text) {
+        obstacles.add(text);
+    }
+
+    void remark(String text) {
+        remarks.add(text);
+    }
+
+    boolean isClear() {
+        return obstacles.isEmpty();
+    }
+
+    Report report(MemberName me, Optional<String> binaries, Optional<Duration> rehearsal) {
+        return new Report(me, binaries, List.copyOf(obstacles), List.copyOf(remarks), rehearsal.filter(t -> isClear()));
+    }
+
+    /** Judges the output of {@code pgbackrest version}. */
+    void pgBackRest(String output) {
+        Matcher version = PGBACKREST_VERSION.matcher(output);
+        Integer needed = PGBACKREST.get(order.to());
+        if (needed == null || !version.find()) {
+            remark("It is unknown whether the installed pgBackRest supports PostgreSQL " + order.to() + ".");
+        } else if (version.group(1).equals("2") && Integer.parseInt(version.group(2)) < needed) {
+            obstacle(version.group() + " does not support PostgreSQL " + order.to() + ". Install 2." + needed
+                    + " or later.");
+        }
+    }
+
+    /** Judges the installed extensions by the default versions of the new binaries. */
+    void extensions(Map<String, String> installed, Map<String, String> available, boolean isPrimary) {
+        List<String> outdated = new ArrayList<>();
+        installed.forEach((name, version) -> {
+            if (!available.containsKey(name)) {
+                obstacle("The extension " + name + " is not installed for PostgreSQL " + order.to()
+                        + ". Install its package, or drop the extension.");
+            } else if (!available.get(name).equals(version)) {
+                outdated.add(name + " " + version + " to " + available.get(name));
+            }
+        });
+        if (isPrimary && !outdated.isEmpty()) {
+            String list = String.join(", ", outdated);
+            remark(order.updateExtensions() ? "These extensions are updated: " + list + "."
+                    : "Extensions keep their versions. --update-extensions would update " + list + ".");
+        }
+    }
+
+    /**
+     * Judges what only the primary has.
+     *
+     * @param limits    the values that the agent passes on the command line
+     * @param permanent the slots of the dynamic configuration, which the agents create again
+     */
+    void primary(UpgradeInventory has, Map<String, String> limits, Set<String> permanent) {
+        if (!has.prepared().isEmpty()) {
+            obstacle("pg_upgrade refuses prepared transactions: " + String.join(", ", has.prepared())
+                    + ". Commit them or roll them back.");
+        }
+        long sessions = Long.parseLong(limits.get("max_connections"))
+                + Long.parseLong(limits.get("max_prepared_transactions"));
+        if (has.tables() > sessions * Long.parseLong(limits.get("max_locks_per_transaction"))) {
+            obstacle("A dump locks all " + has.tables() + " tables of a database, and the server has no room for that."
+                    + " Run: matriarch edit-config -p max_locks_per_transaction=" + (2 * has.tables() / sessions + 1)
+                    + " && matriarch roll restart");
+        }
+        has.slots().forEach(slot -> slot(slot, permanent.contains(slot.name())));
+        if (!has.subscriptions().isEmpty()) {
+            remark("Subscriptions come back disabled" + (order.from() < CARRIES_SLOTS
+                    ? ", without their tables and their position. Stop the writes on their publishers first, and then"
+                            + " run ALTER SUBSCRIPTION ... ENABLE and REFRESH PUBLICATION WITH (copy_data = false): "
+                    : " if they are disabled now, and otherwise resume: ") + String.join(", ", has.subscriptions())
+                    + ".");
+        }
+        if (has.largeObjects() > 0) {
+            remark("The estimate does not include " + has.largeObjects() + " large objects, which take extra time.");
+        }
+    }
+
+    private void slot(UpgradeInventory.Slot slot, boolean isPermanent) {
+        String name = slot.name();
+        if (!slot.logical()) {
+            if (order.members().stream().map(SlotName::of).noneMatch(name::equals)) {
+                remark("The physical slot " + name + (isPermanent ? " is created again" : " is dropped")
+                        + ". A standby that uses it, as of a standby cluster, must be cloned again.");
+            }
+        } else if (order.from() >= CARRIES_SLOTS && slot.active()) {
+            remark("The logical slot " + name + " is carried over if its consumer has read everything when the primary"
+                    + " stops. Otherwise the upgrade is aborted." + (isPermanent ? "" : " As after any restart, it is"
+                    + " then dropped unless it is a failover slot, or listed in slots or ignore_slots."));
+        } else if (order.from() >= CARRIES_SLOTS) {
+            obstacle("The logical slot " + name + " has no consumer, and pg_upgrade refuses a slot with unread changes."
+                    + " Start its consumer, or drop the slot.");
+        } else if (order.droppedSlots().contains(name)) {
+            remark("The logical slot " + name + " is dropped, with its unread changes"
+                    + (isPermanent ? ", and created again." : "."));
+        } else {
+            obstacle("PostgreSQL " + order.from() + " cannot carry the logical slot " + name + " over, so its consumer"
+                    + " would miss unread changes. Accept that with --drop-slot " + name + ".");
+        }
+    }
+}

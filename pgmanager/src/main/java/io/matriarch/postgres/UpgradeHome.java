@@ -1,0 +1,98 @@
+package io.matriarch.postgres;
+
+import io.matriarch.config.AtomicFile;
+import io.matriarch.ha.UpgradeFiles.Phase;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The private directory of a major upgrade, {@code main.upgrade}. It holds a marker, the old data while it is
+ * converted, and the new data until it is installed.
+ */
+record UpgradeHome(DataDirectory live) {
+    private static final String FORMAT = "1";
+
+    /**
+     * The file {@code marker}, in the syntax of {@code postgresql.conf}.
+     *
+     * @param phase  never {@code INSTALLED}, which the absence of the new data shows
+     * @param binDir of the new version; empty until the check has passed, as is {@code user}
+     * @param user   the role that has run {@code initdb} for the old data
+     * @param packs  whether a follower needs the new catalogs
+     */
+    record Marker(String id, Phase phase, String binDir, String user, boolean packs) {
+        static Marker of(String id, Phase phase) {
+            return new Marker(id, phase, "", "", false);
+        }
+
+        Marker in(Phase other) {
+            return new Marker(id, other, binDir, user, packs);
+        }
+
+        String text() {
+            StringBuilder text = new StringBuilder();
+            SettingsFile.append(text, "format", FORMAT);
+            SettingsFile.append(text, "id", id);
+            SettingsFile.append(text, "phase", phase.name());
+            SettingsFile.append(text, "bin_dir", binDir);
+            SettingsFile.append(text, "user", user);
+            SettingsFile.append(text, "packs", Boolean.toString(packs));
+            return text.toString();
+        }
+
+        static Marker parse(String text) throws IOException {
+            Map<String, String> values = SettingsFile.values(text);
+            Optional<Phase> phase = Stream.of(Phase.values())
+                    .filter(known -> known.name().equals(values.get("phase"))).findFirst();
+            if (!FORMAT.equals(values.get("format")) || phase.isEmpty() || !values.containsKey("id")) {
+                throw new IOException("the marker of the upgrade has an unknown format");
+            }
+            return new Marker(values.get("id"), phase.get(), values.getOrDefault("bin_dir", ""),
+                    values.getOrDefault("user", ""), "true".equals(values.get("packs")));
+        }
+    }
+
+    Path path() {
+        return live.sibling("upgrade");
+    }
+
+    Path oldData() {
+        return path().resolve("old");
+    }
+
+    Path newData() {
+        return path().resolve("new");
+    }
+
+    /** Returns the directory of the servers that a check starts. */
+    Path scratch() {
+        return path().resolve("scratch");
+    }
+
+    Optional<Marker> marker() throws IOException {
+        String text = DurableFiles.read(path().resolve("marker"));
+        return text == null ? Optional.empty() : Optional.of(Marker.parse(text));
+    }
+
+    void mark(Marker marker) throws IOException {
+        new CopyDirectory(live, path()).create();
+        AtomicFile.sync(path().getParent());
+        DurableFiles.write(path().resolve("marker"), marker.text(), false);
+    }
+
+    Phase phase(Marker marker) {
+        return marker.phase() == Phase.CONVERTED && !Files.exists(newData()) ? Phase.INSTALLED : marker.phase();
+    }
+
+    /** Removes everything, the marker last, so that a removal that is cut off is repeated. */
+    void remove() throws IOException {
+        for (Path entry : CopyDirectory.entries(path(), "(?!marker$).*")) {
+            DataDirectory.removeTree(entry);
+        }
+        DataDirectory.removeTree(path());
+    }
+}

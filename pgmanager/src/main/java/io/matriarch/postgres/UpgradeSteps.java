@@ -1,0 +1,163 @@
+package io.matriarch.postgres;
+
+import io.matriarch.cluster.PostgresState;
+import io.matriarch.config.AtomicFile;
+import io.matriarch.ha.ControlData;
+import io.matriarch.ha.Operation;
+import io.matriarch.ha.Operation.UpgradeStep;
+import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.UpgradeFiles.Phase;
+import io.matriarch.postgres.UpgradeHome.Marker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Performs the steps of a major upgrade, on the thread of the operations. */
+record UpgradeSteps(UpgradeHome home, Operations.Parts parts, Programs programs, ServerSettings settings,
+                    PgPass pgpass) {
+    private static final Logger LOG = LoggerFactory.getLogger(UpgradeSteps.class);
+    private static final List<String> WRITTEN_BY_INITDB =
+            List.of("postgresql.conf", CopyConfiguration.AUTO, "pg_hba.conf", "pg_ident.conf", "postmaster.opts");
+
+    /** Returns a sentence for the outcome. */
+    String run(Work work, UpgradeStep step) throws OperationFailedException, IOException {
+        work.show(PostgresState.STOPPING);
+        Duration patience = Duration.ofSeconds(settings.tools().pgCtlTimeoutSeconds());
+        parts.server().stop(Operation.StopMode.FAST, ServerProcess.after(patience), () -> { });
+        parts.starter().killLeftovers();
+        work.show(PostgresState.STOPPED);
+        Marker marker = home.marker().filter(found -> found.id().equals(step.id()))
+                .orElse(Marker.of(step.id(), Phase.JOINED));
+        return switch (step.kind()) {
+            case CONVERT -> convert(work, marker);
+            case LINK -> link(marker, new UpstreamServer(step.primary().orElseThrow(), settings, pgpass));
+            case INSTALL -> install();
+            case REVERT -> revert(marker);
+            case RETIRE -> retire(marker);
+            case REMOVE -> remove(marker);
+            case SET_ASIDE -> setAside(marker);
+        };
+    }
+
+    private DataExchange exchange() {
+        return new DataExchange(home);
+    }
+
+    private Programs next(Marker marker) throws OperationFailedException {
+        if (marker.binDir().isEmpty()) {
+            throw new OperationFailedException("this member has not passed the check of the upgrade");
+        }
+        return programs.with(PostgresBinaries.find(Optional.of(Path.of(marker.binDir())), programs.binaries().names()));
+    }
+
+    private String origin() throws OperationFailedException {
+        return parts.control().read().map(ControlFile.Contents::data).filter(ControlData::isShutDownCleanly)
+                .map(CatalogPack::origin)
+                .orElseThrow(() -> new OperationFailedException("the server has not shut down cleanly"));
+    }
+
+    private String convert(Work work, Marker marker) throws OperationFailedException, IOException {
+        Programs next = next(marker);
+        Map<String, String> limits = settings.parameters()
+                .controlledFor(parts.control().read().map(ControlFile.Contents::limits).orElse(Map.of()));
+        Map<String, String> ofExtensions = UpgradeRehearsal.ofExtensions(parts.files().inEffect());
+        String origin = origin();
+        parts.rewind().archiveRest(work, false);
+        FittingPrograms.remember(home.live(), List.of(programs.binaries(), next.binaries()));
+        exchange().setOldAside(marker.in(Phase.CONVERTING));
+        new PgUpgrade(home.path(), programs, next).run(home.oldData(), home.newData(), marker.user(), ofExtensions,
+                limits);
+        for (String name : WRITTEN_BY_INITDB) {
+            Files.deleteIfExists(home.newData().resolve(name));
+        }
+        if (marker.packs()) {
+            CatalogPack.write(origin, home.oldData(), home.newData());
+        }
+        AtomicFile.sync(home.newData());
+        exchange().complete(marker);
+        return "upgraded the data to PostgreSQL " + next.binaries().version();
+    }
+
+    private String link(Marker marker, UpstreamServer primary) throws OperationFailedException, IOException {
+        Programs next = next(marker);
+        String origin = origin();
+        Path pack = home.path().resolve("pack");
+        try {
+            primary.ensureSlot();
+            CatalogPack.fetch(primary, pack);
+            exchange().setOldAside(marker.in(Phase.CONVERTING));
+            // A revert finds the new files in the tablespaces by this version.
+            Files.createDirectories(home.newData());
+            DurableFiles.write(home.newData().resolve("PG_VERSION"), next.binaries().majorVersion() + "\n", false);
+            CatalogPack.unpack(origin, pack, home.oldData(), home.newData());
+            Files.delete(pack);
+            new PgUpgrade(home.path(), programs, next).sync(home.newData());
+            exchange().complete(marker);
+            return "linked the tables to the catalogs of " + primary.name();
+        } catch (IOException | SQLException | OperationFailedException e) {
+            exchange().revert(marker, Phase.RETIRED);
+            throw new OperationFailedException("cannot link the tables to the catalogs of " + primary.name() + ": " + e,
+                    e);
+        }
+    }
+
+    private String install() throws IOException {
+        exchange().install();
+        new CarriedFiles(home.live()).deliver();
+        return "moved the upgraded data to " + home.live().path();
+    }
+
+    private String revert(Marker marker) throws OperationFailedException, IOException {
+        Optional<Integer> version = new DataDirectory(home.oldData()).majorVersion();
+        if (version.isPresent()) {
+            Programs old = programs.with(FittingPrograms.forVersion(home.live(), settings.tools(), version.get()));
+            new PgUpgrade(home.path(), old, old).end(home.oldData(), home.newData());
+        }
+        exchange().revert(marker, Phase.JOINED);
+        return "put the old data back in " + home.live().path();
+    }
+
+    private String retire(Marker marker) throws IOException, OperationFailedException {
+        if (home.marker().filter(found -> home.phase(found) == Phase.INSTALLED).isPresent()) {
+            exchange().removeSpent();
+        }
+        List<PostgresBinaries> both = new ArrayList<>(List.of(programs.binaries()));
+        if (!marker.binDir().isEmpty() && Files.isDirectory(Path.of(marker.binDir()))) {
+            both.add(next(marker).binaries());
+        }
+        FittingPrograms.remember(home.live(), both);
+        home.mark(marker.in(Phase.RETIRED));
+        return "stopped the server of the version that the cluster has left";
+    }
+
+    private String remove(Marker marker) throws IOException {
+        if (home.live().kind() != PostgresStatus.DataDirectory.EMPTY) {
+            exchange().setOldAside(marker);
+        }
+        new OwnTimelineFile(home.live()).delete();
+        exchange().removeSpent();
+        return "removed the data of the version that the cluster has left";
+    }
+
+    private String setAside(Marker marker) throws IOException {
+        Optional<String> obstacle = home.live().asideObstacle(settings.tools().basebackupOptions());
+        if (obstacle.isEmpty()) {
+            obstacle = CopyRoom.obstacle(home.live());
+        }
+        if (obstacle.isPresent()) {
+            LOG.warn("the data of the version that the cluster has left cannot be kept: {}", obstacle.get());
+            return remove(marker);
+        }
+        new CarriedFiles(home.live()).save();
+        new OwnTimelineFile(home.live()).delete();
+        return "moved the data of the version that the cluster has left to " + home.live().moveAside();
+    }
+}

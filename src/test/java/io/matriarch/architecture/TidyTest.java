@@ -43,11 +43,12 @@ class TidyTest {
             Map.entry("router", Set.of("loop", "ha", "dcs", "cluster", "config")),
             Map.entry("etcdapi", Set.of("tls", "dcs", "store", "cluster", "config")),
             Map.entry("tools", Set.of("platform", "backup", "tls", "tools.drill", "tools.bench", "tools.migrate", "tools.roll", "tools.setup", "explain", "doctor", "postgres",
-                    "tools.cli", "tools.gate", "tools.backup", "tools.deploy", "tools.diagnose",
+                    "tools.cli", "tools.gate", "tools.backup", "tools.upgrade", "tools.deploy", "tools.diagnose",
                     "rest.console", "rest", "raft", "etcd", "dcs",
                     "store", "cluster", "config")),
             Map.entry("tools.cli", Set.of("tools.setup", "cluster", "config", "dcs", "doctor", "raft", "rest", "store", "tls")),
             Map.entry("tools.gate", Set.of("tools.cli", "doctor", "dcs", "store", "cluster", "config")),
+            Map.entry("tools.upgrade", Set.of("cluster", "config", "dcs", "doctor", "raft", "rest", "tools.backup", "tools.cli", "tools.gate")),
             Map.entry("tools.backup", Set.of("tools.cli", "tools.gate", "tools.setup", "backup", "cluster", "config", "dcs", "doctor", "rest")),
             Map.entry("tools.deploy", Set.of("tools.cli", "tools.gate", "tools.drill", "tools.setup", "cluster", "config", "dcs", "doctor", "platform", "postgres", "raft", "rest", "tls")),
             Map.entry("tools.diagnose", Set.of("tools.cli", "tools.roll", "cluster", "config", "dcs", "doctor", "explain", "rest")),
@@ -78,7 +79,7 @@ class TidyTest {
             "org\\.apache\\.ratis\\.thirdparty\\.io\\.netty", Set.of("raft", "router", "etcdapi", "agent"),
             "io\\.javalin", Set.of("rest"),
             "org\\.yaml\\.snakeyaml", Set.of("config", "tools.cli", "tools.deploy", "tools.drill"),
-            "picocli", Set.of("tools", "tools.cli", "tools.gate", "tools.backup", "tools.deploy", "tools.diagnose", "tools.drill", "agent"));
+            "picocli", Set.of("tools", "tools.cli", "tools.gate", "tools.backup", "tools.upgrade", "tools.deploy", "tools.diagnose", "tools.drill", "agent"));
 
     private static final Pattern VAGUE = Pattern.compile(
             "\\b(?:class|interface|record|enum)\\s+((?:Abstract|Default)\\w+|\\w*(?:Manager|Service|Handler|Processor|Helper|Utils?|Impl|Common))\\b");

@@ -74,9 +74,13 @@ class OperationGateTest {
                 .flatMap(first -> Stream.of(LongCommand.values()).map(second -> Arguments.of(first, second)));
     }
 
+    private static boolean undoes(LongCommand first, LongCommand second) {
+        return (first == LongCommand.RESTORE && second == LongCommand.RESTORE_UNDO)
+                || (first == LongCommand.UPGRADE && second == LongCommand.UPGRADE_UNDO);
+    }
+
     private static boolean mayFollow(LongCommand first, LongCommand second) {
-        boolean undoesIt = first == LongCommand.RESTORE && second == LongCommand.RESTORE_UNDO;
-        return undoesIt || second == LongCommand.PROMOTE_CLUSTER;
+        return undoes(first, second) || second == LongCommand.PROMOTE_CLUSTER;
     }
 
     @ParameterizedTest
@@ -86,7 +90,7 @@ class OperationGateTest {
         Start other = start(second, 2);
         assertEquals(Optional.empty(), one.refusal());
         assertEquals(mayFollow(first, second), other.refusal().isEmpty());
-        if (second != LongCommand.RESTORE_UNDO || first != LongCommand.RESTORE) {
+        if (!undoes(first, second)) {
             String said = other.refusal().orElseGet(world::err);
             assertTrue(said.contains(first == LongCommand.ROLL ? "(roll restart)" : "'" + first.words() + "'"), said);
         }

@@ -15,6 +15,7 @@ import io.matriarch.tools.deploy.RotateCommand;
 import io.matriarch.tools.deploy.SetupCommand;
 import io.matriarch.tools.diagnose.Diagnostics;
 import io.matriarch.tools.gate.OperationCommand;
+import io.matriarch.tools.upgrade.UpgradeCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -180,6 +181,7 @@ public final class MatriarchCommand implements Runnable {
         all.put("failover", FailoverCommand::new);
         all.put("restart", RestartCommand::new);
         all.put("roll", RollCommand::new);
+        all.put("upgrade", UpgradeCommand::new);
         all.put("backup", BackupCommand::new);
         all.put("restore", RestoreCommand::new);
         all.put("reload", ReloadCommand::new);

@@ -49,18 +49,23 @@ public final class BackupCommand implements Runnable {
             @Option(names = "--create-stanza", description = "First initialize the repository again, after it was lost or emptied.") boolean create,
             @Mixin ClusterArgument cluster) {
         try (CtlSession session = CtlSession.open(root, cluster.name())) {
-            BackupStore store = needingPrimary(session);
             if (create) {
-                request(session, store, Kind.CREATE, "the creation of the stanza");
+                request(session, needingPrimary(session), Kind.CREATE, "the creation of the stanza");
                 session.terminal().line("The stanza exists");
             }
-            Outcome outcome = request(session, store, full ? Kind.FULL : Kind.INCREMENTAL, full ? "a full backup" : "an incremental backup");
-            session.terminal().line("Success: " + outcome.member() + " took backup " + outcome.backup().orElse("(label unknown)") + " in " + HumanUnits.duration(outcome.took()));
-            String label = outcome.backup().orElse("");
-            store.read().state().catalog().flatMap(BackupCatalog::inventory).map(inventory -> inventory.damaged().get(label))
-                    .ifPresent(files -> session.terminal().warning("Warning: " + BackupText.damage(label, files)));
+            take(session, full);
             return 0;
         }
+    }
+
+    /** Has a backup taken, and waits for it. */
+    public static void take(CtlSession session, boolean full) {
+        BackupStore store = needingPrimary(session);
+        Outcome outcome = request(session, store, full ? Kind.FULL : Kind.INCREMENTAL, full ? "a full backup" : "an incremental backup");
+        session.terminal().line("Success: " + outcome.member() + " took backup " + outcome.backup().orElse("(label unknown)") + " in " + HumanUnits.duration(outcome.took()));
+        String label = outcome.backup().orElse("");
+        store.read().state().catalog().flatMap(BackupCatalog::inventory).map(inventory -> inventory.damaged().get(label))
+                .ifPresent(files -> session.terminal().warning("Warning: " + BackupText.damage(label, files)));
     }
 
     @Command(name = "list", description = "List the backups, and the period that can be restored.", sortOptions = false, footer = EXAMPLE + " --format json")

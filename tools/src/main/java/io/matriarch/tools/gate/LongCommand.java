@@ -9,7 +9,7 @@ import java.util.Locale;
 @Internal
 public enum LongCommand {
     ROLL, RESTORE, RESTORE_UNDO, ROTATE_PASSWORDS, MIGRATE, MIGRATE_ROLLBACK, DEMOTE_CLUSTER, PROMOTE_CLUSTER,
-    NODE_ADD, NODE_REPLACE, NODE_REMOVE;
+    NODE_ADD, NODE_REPLACE, NODE_REMOVE, UPGRADE, UPGRADE_UNDO;
 
     /** Returns the command as it is typed. */
     String words() {
@@ -21,7 +21,7 @@ public enum LongCommand {
     boolean isForEmergencies() {
         return switch (this) {
             case PROMOTE_CLUSTER, NODE_ADD, NODE_REPLACE, NODE_REMOVE, MIGRATE_ROLLBACK -> true;
-            case ROLL, RESTORE, RESTORE_UNDO, ROTATE_PASSWORDS, MIGRATE, DEMOTE_CLUSTER -> false;
+            case ROLL, RESTORE, RESTORE_UNDO, ROTATE_PASSWORDS, MIGRATE, DEMOTE_CLUSTER, UPGRADE, UPGRADE_UNDO -> false;
         };
     }
 
@@ -30,7 +30,9 @@ public enum LongCommand {
         return switch (this) {
             case ROLL -> entry.source() == Source.ROLL_LOCK || entry.source() == Source.ROLL_PROGRESS;
             case RESTORE -> entry.source() == Source.RESTORE;
-            case RESTORE_UNDO -> entry.source() == Source.RESTORE || isWatchOfRestore(entry);
+            case RESTORE_UNDO -> entry.source() == Source.RESTORE || isWatchOf(RESTORE, entry);
+            case UPGRADE -> entry.source() == Source.UPGRADE;
+            case UPGRADE_UNDO -> entry.source() == Source.UPGRADE || isWatchOf(UPGRADE, entry);
             case MIGRATE, MIGRATE_ROLLBACK -> entry.source() == Source.MIGRATION;
             case ROTATE_PASSWORDS, DEMOTE_CLUSTER, PROMOTE_CLUSTER, NODE_ADD, NODE_REPLACE, NODE_REMOVE -> false;
         };
@@ -41,8 +43,8 @@ public enum LongCommand {
         return this != PROMOTE_CLUSTER && (entry.isRunning() || !isForEmergencies());
     }
 
-    /** That command still waits if the member with the restored data is lost, which is when an undo is needed. */
-    private static boolean isWatchOfRestore(Entry entry) {
-        return entry.command().filter(command -> command.kind().equals(RESTORE.words())).isPresent();
+    /** That command still waits if the member with the new data is lost, which is when an undo is needed. */
+    private static boolean isWatchOf(LongCommand watcher, Entry entry) {
+        return entry.command().filter(command -> command.kind().equals(watcher.words())).isPresent();
     }
 }

@@ -44,7 +44,8 @@ public final class OperationCommand implements Runnable {
         "This is a last resort. Nothing is reverted, and no process is stopped.",
         "Promotions are allowed again, even if the operation has left data half",
         "converted. It is safer to abort it with the version that began it.",
-        "For the others, use restore abort, roll cancel or migrate rollback."})
+        "For the others, use restore abort, upgrade abort, roll cancel or",
+        "migrate rollback."})
     int discard(@Option(names = "--force", description = "Do not prompt.") boolean force,
                 @Option(names = "--drop-floor", description = "If all data from after the operation's commit is lost,"
                         + " let the earlier data lead. Gives up all commits since then.") boolean dropFloor,

@@ -1,0 +1,125 @@
+package io.matriarch.tools.upgrade;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.UpgradeOperation;
+import io.matriarch.cluster.UpgradeOperation.Order;
+import io.matriarch.cluster.UpgradeOperation.Step;
+import io.matriarch.rest.Plan;
+import io.matriarch.tools.cli.AbortedError;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.Terminal;
+import io.matriarch.tools.gate.OperationGate;
+import java.util.Map;
+import java.util.Optional;
+
+/** Aborts, undoes or finishes an upgrade. One thread. */
+final class UpgradeEnd {
+    private final CtlSession session;
+    private final Terminal terminal;
+    private final UpgradeStore store;
+
+    UpgradeEnd(CtlSession session) {
+        this.session = session;
+        this.terminal = session.terminal();
+        this.store = new UpgradeStore(session, terminal::line);
+    }
+
+    private Optional<UpgradeOperation> open() {
+        return UpgradeOperation.in(session.store().read()).filter(UpgradeOperation::isOpen);
+    }
+
+    /** @param leavesPrimary whether to allow promotions without waiting for the primary's old data */
+    void abort(boolean leavesPrimary) {
+        Optional<UpgradeOperation> seen = open();
+        if (seen.isEmpty()) {
+            terminal.line("There is no upgrade to abort");
+            return;
+        }
+        String id = seen.get().id();
+        boolean isUndo = seen.get().returnsTo().isPresent();
+        store.change(view -> aborted(UpgradeStore.own(view, id), isUndo, leavesPrimary));
+        String what = isUndo ? "the undo of upgrade " : "upgrade ";
+        session.note("upgrade", what + id + " aborted", Map.of("id", id));
+        ClusterView view = session.store().read().isPaused() ? session.store().read()
+                : new UpgradeWatch(session, id).awaitPrimary();
+        Order order = seen.get().order();
+        terminal.line("Success: " + what + id + " is aborted. "
+                + UpgradeWatch.runs(view, isUndo ? order.to() : order.from()));
+    }
+
+    private UpgradeOperation aborted(UpgradeOperation upgrade, boolean isUndo, boolean leavesPrimary) {
+        if (upgrade.step() == Step.FINISHED || (upgrade.step() == Step.COMMITTED && !isUndo)) {
+            throw new CtlError((isUndo ? "the undo" : "upgrade " + upgrade.id()) + " is committed, and can no longer"
+                    + " be aborted." + (upgrade.isOpen() ? " To return to the old version: matriarch upgrade undo"
+                    : ""));
+        }
+        UpgradeOperation next = upgrade.aborted(Optional.of(session.operator().user() + " has run 'upgrade abort'"))
+                .orElse(upgrade);
+        return leavesPrimary && next.step() == Step.REVERTING ? next.with(draft -> draft.step = Step.ABORTED) : next;
+    }
+
+    void undo(OperationGate gate, boolean force) {
+        ClusterView first = session.store().read();
+        Optional<UpgradeOperation> undoing = UpgradeOperation.in(first)
+                .filter(upgrade -> upgrade.isOpen() && upgrade.returnsTo().isPresent());
+        if (undoing.isPresent()) {
+            new UpgradeWatch(session, undoing.get().id()).follow(true);
+            return;
+        }
+        Plan plan = UpgradePlan.undo(first, session.now());
+        String id = UpgradeOperation.in(first).orElseThrow().id();
+        gate.check();
+        UpgradeText.plan(plan).forEach(terminal::line);
+        if (!force && !terminal.confirm("Give up these commits, and undo the upgrade?")) {
+            throw new AbortedError();
+        }
+        gate.enter();
+        store.change(view -> {
+            UpgradeOperation upgrade = UpgradeStore.own(view, id);
+            return upgrade.returnsTo().isPresent() ? upgrade : upgrade.undoing(UpgradePlan.wayBack(view));
+        });
+        session.note("upgrade", "undo of upgrade " + id + " confirmed: " + plan.summary(), Map.of("id", id));
+        new UpgradeWatch(session, id).follow(true);
+    }
+
+    void finish(boolean force) {
+        Optional<UpgradeOperation> seen = open();
+        if (seen.isEmpty()) {
+            terminal.line("There is no upgrade to finish");
+            return;
+        }
+        String id = seen.get().id();
+        Order order = seen.get().order();
+        mayFinish(session.store().read(), seen.get());
+        if (!force && order.held().isPresent() && !terminal.confirm("Remove the data of PostgreSQL " + order.from()
+                + " on " + order.held().get() + "? The upgrade can then no longer be undone.")) {
+            throw new AbortedError();
+        }
+        store.change(view -> {
+            UpgradeOperation upgrade = UpgradeStore.own(view, id);
+            if (upgrade.step() == Step.FINISHED && !upgrade.isUndone()) {
+                return upgrade;
+            }
+            mayFinish(view, upgrade);
+            return upgrade.with(next -> next.step = Step.FINISHED);
+        });
+        session.note("upgrade", "upgrade " + id + " finished", Map.of("id", id));
+        order.held().ifPresent(name -> store.await("The upgrade is finished. See: matriarch explain " + name,
+                view -> UpgradeWatch.joins(view, name)));
+        terminal.line("Success: the upgrade is finished. No member needs PostgreSQL " + order.from() + " any more,"
+                + " but a backup from before the upgrade does.");
+    }
+
+    private static void mayFinish(ClusterView view, UpgradeOperation upgrade) {
+        if (upgrade.step() != Step.COMMITTED) {
+            throw new CtlError("upgrade " + upgrade.id() + " is not committed or is being undone, so it cannot be"
+                    + " finished. See: matriarch upgrade show");
+        }
+        UpgradeWish.notPaused(view);
+        if (upgrade.stopsWrites() || UpgradeWish.runningPrimary(view).isEmpty()) {
+            throw new CtlError("no primary runs with the new version, so the old data is still needed. See:"
+                    + " matriarch explain");
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.matriarch.tools.upgrade;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.UpgradeOperation;
+import io.matriarch.cluster.UpgradeOperation.Commit;
+import io.matriarch.cluster.UpgradeOperation.Order;
+import io.matriarch.cluster.UpgradeOperation.Report;
+import io.matriarch.config.HumanUnits;
+import io.matriarch.doctor.UpgradeStatus;
+import io.matriarch.rest.Plan;
+import io.matriarch.tools.cli.CtlError;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** What an upgrade or its undo would do. Pure. */
+final class UpgradePlan {
+    /** The stop of the primary, and the start and the promotion of the replica. */
+    private static final Duration UNDO = Duration.ofSeconds(5);
+
+    private UpgradePlan() {
+    }
+
+    /**
+     * Returns the plan of an upgrade whose checks have ended.
+     *
+     * @param knowsAllNodes whether the store shows that no node is away
+     */
+    static Plan of(UpgradeOperation upgrade, boolean backsUp, boolean knowsAllNodes, boolean managedBackups) {
+        Order order = upgrade.order();
+        if (!upgrade.isOpen()) {
+            return Plan.refused("the check was aborted" + upgrade.error().map(": "::concat).orElse(""), List.of());
+        }
+        List<String> obstacles = new ArrayList<>(UpgradeText.merged(upgrade, Report::obstacles));
+        order.members().stream().filter(name -> upgrade.reportOf(name).isEmpty())
+                .forEach(name -> obstacles.add(name + ": The agent has stopped during the check. Start it."));
+        if (!obstacles.isEmpty()) {
+            return Plan.refused("the upgrade to PostgreSQL " + order.to() + " would fail", obstacles);
+        }
+        Duration outage = upgrade.estimate().orElseThrow();
+        List<String> remarks = new ArrayList<>(UpgradeText.merged(upgrade,
+                report -> report.binaries().map(found -> "PostgreSQL " + found + ".").stream().toList()));
+        remarks.addAll(UpgradeText.merged(upgrade, Report::remarks));
+        remarks.add("Routers hold new connections for up to " + outage.multipliedBy(2).toSeconds() + " s longer than"
+                + " usual. Open sessions end; clients with a shorter timeout, or without a router, get errors.");
+        remarks.addAll(givenUp(order));
+        if (!managedBackups) {
+            remarks.add("There are no managed backups. Make sure that you have a recent backup.");
+        }
+        if (!knowsAllNodes) {
+            remarks.add("The store knows only the running members. If a node is down, do not start it before the"
+                    + " upgrade has ended; it then needs PostgreSQL " + order.to() + ", and is cloned.");
+        }
+        return new Plan(Optional.empty(), "upgrade from PostgreSQL " + order.from() + " to " + order.to(),
+                new Plan.Outcome(Optional.of(order.primary()), Optional.of(outage), OptionalLong.of(0)),
+                steps(order, backsUp, managedBackups), remarks);
+    }
+
+    private static List<String> steps(Order order, boolean backsUp, boolean managedBackups) {
+        List<String> steps = new ArrayList<>();
+        if (backsUp) {
+            steps.add("take a backup");
+        }
+        steps.add("stop " + order.primary() + ", and run pg_upgrade --link there; the rehearsal has passed");
+        steps.add("commit, and start " + order.primary() + " with the new version; until then 'upgrade abort' is free");
+        order.follower().ifPresent(name -> steps.add(name + " links its tables to the new catalogs, and streams"));
+        order.held().ifPresent(name -> steps.add(name + " stops, and keeps the old version until 'upgrade finish'"));
+        List<MemberName> cloned = order.members().stream()
+                .filter(name -> !name.equals(order.primary()) && !order.witnesses().contains(name)).toList();
+        if (!cloned.isEmpty()) {
+            steps.add("remove the old data of " + UpgradeText.names(cloned) + ", and take a base backup there");
+        }
+        steps.add("rebuild the statistics" + (managedBackups ? ", and take a full backup" : ""));
+        return steps;
+    }
+
+    private static List<String> givenUp(Order order) {
+        List<String> remarks = new ArrayList<>();
+        boolean clonesAnother = order.members().size() > 1 + order.witnesses().size();
+        if (order.follower().isEmpty() && order.members().size() > 1) {
+            remarks.add("Given up: a failover. No replica has the new version until "
+                    + (clonesAnother ? "its base backup is complete." : "'upgrade finish'."));
+        }
+        if (order.held().isEmpty()) {
+            remarks.add("Given up: the way back. After the commit, only a backup has the old version."
+                    + order.follower().filter(name -> !clonesAnother)
+                    .map(name -> " With --way-back " + name + ", you would give up the failover instead.").orElse(""));
+        }
+        return remarks;
+    }
+
+    /** Returns the member to which an undo returns, or throws why there is none. */
+    static MemberName wayBack(ClusterView view) {
+        UpgradeOperation upgrade = UpgradeOperation.in(view).filter(found -> found.isOpen() && !found.isUnderWay())
+                .orElseThrow(() -> new CtlError("there is no committed upgrade to undo. See: matriarch upgrade show"));
+        UpgradeWish.notPaused(view);
+        return UpgradeStatus.of(view).flatMap(UpgradeStatus::wayBack).orElseThrow(() -> new CtlError(
+                upgrade.order().held().map(name -> name + " has kept the old version, but does not report it. Start"
+                        + " its agent").orElse("no member has the old data any more. Restore a backup of the old"
+                        + " version, as upgrade.md describes")));
+    }
+
+    static Plan undo(ClusterView view, Instant now) {
+        MemberName member = wayBack(view);
+        UpgradeOperation upgrade = UpgradeOperation.in(view).orElseThrow();
+        Commit commit = upgrade.commit().orElseThrow();
+        Lsn end = view.members().values().stream().flatMap(one -> one.record().xlogLocation().stream())
+                .reduce(view.status().optime(), Lsn::max);
+        long bytes = Math.max(1, end.value() - commit.checkpoint().value());
+        String since = UpgradeText.time(commit.at());
+        List<String> steps = List.of("stop the primary", "commit, and promote " + member + " with the old version",
+                "move the data of the new version aside on the other members, and take a base backup there");
+        List<String> remarks = List.of("Given up: every commit made on PostgreSQL " + upgrade.order().to()
+                + ", from " + since + " until the undo (" + HumanUnits.duration(Duration.between(commit.at(), now)
+                .abs().truncatedTo(ChronoUnit.SECONDS)) + " and " + HumanUnits.size(bytes) + " of WAL so far). Every"
+                + " earlier commit stays.", "Unlogged tables are empty afterwards, as after a failover.",
+                "There is no failover until a base backup is complete.");
+        return new Plan(Optional.empty(), "return to PostgreSQL " + upgrade.order().from() + " on " + member,
+                new Plan.Outcome(Optional.of(member), Optional.of(UNDO), OptionalLong.empty()), steps, remarks);
+    }
+}

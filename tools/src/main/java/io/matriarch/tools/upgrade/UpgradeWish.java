@@ -1,0 +1,112 @@
+package io.matriarch.tools.upgrade;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.DynamicConfig;
+import io.matriarch.cluster.Member;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Operations;
+import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.PostgresState;
+import io.matriarch.cluster.UpgradeOperation;
+import io.matriarch.cluster.UpgradeOperation.Order;
+import io.matriarch.doctor.RestoreStatus;
+import io.matriarch.rest.ClusterMode;
+import io.matriarch.tools.cli.CtlError;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * What the operator has asked for. It becomes an order once the members have their parts. Pure.
+ *
+ * @param backup whether a managed backup is to be taken first
+ */
+record UpgradeWish(int to, Optional<String> binDir, Optional<MemberName> wayBack, boolean noWayBack,
+                   List<String> droppedSlots, boolean updateExtensions, boolean backup, Duration drain) {
+
+    /** Returns the running primary of a cluster that can be upgraded, or throws the first obstacle. */
+    static Member primary(ClusterView view) {
+        if (view.members().isEmpty()) {
+            throw new CtlError("the cluster has no members. Check its name, and that the agents run");
+        }
+        notPaused(view);
+        if (ClusterMode.of(view).standby()) {
+            throw new CtlError("a standby cluster cannot be upgraded. Upgrade the cluster that it follows, and set"
+                    + " this one up again");
+        }
+        refuse(view, member -> !(member.record().extra().get(Operations.KINDS_FIELD) instanceof List<?> kinds
+                && kinds.contains(UpgradeOperation.KIND)), "not every member supports a major upgrade: ",
+                ". Update Matriarch on these nodes");
+        if (RestoreStatus.of(view).isPresent()) {
+            throw new CtlError("a restore is not finished. See: matriarch restore show");
+        }
+        if (view.failover().isPresent()) {
+            throw new CtlError("a switchover is requested. Wait for it, or cancel it: matriarch flush switchover");
+        }
+        Member primary = runningPrimary(view)
+                .orElseThrow(() -> new CtlError("the cluster has no running primary. See: matriarch explain"));
+        refuse(view, member -> !member.record().state().equals(PostgresState.RUNNING.wire()),
+                "PostgreSQL is not running on ", ". See: matriarch explain");
+        refuse(view, member -> member.record().extra().containsKey("pending_restart"),
+                "a restart is pending on ", ". Apply the changed settings first: matriarch roll restart");
+        return primary;
+    }
+
+    static Optional<Member> runningPrimary(ClusterView view) {
+        return view.leader().flatMap(lock -> view.member(lock.holder()))
+                .filter(member -> member.record().role() == PostgresRole.PRIMARY
+                        && member.record().state().equals(PostgresState.RUNNING.wire()));
+    }
+
+    static void notPaused(ClusterView view) {
+        if (view.isPaused()) {
+            throw new CtlError("the cluster is paused, so the agents would not carry it out. Resume it:"
+                    + " matriarch resume");
+        }
+    }
+
+    private static void refuse(ClusterView view, Predicate<Member> unfit, String before, String after) {
+        List<String> names = view.members().values().stream().filter(unfit).map(one -> one.name().value()).toList();
+        if (!names.isEmpty()) {
+            throw new CtlError(before + String.join(", ", names) + after);
+        }
+    }
+
+    /** Gives the members their parts. A single replica follows, since a failover matters more than a way back. */
+    Order order(ClusterView view, int from) {
+        MemberName primary = primary(view).name();
+        if (to <= from) {
+            throw new CtlError("the cluster runs PostgreSQL " + from + ", so --to must name a later major version."
+                    + " For a minor version, install it and run: matriarch roll restart");
+        }
+        List<Member> replicas = view.members().values().stream().filter(member -> isDirectReplica(member, primary))
+                .sorted(Comparator.comparing((Member member) -> !member.record().mayLead())
+                        .thenComparing(member -> !isSynchronous(view, member))).toList();
+        if (wayBack.isPresent() && replicas.stream().noneMatch(member -> member.name().equals(wayBack.get()))) {
+            throw new CtlError(wayBack.get() + " cannot be the way back: name a replica that streams from the primary");
+        }
+        Optional<MemberName> follower = replicas.stream()
+                .filter(member -> !member.record().extra().containsKey(Member.MemberRecord.APPLY_DELAY))
+                .map(Member::name).filter(name -> !wayBack.equals(Optional.of(name))).findFirst();
+        Optional<MemberName> held = wayBack.or(() -> replicas.stream().map(Member::name)
+                .filter(name -> !noWayBack && !follower.equals(Optional.of(name))).findFirst());
+        if (follower.isEmpty() && DynamicConfig.isOn(view.config().document().get("synchronous_mode_strict"))) {
+            throw new CtlError("no replica can follow the upgrade, so commits would wait for one. Add a replica, or"
+                    + " turn synchronous_mode_strict off");
+        }
+        return new Order(from, to, binDir, List.copyOf(view.members().keySet()), primary, follower, held, drain,
+                droppedSlots, updateExtensions);
+    }
+
+    private static boolean isDirectReplica(Member member, MemberName primary) {
+        Object source = member.record().tags().getOrDefault("replicatefrom", primary.value());
+        return member.record().replicationState().equals(Optional.of("streaming"))
+                && (source == null || source.equals(primary.value()));
+    }
+
+    private static boolean isSynchronous(ClusterView view, Member member) {
+        return view.sync().filter(key -> key.standbys().contains(member.name())).isPresent();
+    }
+}

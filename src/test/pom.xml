@@ -140,7 +140,7 @@
               <execution><id>newest</id><goals><goal>integration-test</goal></goals>
                 <configuration><skipTests>${skip.newest}</skipTests><groups>any() | none()</groups><forkCount>2</forkCount>
                   <includes><include>**/process/Backup*IT</include><include>**/process/Restore*IT</include><include>**/SlowArchiveIT</include>
-                    <include>**/ClosedKeptDataIT</include><include>**/UnfitCandidateIT</include></includes>
+                    <include>**/ClosedKeptDataIT</include><include>**/UnfitCandidateIT</include><include>**/Upgrade*IT</include></includes>
                   <reportNameSuffix>newest</reportNameSuffix>
                   <!-- .ci/run puts the programs there -->
                   <environmentVariables>

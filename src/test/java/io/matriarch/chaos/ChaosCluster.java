@@ -49,7 +49,7 @@ final class ChaosCluster implements AutoCloseable {
         this.ledger = new Ledger(mode, ChaosPlan.LOOP_WAIT.plus(options.longestLease()).plusSeconds(1));
         this.clients = new Clients(nodes, ledger, timeline);
         this.network = NamespaceNetwork.create(ChaosPlan.NODES + 1);
-        this.repository = new Repository(new Namespace(network.prefix(ChaosPlan.NODES)), network.host(ChaosPlan.NODES));
+        this.repository = new Repository(outside(), network.host(ChaosPlan.NODES));
         this.dir = Files.createTempDirectory(Path.of("/dev/shm"), "chaos");
         Runtime.getRuntime().addShutdownHook(onExit);
     }
@@ -129,6 +129,11 @@ final class ChaosCluster implements AutoCloseable {
 
     List<Node> others(Node node) {
         return nodes.stream().filter(other -> other != node).toList();
+    }
+
+    /** Returns the machine of the repository, which is not a node. */
+    Namespace outside() {
+        return new Namespace(network.prefix(ChaosPlan.NODES));
     }
 
     Repository repository() {

@@ -32,11 +32,12 @@ final class Clients implements AutoCloseable {
             "insert into stock select i, 0, repeat(md5(i::text), 48) from generate_series(1, " + STOCK_ROWS + ") i",
             "grant all on ledger, stock to app",
             """
-            create function put(bigint, int, out member text, out timeline text, out lsn bigint) language sql as $$
+            create function put(bigint, int, out member text, out timeline text, out lsn bigint, out version int)
+            language sql as $$
                 update stock set version = version + 1 where id <= $2;
                 insert into ledger values ($1);
                 select host(inet_server_addr()), left(pg_walfile_name(pg_current_wal_insert_lsn()), 8),
-                    (pg_current_wal_insert_lsn() - '0/0')::bigint
+                    (pg_current_wal_insert_lsn() - '0/0')::bigint, current_setting('server_version_num')::int / 10000
             $$""");
 
     private static final Login APP = new Login("app", "app");
@@ -139,7 +140,8 @@ final class Clients implements AutoCloseable {
             if (!result.next()) {
                 return false;
             }
-            Reign reign = new Reign(nameOf(result.getString(1)), Integer.parseInt(result.getString(2), 16));
+            Reign reign = new Reign(nameOf(result.getString(1)), result.getInt(4),
+                    Integer.parseInt(result.getString(2), 16));
             lastPrimary = reign.member();
             if (ledger.add(new Commit(id, reign, result.getLong(3), sent, acknowledged))) {
                 timeline.reached(Moment.FIRST_COMMIT, reign.member());

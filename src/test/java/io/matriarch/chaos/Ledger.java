@@ -32,11 +32,11 @@ final class Ledger {
     private int count;
 
     /** One primary on one timeline. */
-    record Reign(String member, int timeline) {
+    record Reign(String member, int version, int timeline) {
 
         @Override
         public String toString() {
-            return member + " on timeline " + timeline;
+            return member + " on timeline " + timeline + " of PostgreSQL " + version;
         }
     }
 

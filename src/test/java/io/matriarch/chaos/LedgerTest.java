@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LedgerTest {
 
     private static final Duration UNPUBLISHED = Duration.ofSeconds(5);
-    private static final Reign OLD = new Reign("n1", 1);
-    private static final Reign NEW = new Reign("n2", 2);
+    private static final Reign OLD = new Reign("n1", 18, 1);
+    private static final Reign NEW = new Reign("n2", 18, 2);
 
     private final Set<Long> present = new HashSet<>();
     private final List<Event> events = new ArrayList<>();
@@ -60,7 +60,7 @@ class LedgerTest {
     void aPrimaryThatReturnsLosesNothing() {
         commit(OLD, 100, 101, 0);
         happens(Moment.NEW_TIMELINE, "n1", 3000);
-        present.add(commit(new Reign("n1", 2), 3100, 3101, 0));
+        present.add(commit(new Reign("n1", 18, 2), 3100, 3101, 0));
         assertLoss("no other member was promoted");
     }
 

@@ -24,7 +24,11 @@ enum Moment {
     CRASH_RECOVERY(15, "doing crash recovery in a single user mode"),
     REWIND(15, "running pg_rewind"),
     REWOUND(15, "pg_rewind done"),
-    CLONE(15, "rule (?:CLONE|REINITIALIZE|REPLACE_\\w+) |moved the data directory");
+    CLONE(15, "rule (?:CLONE|REINITIALIZE|REPLACE_\\w+) |moved the data directory"),
+    UPGRADE_STOP(60, "rule UPGRADE_STOPS "),
+    UPGRADE_CONVERSION(60, "rule UPGRADE_CONVERTS "),
+    UPGRADE_COMMIT(60, "rule UPGRADE_COMMITS "),
+    UPGRADE_LINK(60, "rule UPGRADE_LINKS ");
 
     private final int seconds;
     private final Pattern pattern;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Runs {@code packaging/day-two.bash} with a package of this build, on machines with systemd and ssh. */
+/** Runs the scripts of {@code packaging} with a package of this build, on machines with systemd and ssh. */
 @Tag(Part.HOSTS)
 @Needs({Program.DPKG_DEB, Program.IP, Program.MMDEBSTRAP, Program.SSH_KEYGEN, Program.SYSTEMD_NSPAWN})
 @ExtendWith(TestHosts.Shared.class)
@@ -19,5 +19,11 @@ class HostsIT {
     @Timeout(value = 45, unit = TimeUnit.MINUTES)
     void anAdoptedServerServesItsApplicationWhileNodesAndSecretsChange(TestHosts hosts) throws Exception {
         hosts.run("day-two");
+    }
+
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void anAdoptedServerIsUpgradedAsTheManualSays(TestHosts hosts) throws Exception {
+        hosts.run("major-upgrade");
     }
 }

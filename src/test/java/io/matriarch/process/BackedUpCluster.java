@@ -71,8 +71,26 @@ final class BackedUpCluster implements AutoCloseable {
         LocalCluster.Plan usual = LocalCluster.Plan.usual(size, directory);
         AgentLaunch launch = new AgentLaunch(Stream.of(List.of("env"), variables, AgentLaunch.find(usual.account(), directory, text -> { }).command())
                 .flatMap(List::stream).toList());
-        BackedUpCluster started = new BackedUpCluster(LongLease.cluster(new LocalCluster.Plan(size, directory, usual.binDir(), usual.account(),
-                launch, LocalNetwork.loopback(), Replication.QUORUM, "")));
+        return start(new LocalCluster.Plan(size, directory, usual.binDir(), usual.account(), launch, LocalNetwork.loopback(), Replication.QUORUM, ""),
+                backup, local, preparation);
+    }
+
+    /** Starts agents whose files are complete, to drive them through the command line. */
+    static BackedUpCluster withoutBackups(LocalCluster cluster) {
+        try {
+            cluster.startAll();
+            cluster.awaitStreaming(cluster.agents().size() - 1, TIMEOUT);
+            cluster.awaitSettled(cluster.agents().size(), TIMEOUT);
+            return new BackedUpCluster(cluster);
+        } catch (RuntimeException e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    static BackedUpCluster start(LocalCluster.Plan plan, String backup, String local, Preparation preparation) throws IOException {
+        int size = plan.size();
+        BackedUpCluster started = new BackedUpCluster(LongLease.cluster(plan));
         try {
             for (LocalAgent agent : started.cluster.agents()) {
                 preparation.apply(agent);

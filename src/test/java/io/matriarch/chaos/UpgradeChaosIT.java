@@ -1,0 +1,103 @@
+package io.matriarch.chaos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.matriarch.config.OwnThread;
+import io.matriarch.harness.LongLease;
+import io.matriarch.harness.MajorVersions;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.users.Await;
+import io.matriarch.users.PlayedMember;
+import io.matriarch.users.Processes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Cuts the power of a node at a step of a major upgrade. Before the commit, the cluster must return to the old version;
+ * after it, the new one must lead. All checks of the chaos test follow each time.
+ */
+@Tag(Part.NEWEST)
+@Needs({Program.IP, Program.NFT, Program.PGBACKREST, Program.RCLONE})
+class UpgradeChaosIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final int FROM = 15;
+
+    /** A power cut of the member that has reached a moment. */
+    private record Cut(Moment moment, int delayMillis) {
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UPGRADE_STOP, UPGRADE_COMMIT", "UPGRADE_CONVERSION, UPGRADE_LINK"})
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void aPowerCutBreaksNoPromise(Moment early, Moment late) throws Exception {
+        assumeTrue(ServerAccount.isRoot(), "needs root for network namespaces");
+        Path keep = Path.of("target/chaos/upgrade-" + early);
+        Options options = new Options(List.of(), List.of(), 1, 1, PATIENCE, LongLease.LENGTH, List.of(), List.of(),
+                MajorVersions.binDir(FROM), keep);
+        try (ChaosCluster cluster = new ChaosCluster(Mode.QUORUM, options)) {
+            try {
+                cluster.start();
+                assertWhole(cluster, FROM);
+                upgrade(cluster, new Cut(early, early == Moment.UPGRADE_STOP ? 100 : 1500));
+                assertWhole(cluster, FROM);
+                upgrade(cluster, new Cut(late, 100));
+                assertTrue(Await.until(() -> command(cluster, "finish", "--force").startsWith("0 "), PATIENCE));
+                assertWhole(cluster, MajorVersions.NEWEST);
+            } catch (AssertionError | RuntimeException e) {
+                cluster.keepEvidence(keep);
+                throw e;
+            }
+        }
+    }
+
+    private static void upgrade(ChaosCluster cluster, Cut cut) throws Exception {
+        long began = System.nanoTime();
+        CompletableFuture<String> command = CompletableFuture.supplyAsync(() -> command(cluster, "--force",
+                "--no-backup", "--to=" + MajorVersions.NEWEST, "--drop-slot=" + ChaosPlan.LOGICAL_SLOT,
+                "--bin-dir=" + MajorVersions.binDir(MajorVersions.NEWEST)), new OwnThread("upgrade"));
+        Supplier<Optional<Timeline.Event>> reached =
+                () -> cluster.timeline().first(began, event -> event.moment() == cut.moment());
+        while (reached.get().isEmpty()) {
+            assertFalse(command.isDone(), () -> cut.moment() + " did not come: " + command.join());
+            Await.pause(2);
+        }
+        Await.pause(cut.delayMillis());
+        Node victim = cluster.node(reached.get().orElseThrow().member());
+        victim.keepDown();
+        victim.powerOff();
+        cluster.timeline().note("power off " + victim.name() + " at " + cut.moment());
+        Await.pause(LongLease.LENGTH.plusSeconds(5).toMillis());
+        victim.heal();
+        command.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** Runs {@code matriarch upgrade} outside the nodes, so that no power cut ends it. */
+    private static String command(ChaosCluster cluster, String... words) {
+        List<String> command = cluster.outside().command(PlayedMember.home() + "/bin/matriarch", "-c",
+                cluster.nodes().get(0).member().plan().configFile().toString(), "upgrade");
+        command.addAll(List.of(words));
+        String result = Processes.run(command);
+        cluster.timeline().note("upgrade " + List.of(words) + ": exit code " + result);
+        return result;
+    }
+
+    private static void assertWhole(ChaosCluster cluster, int version) {
+        assertEquals(List.of(), new Inspection(cluster, PATIENCE).all(System.nanoTime(), false), cluster::troubles);
+        assertTrue(cluster.isTrueOnPrimary("select current_setting('server_version_num')::int / 10000 = " + version));
+    }
+}

@@ -1,0 +1,201 @@
+package io.matriarch.process;
+
+import static io.matriarch.process.UpgradedCluster.NEWEST;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.etcd.RealEtcd;
+import io.matriarch.harness.LongLease;
+import io.matriarch.harness.MajorVersions;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The known ways in which {@code pg_upgrade} fails or loses something, and clusters of one and two members. */
+@Tag(Part.NEWEST)
+class UpgradePitfallsIT {
+    /** The last line of {@code bootstrap.dcs.postgresql}. */
+    private static final String SHARED = "use_slots: true\n";
+    private static final String KEEP_SLOT = "    ignore_slots: [{name: feed}]\n";
+    private static final String UNLOGGED = "CREATE UNLOGGED TABLE scratch AS SELECT 1 n";
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path temp;
+
+    private UpgradedCluster start(int size, int version, String... edits) throws IOException {
+        LocalCluster cluster = LongLease.cluster(plan(size, version));
+        for (LocalAgent agent : cluster.agents()) {
+            String text = Files.readString(agent.site().configFile());
+            for (int i = 0; i < edits.length; i += 2) {
+                assertTrue(Pattern.compile(edits[i]).matcher(text).find(), text);
+                text = text.replaceFirst(edits[i], edits[i + 1]);
+            }
+            Files.writeString(agent.site().configFile(), text);
+        }
+        return UpgradedCluster.of(temp, cluster);
+    }
+
+    private LocalCluster.Plan plan(int size, int version) throws IOException {
+        return UpgradedCluster.plan(temp, size, MajorVersions.binDir(version), Replication.QUORUM);
+    }
+
+    private static void assertSays(String output, String... parts) {
+        Stream.of(parts).forEach(part -> assertTrue(output.contains(part), () -> part + " is missing in: " + output));
+    }
+
+    private static String refusal(BackedUpCluster nodes, String version) throws Exception {
+        BackedUpCluster.Run run = nodes.attempt("upgrade", "--to", version, "--force");
+        assertNotEquals(0, run.code(), run::output);
+        return run.output();
+    }
+
+    @Test
+    void whatWouldFailIsRefusedWhileTheServerRuns() throws Exception {
+        try (UpgradedCluster cluster = start(1, 15, SHARED,
+                "$0      parameters: {wal_level: logical, max_prepared_transactions: 2}\n" + KEEP_SLOT)) {
+            BackedUpCluster nodes = cluster.nodes;
+            String started = nodes.sql("SELECT pg_postmaster_start_time()");
+            assertSays(refusal(nodes, "99"), "PostgreSQL 99 is not installed");
+
+            nodes.sql("SELECT pg_create_logical_replication_slot('feed', 'test_decoding')",
+                    "CREATE EXTENSION adminpack", "BEGIN; PREPARE TRANSACTION 'left'");
+            assertSays(refusal(nodes, NEWEST), "--drop-slot feed", "extension adminpack", "transactions: left");
+            nodes.sql("ROLLBACK PREPARED 'left'", "SELECT pg_drop_replication_slot('feed')", "DROP EXTENSION adminpack",
+                    "CREATE VIEW checkpoints AS SELECT checkpoints_timed FROM pg_stat_bgwriter");
+            assertSays(refusal(nodes, NEWEST), "In the rehearsal", "checkpoints_timed");
+            nodes.sql("DROP VIEW checkpoints", "CREATE ROLE tester", "ALTER ROLE tester SET force_parallel_mode = on");
+            assertSays(refusal(nodes, NEWEST), "In the rehearsal", "force_parallel_mode");
+
+            assertEquals(started, nodes.sql("SELECT pg_postmaster_start_time()"));
+            cluster.assertNothingLost();
+            cluster.awaitTidy();
+        }
+    }
+
+    @Test
+    void anUnusualServerReturnsFromEveryInterruptionAndIsThenUpgraded() throws Exception {
+        Path wal = BackedUpCluster.directory(temp, "wal").resolve("files");
+        try (UpgradedCluster cluster = start(1, 15, "(?m)^  initdb:.*\n(  +- .*\n)*",
+                "  initdb: [{waldir: " + wal + "}, {wal-segsize: 4}, {encoding: LATIN1}, {locale: C}]\n")) {
+            BackedUpCluster nodes = cluster.nodes;
+            LocalAgent node = nodes.primary();
+            nodes.sql(UNLOGGED, "ALTER SYSTEM SET vacuum_defer_cleanup_age = 5", "ALTER SYSTEM SET work_mem = '7MB'",
+                    "CREATE SUBSCRIPTION orders CONNECTION 'host=/absent' PUBLICATION p WITH (connect = false)");
+
+            CompletableFuture<BackedUpCluster.Run> killed = cluster.upgrade();
+            cluster.awaitConversion(node, killed);
+            ProcessHandle.of(node.pid()).orElseThrow().descendants()
+                    .filter(child -> child.info().command().orElse("").endsWith("/pg_upgrade"))
+                    .forEach(ProcessHandle::destroyForcibly);
+            assertReturned(cluster, killed);
+
+            CompletableFuture<BackedUpCluster.Run> orphaned = cluster.upgrade();
+            cluster.awaitConversion(node, orphaned);
+            node.kill9();
+            node.start();
+            assertReturned(cluster, orphaned);
+
+            assertSays(nodes.succeed("upgrade", "--to", NEWEST, "--force"), "rejects vacuum_defer_cleanup_age",
+                    "Subscriptions come back disabled", "Given up: the way back");
+            cluster.assertNothingLost();
+            assertEquals("off 4MB LATIN1 7MB 1", nodes.sql("SELECT concat_ws(' ', current_setting('data_checksums'),"
+                    + " current_setting('wal_segment_size'), current_setting('server_encoding'),"
+                    + " current_setting('work_mem'), n) FROM scratch"));
+            nodes.fail("no member has the old data", "upgrade", "undo", "--force");
+            nodes.succeed("upgrade", "finish");
+            cluster.awaitTidy();
+            assertEquals(wal, node.site().dir().resolve("data/pg_wal").toRealPath());
+
+            node.terminate();
+            assertTrue(node.awaitExit(60_000));
+            node.start();
+            assertEquals(MajorVersions.NEWEST, cluster.version(), "although bin_dir names the old binaries");
+        }
+    }
+
+    private static void assertReturned(UpgradedCluster cluster, CompletableFuture<BackedUpCluster.Run> command)
+            throws Exception {
+        assertNotEquals(0, command.get().code());
+        cluster.assertNothingLost();
+        assertEquals(15, cluster.version());
+        assertEquals("on 1", cluster.nodes.sql("SELECT current_setting('fsync') || ' ' || n FROM scratch"));
+        cluster.awaitTidy();
+    }
+
+    @Test
+    void aFollowerThatLacksAFileIsClonedAndAConsumedSlotIsCarried() throws Exception {
+        try (UpgradedCluster cluster = start(2, 17, SHARED,
+                "$0      parameters: {wal_level: logical}\n" + KEEP_SLOT)) {
+            BackedUpCluster nodes = cluster.nodes;
+            LocalAgent primary = nodes.primary();
+            LocalAgent follower = nodes.replicas().get(0);
+            String table = nodes.sql("SELECT pg_create_logical_replication_slot('feed', 'test_decoding')",
+                    "CREATE EXTENSION amcheck", "CREATE TABLE cold AS SELECT 1 n", "VACUUM FREEZE ANALYZE cold",
+                    "CHECKPOINT", "SELECT pg_relation_filepath('cold')");
+            ProcessBuilder consumer = new ProcessBuilder(MajorVersions.binDir(17).resolve("pg_recvlogical").toString(),
+                    "--start", "--no-loop", "--slot=feed", "--file=" + temp.resolve("changes"), "--dbname=postgres",
+                    "--username=postgres", "--host=" + primary.site().host(), "--port=" + primary.site().postgresPort(),
+                    "--status-interval=1", "--fsync-interval=1").inheritIO();
+            consumer.environment().put("PGPASSWORD", nodes.cluster().login().getProperty("password"));
+            Process consuming = consumer.start();
+            try {
+                nodes.await("the slot is in use", () -> nodes.sql("SELECT bool_and(active) FROM pg_replication_slots")
+                        .equals("t"));
+                CompletableFuture<BackedUpCluster.Run> upgrade = cluster.upgrade();
+                cluster.awaitConversion(primary, upgrade);
+                Files.delete(follower.site().dir().resolve("data").resolve(table));
+                assertEquals(0, upgrade.get().code(), upgrade.get()::output);
+            } finally {
+                consuming.destroy();
+            }
+            nodes.awaitReplicas(1);
+            assertSays(UpgradedCluster.log(follower), "and this replica has not");
+            cluster.assertSound(follower, MajorVersions.NEWEST);
+            assertEquals("t", nodes.sql("INSERT INTO cold VALUES (2)", "SELECT bool_or(data LIKE '%cold: INSERT%')"
+                    + " FROM pg_logical_slot_peek_changes('feed', NULL, NULL)"));
+        }
+    }
+
+    @Test
+    @Needs(Program.ETCD)
+    void twoMembersOnEtcdAbortAndThenFailOverOnTheNewVersion() throws Exception {
+        try (RealEtcd etcd = RealEtcd.start(BackedUpCluster.directory(temp, "etcd"), 1);
+                UpgradedCluster cluster = UpgradedCluster.of(temp, OnEtcd.create(plan(2, 15), etcd.addresses()))) {
+            BackedUpCluster nodes = cluster.nodes;
+            LocalAgent first = nodes.primary();
+            nodes.sql(UNLOGGED);
+            CompletableFuture<BackedUpCluster.Run> aborted = cluster.upgrade();
+            cluster.awaitConversion(first, aborted);
+            List<ProcessHandle> converting = ProcessHandle.of(first.pid()).orElseThrow().descendants()
+                    .filter(child -> child.info().command().orElse("").endsWith("/pg_upgrade")).toList();
+            Shell.must(List.of("kill", "-STOP", Long.toString(converting.get(0).pid())));
+            nodes.succeed("upgrade", "abort");
+            assertReturned(cluster, aborted);
+            assertEquals(first, nodes.primary());
+
+            nodes.awaitReplicas(1);
+            nodes.succeed("upgrade", "--to", NEWEST, "--force");
+            nodes.awaitReplicas(1);
+            first.killNode();
+            assertNotEquals(first, nodes.primary());
+            assertEquals(MajorVersions.NEWEST, cluster.version());
+            cluster.assertNothingLost();
+        }
+    }
+}

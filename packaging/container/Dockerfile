@@ -13,12 +13,17 @@ CMD ["haproxy", "-W", "-f", "/etc/haproxy/haproxy.cfg"]
 
 FROM ${BASE}
 ENV LANG=C.UTF-8 PATH=/opt/matriarch/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+# Major versions from the PostgreSQL project's repository, such as "17 18" for an upgrade. By default, Debian's own version.
+ARG POSTGRESQL=
 # The UID and GID are fixed, so that later images can use the data on an existing volume.
 RUN groupadd --system --gid 999 postgres \
     && useradd --system --uid 999 --gid postgres --home-dir /var/lib/postgresql --shell /bin/bash postgres \
     && mkdir -p /etc/postgresql-common/createcluster.d \
     && echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/none.conf \
-    && apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends curl postgresql && rm -rf /var/lib/apt/lists/*
+    && export DEBIAN_FRONTEND=noninteractive && servers=$(for major in $POSTGRESQL; do echo "postgresql-$major"; done) && apt-get update \
+    && if [ -n "$servers" ]; then apt-get install -y --no-install-recommends ca-certificates postgresql-common \
+        && /usr/share/postgresql-common/pgdg/apt.postgresql.org.sh -y; fi \
+    && apt-get install -y --no-install-recommends curl ${servers:-postgresql} && rm -rf /var/lib/apt/lists/*
 ADD packaging/target/packages/matriarch-*.tar.gz /opt/
 COPY packaging/container/matriarch.yml /etc/matriarch/
 # All persistent data is on one volume, even with a matriarch.yml that uses the paths of the Debian package.

@@ -10,7 +10,7 @@ adoption='matriarch setup --adopt 15/main --node node1=10.0.0.11 --node node2=10
 adoption+=' --pgbouncer --client 10.0.0.10/32'
 application='user=app password=secret dbname=shop'
 
-as_postgres() { on "$1" 'cd /; runuser -u postgres -- psql -qAtX -v ON_ERROR_STOP=1 shop' <<<"$2"; }
+as_postgres() { on "$1" 'cd /; runuser -u postgres -- psql -h /run/postgresql -qAtX -v ON_ERROR_STOP=1 shop' <<<"$2"; }
 
 install_on() { # machine, packages
     on "$1" "apt-get -qq -y -o Dpkg::Options::=--force-unsafe-io install $2" >"$work/$1/said" 2>&1 </dev/null ||

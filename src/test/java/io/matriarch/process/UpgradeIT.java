@@ -98,6 +98,33 @@ class UpgradeIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "hangs"})
+    void aRepositoryThatRefusesOrHangsStopsNeitherTheUpgradeNorAFailover(String block) throws Exception {
+        try (UpgradedCluster cluster = start(17)) {
+            BackedUpCluster nodes = cluster.nodes;
+            LocalAgent first = nodes.primary();
+            nodes.succeed("backup", "now");
+            List<Path> blocks = new ArrayList<>();
+            for (LocalAgent agent : nodes.cluster().agents()) {
+                for (String command : List.of("archive-push", "archive-get", "stanza-upgrade", "info", "backup")) {
+                    blocks.add(Files.writeString(BackedUpCluster.block(agent, command), block));
+                }
+            }
+            nodes.sql("SELECT pg_switch_wal()");
+            nodes.succeed("upgrade", "--to", NEWEST, "--force", "--no-backup");
+            nodes.awaitReplicas(1);
+            first.killNode();
+            assertNotEquals(first, nodes.primary());
+            cluster.assertNothingLost();
+
+            for (Path file : blocks) {
+                Files.delete(file);
+            }
+            nodes.await("a backup of the new version follows", () -> nodes.attempt("backup", "now").code() == 0);
+        }
+    }
+
     private static void assertShown(BackedUpCluster nodes, LocalAgent held) throws Exception {
         nodes.fail(held.name() + " is not a replica now: it keeps the old major version", "explain");
         String doctor = nodes.attempt("doctor").output();

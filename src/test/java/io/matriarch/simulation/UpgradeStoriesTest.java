@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Major upgrades with faults that last longer than those of {@link OperationTableTest}. */
@@ -52,6 +53,21 @@ class UpgradeStoriesTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"QUORUM, 12, 12, 20", "PRIORITY, 12, 12, 20", "QUORUM, 120, 20, 45"})
+    void synchronousCommitsWaitForASlowFollowerButNotForEver(SyncSettings.Mode mode, double frozen, double least,
+                                                             double most) {
+        SyncSettings sync = new SyncSettings(mode, false, 1, -1);
+        try (UpgradeTrial trial = new UpgradeTrial(1, sync, Layout.FOLLOWER_AND_HELD, Variation.NONE)) {
+            trial.at(COMMITTED, () -> trial.strike(Blow.FREEZE, trial.cast().get(1), frozen));
+            trial.begin();
+            assertTrue(trial.conclude());
+            trial.story.pass(most);
+            double gap = trial.story.gap();
+            assertTrue(least < gap && gap < most, () -> gap + " s\n" + trial.story.journal());
+        }
+    }
+
     @Test
     void whenTheOnlyNewDataIsLostNobodyLeadsUntilTheUndo() {
         try (UpgradeTrial trial = trial(Layout.FOLLOWER_AND_HELD)) {
@@ -69,7 +85,7 @@ class UpgradeStoriesTest {
     void aMemberThatWasAwayDoesNotLeadWithItsOldData() {
         try (UpgradeTrial trial = trial(Layout.FOLLOWER_AND_CLONE)) {
             Host away = trial.cast().get(2);
-            trial.at("upgrade STOPPING, 0 proofs", () -> trial.strike(Blow.POWER_CUT, away, 60));
+            trial.at("upgrade STOPPING, primary, 0 proofs", () -> trial.strike(Blow.POWER_CUT, away, 60));
             trial.begin();
             assertTrue(trial.conclude(), trial.story::journal);
             trial.story.pass(15);

@@ -99,7 +99,7 @@ final class SyncReplication {
         List<MemberName> candidates = SyncCandidates.of(f);
         boolean nobodyIsBack = isOfNobody ? candidates.isEmpty() && !f.settings().sync().strict()
                 : candidates.stream().noneMatch(rule.members()::contains);
-        boolean comingBack = !rule.members().isEmpty() && nobodyIsBack && age.compareTo(RECONNECT) < 0
+        boolean comingBack = !rule.members().isEmpty() && nobodyIsBack && (age.compareTo(RECONNECT) < 0 || UpgradeRules.awaitsFollower(f))
                 && (candidates.isEmpty() || !rule.members().stream().allMatch(name -> isLostPrimary(f, name)));
         if (comingBack) {
             return Optional.of(Move.waiting(f));

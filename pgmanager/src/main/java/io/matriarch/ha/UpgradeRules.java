@@ -2,11 +2,14 @@ package io.matriarch.ha;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.cluster.UpgradeOperation.Order;
 import io.matriarch.cluster.UpgradeOperation.Step;
 import io.matriarch.ha.Operation.UpgradeStep;
 import io.matriarch.ha.UpgradeFiles.Phase;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +21,9 @@ import java.util.Optional;
 final class UpgradeRules {
     /** How far a replica may be behind when the primary stops. Clients would wait while it catches up. */
     private static final long CAUGHT_UP_BYTES = 16L << 20;
+
+    /** How long synchronous commits wait for the follower, in addition to the time of the estimate. */
+    private static final Duration TO_LINK = Duration.ofSeconds(30);
 
     private UpgradeRules() {
     }
@@ -125,6 +131,20 @@ final class UpgradeRules {
         return f.ended().filter(task -> !task.succeeded())
                 .filter(task -> task.operation() instanceof UpgradeStep step && step.kind() == kind)
                 .flatMap(LongTaskStatus::outcome).map(LongTaskStatus.Outcome::message);
+    }
+
+    /** Checks whether the follower is about to stream. Until then, a commit would exist only on the primary. */
+    static boolean awaitsFollower(Facts f) {
+        Optional<UpgradeOperation> upgrade = f.view().flatMap(UpgradeOperation::in)
+                .filter(found -> found.step() == Step.COMMITTED && found.order().primary().equals(f.me()));
+        if (upgrade.isEmpty()) {
+            return false;
+        }
+        Duration patience = upgrade.get().estimate().orElse(Duration.ZERO).plus(TO_LINK);
+        Instant opened = upgrade.get().commit().orElseThrow().opened().orElse(f.seen().wall());
+        boolean mayLink = upgrade.get().order().follower().flatMap(f::member)
+                .filter(member -> !member.record().state().equals(PostgresState.CREATING_REPLICA.wire())).isPresent();
+        return mayLink && Duration.between(opened, f.seen().wall()).abs().compareTo(patience) < 0;
     }
 
     /** Checks whether a member keeps its old data, so that no WAL must be retained for it. */

@@ -59,6 +59,9 @@ class UpgradeIT {
     void theClusterKeepsEveryRowFailsOverAndIsRestoredOnTheNewVersion(int from) throws Exception {
         try (UpgradedCluster cluster = start(from)) {
             BackedUpCluster nodes = cluster.nodes;
+            nodes.succeed("backup", "now");
+            nodes.succeed("switchover", "--force");
+            nodes.awaitReplicas(2);
             LocalAgent first = nodes.primary();
             String plan = nodes.succeed("upgrade", "--to", NEWEST, "--plan");
             assertTrue(plan.contains("the rehearsal has passed") && plan.contains("No commit is lost"), plan);
@@ -79,7 +82,7 @@ class UpgradeIT {
             assertEquals(follower.name(), nodes.sql("SELECT string_agg(slot_name, ',') FROM pg_replication_slots"));
             cluster.assertSound(follower, MajorVersions.NEWEST);
             assertShown(nodes, held);
-            nodes.await("a backup of the new version follows", () -> nodes.succeed("backup", "list").contains("full"));
+            awaitNewBackup(nodes);
 
             first.killNode();
             assertEquals(follower, nodes.primary());
@@ -125,6 +128,11 @@ class UpgradeIT {
         }
     }
 
+    private static void awaitNewBackup(BackedUpCluster nodes) throws Exception {
+        nodes.await("a backup of the new version follows", () -> nodes.succeed("backup", "list")
+                .matches("(?s).*Restorable: from .*Only restorable by hand.*"));
+    }
+
     private static void assertShown(BackedUpCluster nodes, LocalAgent held) throws Exception {
         nodes.fail(held.name() + " is not a replica now: it keeps the old major version", "explain");
         String doctor = nodes.attempt("doctor").output();
@@ -132,6 +140,9 @@ class UpgradeIT {
         nodes.await("the metric shows it", () -> nodes.primary().rest().get("/metrics").orElseThrow().text()
                 .contains("stage=\"awaits-finish\""));
         assertTrue(nodes.attempt("reinit", "demo", held.name(), "--force").output().contains("another major version"));
+        for (String command : List.of("reinit", "restart")) {
+            nodes.fail("another major version", command, "demo", held.name(), "--plan");
+        }
         nodes.fail("has not been finished", "restore", "--to", "latest");
     }
 
@@ -160,8 +171,9 @@ class UpgradeIT {
                 set -e
                 pgbackrest="pgbackrest --config=$1/data.pgbackrest/pgbackrest.conf --stanza=demo"
                 label=$($pgbackrest info | sed '/db (current)/,$d' | awk '/ backup: / {label = $3} END {print label}')
+                timeline=$($pgbackrest info | awk -F/ '/wal archive/ {print substr($NF, 1, 8); exit}')
                 $pgbackrest --set="$label" --pg1-path="$2/data" --tablespace-map-all="$2/tablespaces" \\
-                  --archive-mode=off --target-timeline=current restore
+                  --archive-mode=off --target-timeline=$((0x$timeline)) restore
                 "$3/pg_ctl" -D "$2/data" -l "$2/log" -w start \\
                   -o "-c listen_addresses= -k $2 -p 5555 -c hba_file=$2/hba -c synchronous_standby_names="
                 trap '"$3/pg_ctl" -D "$2/data" -s -m immediate stop' EXIT
@@ -192,7 +204,7 @@ class UpgradeIT {
             cluster.stopWriter();
             assertEquals("0", nodes.sql("SELECT count(*) FROM pg_available_extensions"
                     + " WHERE installed_version <> default_version"));
-            nodes.await("a backup of the new version follows", () -> nodes.succeed("backup", "list").contains("full"));
+            awaitNewBackup(nodes);
             nodes.sql("DELETE FROM cold");
             LocalAgent held = cluster.held();
 

@@ -1,6 +1,7 @@
 package io.matriarch.rest;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.doctor.DiskFacts;
 import io.matriarch.doctor.FactsDocument;
 import io.matriarch.doctor.MemberFacts;
@@ -45,6 +46,8 @@ public final class ReinitPlan {
             Optional<MemberName> source = ground.forecast().copySource(name, fromLeader);
             if (document == null) {
                 return Plan.refused("member " + name + " does not respond", steps);
+            } else if (ground.view().member(name).filter(UpgradeOperation::isSuperseded).isPresent()) {
+                return Plan.refused(name + " has the data of another major version; see 'matriarch upgrade show'", steps);
             } else if (COPYING.equals(document.get("state")) && !force) {
                 busy.add(name);
             } else {

@@ -3,6 +3,7 @@ package io.matriarch.rest;
 import io.matriarch.cluster.DrainTime;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.DynamicNumber;
 import io.matriarch.ha.PostgresStatus;
 import java.time.Duration;
@@ -52,7 +53,9 @@ public final class RestartPlan {
                 return Plan.refused("member " + name + " does not respond", restarted.isEmpty() ? List.of()
                         : List.of("Before that it would restart " + Plan.names(restarted) + ".")); // the command ends there
             }
-            refusal(ground.documents().get(name), anew).ifPresentOrElse(
+            Optional<String> superseded = ground.view().member(name).filter(UpgradeOperation::isSuperseded)
+                    .map(member -> "the data is of another major version; see 'matriarch upgrade show'");
+            superseded.or(() -> refusal(ground.documents().get(name), anew)).ifPresentOrElse(
                     why -> refusals.computeIfAbsent(why, w -> new ArrayList<>()).add(name), () -> restarted.add(name));
         }
         if (restarted.isEmpty()) {

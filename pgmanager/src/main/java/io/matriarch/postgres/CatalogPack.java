@@ -78,7 +78,7 @@ final class CatalogPack {
         zip(fresh, index.toString(), packed);
     }
 
-    /** Returns a name for the state of stopped data, which is the same on a primary and on a replica with all its WAL. */
+    /** Names the state of stopped data. It is the same on a primary and on a replica with all its WAL. */
     static String origin(ControlData data) {
         return data.systemIdentifier() + " " + data.checkpointTimeline() + " " + data.checkpoint();
     }

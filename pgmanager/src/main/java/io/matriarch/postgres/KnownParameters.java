@@ -38,22 +38,24 @@ final class KnownParameters {
 
     private final Programs programs;
     private final Path dataDir;
+    private final boolean ofOtherVersion;
     private final Duration patience;
     /** What becomes of a name with a value; empty when it is left out. */
     private final Map<Map.Entry<String, String>, Optional<String>> judged = new HashMap<>();
     private int judgedBy;
 
     KnownParameters(Programs programs, Path dataDir) {
-        this(programs, dataDir, PATIENCE);
+        this(programs, dataDir, false);
     }
 
-    /** For work that the loop does not wait for. A value that is not judged in time counts as accepted. */
+    /** Judges the files of another major version. The loop does not wait for that, and a value that is not judged in time counts as accepted. */
     static KnownParameters unhurried(Programs programs, Path dataDir) {
-        return new KnownParameters(programs, dataDir, Duration.ofMinutes(2));
+        return new KnownParameters(programs, dataDir, true);
     }
 
-    private KnownParameters(Programs programs, Path dataDir, Duration patience) {
-        this.patience = patience;
+    private KnownParameters(Programs programs, Path dataDir, boolean ofOtherVersion) {
+        this.ofOtherVersion = ofOtherVersion;
+        this.patience = ofOtherVersion ? Duration.ofMinutes(2) : PATIENCE;
         this.programs = programs;
         this.dataDir = dataDir;
     }
@@ -129,7 +131,9 @@ final class KnownParameters {
 
     private void settle(SortedMap<String, String> left, String name, String why, Optional<String> instead) {
         judged.put(Map.entry(name, left.remove(name)), instead);
-        if (instead.isPresent()) {
+        if (ofOtherVersion) {
+            LOG.info("PostgreSQL {} rejects a setting: {}", programs.binaries().majorVersion(), why);
+        } else if (instead.isPresent()) {
             LOG.warn("{}; using {}", why, instead.get());
         } else {
             LOG.warn("Removing invalid parameter `{}` from postgresql.parameters: {}", name, why);

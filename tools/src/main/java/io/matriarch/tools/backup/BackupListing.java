@@ -62,6 +62,7 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
         if (!inherited().isEmpty()) {
             lines.add("Inherited, and kept with all WAL until backup.keep is set: " + String.join(", ", inherited().stream().map(BackupSet::full).toList()));
         }
+        state.catalog().flatMap(BackupText::ofEarlierData).ifPresent(lines::add);
         state.lastBackup().filter(last -> last.error().isPresent()).ifPresent(last -> lines.add("Last backup: " + text(last)));
         lines.add("Last restore test: " + state.lastTest().map(BackupListing::text).orElse("none"));
         if (!state.proof().equals(state.lastTest())) {

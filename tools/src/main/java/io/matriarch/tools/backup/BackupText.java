@@ -1,5 +1,7 @@
 package io.matriarch.tools.backup;
 
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupReport.Activity;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.BackupReport.Problem;
@@ -25,6 +27,15 @@ public final class BackupText {
             .appendFraction(ChronoField.NANO_OF_SECOND, 0, 6, true).appendLiteral("+00").toFormatter(Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private BackupText() {
+    }
+
+    /** Names the full backups that the catalog leaves out, since the stanza has begun again after them. */
+    static Optional<String> ofEarlierData(BackupCatalog catalog) {
+        List<String> usable = catalog.backups().stream().map(BackupCatalog.Backup::label).toList();
+        List<String> labels = catalog.inventory().stream().flatMap(inventory -> inventory.sets().stream())
+                .map(BackupSet::full).filter(label -> !usable.contains(label)).toList();
+        return Optional.of("Only restorable by hand, as after a major upgrade or its undo (see upgrade.md): "
+                + String.join(", ", labels)).filter(text -> !labels.isEmpty());
     }
 
     /** Returns the time in UTC, in a form that {@code restore --to} and PostgreSQL accept. */

@@ -46,11 +46,13 @@ record RestoreSource(Target target, Timeline timeline, Backup backup, long walBy
      * @throws CtlError if the repository cannot reach the target
      */
     static RestoreSource of(BackupCatalog catalog, Target target, Timeline current, Optional<Timeline> chosen, Archive archive) {
+        String byHand = BackupText.ofEarlierData(catalog).map("\n"::concat).orElse("");
         if (catalog.backups().isEmpty()) {
-            throw new CtlError("the repository has no backup. See: matriarch backup list");
+            throw new CtlError("the repository has no backup. See: matriarch backup list" + byHand);
         }
         if (chosen.filter(named -> timelines(catalog).noneMatch(named::equals)).isPresent()) {
-            throw new CtlError("the repository has no timeline " + chosen.get() + ". It has: " + timelines(catalog).map(Timeline::toString).collect(Collectors.joining(", ")));
+            throw new CtlError("the repository has no timeline " + chosen.get() + ". It has: " + timelines(catalog).map(Timeline::toString).collect(Collectors.joining(", "))
+                    + byHand);
         }
         List<String> remarks = new ArrayList<>();
         if (chosen.isEmpty() && archive == Archive.LOST) {
@@ -64,7 +66,7 @@ record RestoreSource(Target target, Timeline timeline, Backup backup, long walBy
         }
         Backup newest = usable.stream().filter(found -> endedBefore(found, target)).reduce((older, newer) -> newer).orElseThrow(() -> new CtlError(
                 RestoreTargets.describe(target) + " is before the end of the oldest usable backup on timeline " + timeline + ". The earliest target is "
-                        + (target.kind() == TargetKind.LSN ? usable.get(0).stopLsn() : BackupText.time(consistent(usable.get(0))))));
+                        + (target.kind() == TargetKind.LSN ? usable.get(0).stopLsn() : BackupText.time(consistent(usable.get(0)))) + byHand));
         Backup backup = catalog.soundest(newest, timeline);
         damage(catalog, newest, backup).ifPresent(remarks::add);
         WalRun reach = catalog.reach(backup, timeline).orElseThrow();

@@ -69,7 +69,8 @@ final class UpgradePlan {
         }
         steps.add("stop " + order.primary() + ", and run pg_upgrade --link there; the rehearsal has passed");
         steps.add("commit, and start " + order.primary() + " with the new version; until then 'upgrade abort' is free");
-        order.follower().ifPresent(name -> steps.add(name + " links its tables to the new catalogs, and streams"));
+        order.follower().ifPresent(name -> steps.add(name + " links its tables to the new catalogs, and streams;"
+                + " synchronous commits wait for that"));
         order.held().ifPresent(name -> steps.add(name + " stops, and keeps the old version until 'upgrade finish'"));
         List<MemberName> cloned = order.members().stream()
                 .filter(name -> !name.equals(order.primary()) && !order.witnesses().contains(name)).toList();
@@ -98,7 +99,8 @@ final class UpgradePlan {
     /** Returns the member to which an undo returns, or throws why there is none. */
     static MemberName wayBack(ClusterView view) {
         UpgradeOperation upgrade = UpgradeOperation.in(view).filter(found -> found.isOpen() && !found.isUnderWay())
-                .orElseThrow(() -> new CtlError("there is no committed upgrade to undo. See: matriarch upgrade show"));
+                .orElseThrow(() -> new CtlError("no upgrade is committed and still open. After 'upgrade finish', only a"
+                        + " backup has the old version; see upgrade.md. See also: matriarch upgrade show"));
         UpgradeWish.notPaused(view);
         return UpgradeStatus.of(view).flatMap(UpgradeStatus::wayBack).orElseThrow(() -> new CtlError(
                 upgrade.order().held().map(name -> name + " has kept the old version, but does not report it. Start"
@@ -115,12 +117,13 @@ final class UpgradePlan {
         long bytes = Math.max(1, end.value() - commit.checkpoint().value());
         String since = UpgradeText.time(commit.at());
         List<String> steps = List.of("stop the primary", "commit, and promote " + member + " with the old version",
-                "move the data of the new version aside on the other members, and take a base backup there");
+                "on the other members, rename the data of the new version to *.aside-N, and take a base backup");
         List<String> remarks = List.of("Given up: every commit made on PostgreSQL " + upgrade.order().to()
                 + ", from " + since + " until the undo (" + HumanUnits.duration(Duration.between(commit.at(), now)
                 .abs().truncatedTo(ChronoUnit.SECONDS)) + " and " + HumanUnits.size(bytes) + " of WAL so far). Every"
                 + " earlier commit stays.", "Unlogged tables are empty afterwards, as after a failover.",
-                "There is no failover until a base backup is complete.");
+                "There is no failover until a base backup is complete.",
+                "With managed backups, 'matriarch restore' reaches only times after the undo.");
         return new Plan(Optional.empty(), "return to PostgreSQL " + upgrade.order().from() + " on " + member,
                 new Plan.Outcome(Optional.of(member), Optional.of(UNDO), OptionalLong.empty()), steps, remarks);
     }

@@ -93,7 +93,7 @@ final class UpgradeWatch {
             case CONFIRMED -> busy("waiting for the replicas to catch up");
             case STOPPING -> busy(upgrade.shutdown().isEmpty() ? "stopping " + primary : "writes are stopped: "
                     + primary + " runs pg_upgrade");
-            case REVERTING -> Waiting.pending(primary + " puts its old data back");
+            case REVERTING -> Waiting.pending("aborted; waiting for " + primary + " to put its old data back");
             case UNDO_ORDERED -> Waiting.pending("waiting for " + upgrade.returnsTo().orElseThrow() + " to agree");
             case UNDOING -> busy("stopping the primary");
             case COMMITTED, FINISHED, ABORTED -> opening(view, upgrade);

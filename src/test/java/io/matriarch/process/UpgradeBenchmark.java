@@ -29,7 +29,7 @@ class UpgradeBenchmark {
     private static final int FROM = 15;
     private static final String PREPARE = """
             set -e; cd "$1"
-            PGPASSWORD=$6 "$2/pg_basebackup" -h "$4" -p "$5" -U postgres -c fast -D old
+            PGPASSWORD=$6 "$2/pg_basebackup" -h "$4" -p "$5" -U replicator -c fast -D old
             : >old/postgresql.conf; : >old/postgresql.auto.conf; echo 'local all all trust' >old/pg_hba.conf
             "$2/pg_ctl" -D old -l log -w -o "-c listen_addresses= -k $1" start
             options=$("$2/psql" -h "$1" -U postgres -XAtc "SELECT format('-E %s --locale=%s --%sdata-checksums',
@@ -76,10 +76,12 @@ class UpgradeBenchmark {
 
     private static Duration script(String text, Path directory, BackedUpCluster nodes) throws Exception {
         AgentSite primary = nodes.primary().site();
+        String password = Files.readString(primary.configFile())
+                .replaceFirst("(?s).*username: replicator\\s+password: ['\"]?([^\\s'\"]+).*", "$1");
         List<String> command = new ArrayList<>(ServerAccount.choose().prefix());
         command.addAll(List.of("sh", "-c", text, "sh", directory.toString(), MajorVersions.binDir(FROM).toString(),
                 MajorVersions.binDir(MajorVersions.NEWEST).toString(), primary.host(),
-                Integer.toString(primary.postgresPort()), nodes.cluster().login().getProperty("password")));
+                Integer.toString(primary.postgresPort()), password));
         Path log = directory.resolveSibling("output");
         long began = System.nanoTime();
         assertEquals(0, Shell.logged(command, log, 3600), Files.readString(log));

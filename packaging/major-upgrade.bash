@@ -61,7 +61,7 @@ go_back() {
     task 'the undo' 30 types node1 'matriarch upgrade undo'
     check 'the primary runs the old version' runs_version '15.'
     check 'three members run' soon are_ready "${nodes[@]}"
-    check 'the former primary has kept the rows of the new version' says 'PostgreSQL 18' on "$upgraded" 'cd /var/lib/postgresql &&
+    check 'the data of the new version is kept' says 'PostgreSQL 18' on "$upgraded" 'cd /var/lib/postgresql &&
         runuser -u postgres -- sh -ec "/usr/lib/postgresql/18/bin/pg_ctl -D 15/main.aside-1 -l aside.log start \
             -o \"-c listen_addresses= -k \$PWD -p 5555 -c archive_mode=off -c synchronous_standby_names=\"
         psql -h \$PWD -p 5555 -Atc \"select version(), count(*) from written\" shop

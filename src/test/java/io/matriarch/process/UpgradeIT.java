@@ -44,8 +44,7 @@ class UpgradeIT {
                     "INSERT INTO hot SELECT generate_series(1, 5000), 'a=>1'",
                     "CREATE TABLE cold AS SELECT generate_series(1, 20000) n", "CREATE INDEX ON cold (n)",
                     "CREATE STATISTICS odd ON (n % 2) FROM cold", "VACUUM cold",
-                    "CREATE UNLOGGED TABLE scratch (n int PRIMARY KEY)", "INSERT INTO scratch VALUES (1), (2)",
-                    "CREATE ROLE app LOGIN PASSWORD 'secret'", "ALTER SYSTEM SET work_mem = '7MB'");
+                    "CREATE UNLOGGED TABLE scratch (n int PRIMARY KEY)", "CREATE ROLE app LOGIN PASSWORD 'secret'");
             cluster.nodes.succeed("edit-config", "--force", "-p", "random_page_cost=1.5");
             return cluster;
         } catch (Exception | AssertionError e) {
@@ -62,6 +61,7 @@ class UpgradeIT {
             nodes.succeed("backup", "now");
             nodes.succeed("switchover", "--force");
             nodes.awaitReplicas(2);
+            nodes.sql("INSERT INTO scratch VALUES (1), (2)", "ALTER SYSTEM SET work_mem = '7MB'");
             LocalAgent first = nodes.primary();
             String plan = nodes.succeed("upgrade", "--to", NEWEST, "--plan");
             assertTrue(plan.contains("the rehearsal has passed") && plan.contains("No commit is lost"), plan);

@@ -1,10 +1,13 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.DrainTime;
+import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation.Former;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** What a long operation adds to the {@link Cutover}. An instance stands for its record in one view. */
 interface CutoverKind {
@@ -27,10 +30,14 @@ interface CutoverKind {
     Effect record(Facts f, Former former);
 
     /** Returns how long running transactions may take before the stop. */
-    Duration drain();
+    default Duration drain() {
+        return DrainTime.USUAL;
+    }
 
     /** Returns the standbys of which one must have all WAL before the stop ends. */
-    Set<MemberName> successors(Facts f);
+    default Set<MemberName> successors(Facts f) {
+        return Candidates.eligible(f, f.me()).stream().map(Member::name).collect(Collectors.toSet());
+    }
 
     /** Decides for a member without the lock while promotions are forbidden. */
     Decision whileHalted(Facts f);

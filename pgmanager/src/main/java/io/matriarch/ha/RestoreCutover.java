@@ -1,8 +1,6 @@
 package io.matriarch.ha;
 
 import io.matriarch.cluster.ClusterView;
-import io.matriarch.cluster.DrainTime;
-import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Floor;
@@ -15,13 +13,11 @@ import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.ha.Operation.RestoreStep;
 import io.matriarch.ha.RestoreFiles.Copy;
 import io.matriarch.ha.RestoreFiles.Promoted;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** The cutover of a restore: once no member can write, the copy is promoted in private and committed. */
 record RestoreCutover(RestoreOperation restore) implements CutoverKind {
@@ -51,16 +47,6 @@ record RestoreCutover(RestoreOperation restore) implements CutoverKind {
             next.step = Step.STOPPING;
             next.former = Optional.of(former);
         }));
-    }
-
-    @Override
-    public Duration drain() {
-        return DrainTime.USUAL;
-    }
-
-    @Override
-    public Set<MemberName> successors(Facts f) {
-        return Candidates.eligible(f, f.me()).stream().map(Member::name).collect(Collectors.toSet());
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.matriarch.ha;
 
-import io.matriarch.cluster.DrainTime;
-import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation.Floor;
 import io.matriarch.cluster.RestoreOperation.Former;
@@ -14,7 +12,6 @@ import io.matriarch.cluster.UpgradeOperation.Step;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The cutover back to the old version. Once no member can write, the replica with the old data takes the lock, and is
@@ -47,16 +44,6 @@ record UpgradeUndo(UpgradeOperation upgrade) implements CutoverKind {
     @Override
     public Effect record(Facts f, Former former) {
         return UpgradeRules.write(f, upgrade.with(next -> next.former = Optional.of(former)));
-    }
-
-    @Override
-    public Duration drain() {
-        return DrainTime.USUAL;
-    }
-
-    @Override
-    public Set<MemberName> successors(Facts f) {
-        return Candidates.eligible(f, f.me()).stream().map(Member::name).collect(Collectors.toSet());
     }
 
     /** The primary stops only after the member with the old data has shown that it is alive and still has it. */

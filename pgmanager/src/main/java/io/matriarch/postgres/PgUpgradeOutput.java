@@ -42,7 +42,7 @@ final class PgUpgradeOutput {
         return summary(DurableFiles.read(output), List.copyOf(details));
     }
 
-    static String summary(String printed, List<String> details) {
+    private static String summary(String printed, List<String> details) {
         List<String> lines = printed.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
         int failed = lines.size();
         while (failed > 0 && !lines.get(failed - 1).matches(".*\\sok")) {

@@ -165,7 +165,7 @@ final class ModelNode {
 
     /** A major upgrade leaves the old version in the members' files. */
     private String withBinaries(String text, String inUse) {
-        parse(node.file(), text);
+        parse(node.file(), text); // refuses invalid YAML without quoting it
         YamlEdit file = new YamlEdit(text);
         return file.get(BIN_DIR).isPresent() ? file.setPath(BIN_DIR, Path.of(inUse)).text() : text;
     }

@@ -180,7 +180,9 @@ class InterruptedDrainIT {
         }
     }
 
+    /** The holder of the lock passes {@code /primary} already during its start, when it still refuses a restart. */
     private void awaitRecovery() {
+        await("the start has ended", () -> primary.rest().get("/health").filter(reply -> reply.status() == 200).isPresent());
         await("the primary accepts writes and no hold is left", () -> primary.rest().get("/primary").filter(reply -> reply.status() == 200).isPresent()
                 && primary.sql().isWritable() && route().contains("\"leader\"") && !route().contains("\"hold\""));
     }

@@ -156,6 +156,8 @@ class DeciderTest {
                         PostgresRole.PRIMARY, "shut down", false)), Rule.PAUSED_RELEASES, "ReleaseLeaderLock"),
                 on("the leader's postmaster died and backends live on", Situation.leading().pausedCluster().postgres(stopped(
                         PostgresRole.PRIMARY, "in production", true)), Rule.PAUSED_RELEASES, "Fence ReleaseLeaderLock"),
+                on("the leader is being started by hand, and has no pid file yet", Situation.leading().pausedCluster().postgres(stopped(
+                        PostgresRole.PRIMARY, "shut down", true)), Rule.PAUSED_WAITS, ""),
                 on("the leader became a replica", Situation.leading().pausedCluster()
                         .postgres(Situation.replica()), Rule.PAUSED_RELEASES, "ReleaseLeaderLock"),
                 on("the lock was handed to a replica", handedOver, Rule.PROMOTE, "ArmGuard BeginPromote"),

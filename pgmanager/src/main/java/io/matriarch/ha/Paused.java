@@ -37,6 +37,11 @@ final class Paused {
         if (postgres.canFollow() && f.holds() && f.standbyCluster().isPresent()) {
             return StandbyLeader.decide(f, f.standbyCluster().get());
         }
+        // No backend outlives a clean shutdown, so these processes are the start of an operator's "pg_ctl restart".
+        boolean startsByHand = !postgres.alive() && postgres.mayWrite() && f.shutdownPosition().isPresent();
+        if (startsByHand && f.memory().switchover().isEmpty()) {
+            return f.decide(Rule.PAUSED_WAITS, "PostgreSQL does not answer", Facts.SOON);
+        }
         if (!postgres.alive()) {
             return f.memory().switchover().isPresent() && f.holds() ? Switchover.finish(f)
                     : OperatorRequests.start(f).orElseGet(() -> release(f, "removed leader lock because postgres is not running"));

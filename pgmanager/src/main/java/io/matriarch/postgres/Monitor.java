@@ -86,7 +86,10 @@ final class Monitor {
         boolean coming = server.isReplicaComing();
         Optional<ProcessTable.Identity> postmaster = server.postmaster();
         if (postmaster.isEmpty() || work.filter(Work::isPreparing).isPresent()) {
-            return notRunning(work, coming);
+            PostgresStatus stopped = notRunning(work, coming);
+            // The processes of a server that was started by hand during the look are no orphans.
+            boolean startedMeanwhile = work.isEmpty() && stopped.mayWrite() && server.postmaster().isPresent();
+            return startedMeanwhile ? status(timeout, work) : stopped;
         }
         if (!postmaster.get().equals(current)) {
             current = postmaster.get();

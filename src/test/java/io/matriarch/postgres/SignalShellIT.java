@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 class SignalShellIT {
 
     private static final int TERM = 15;
-    private static final int HUP = 1;
+    /** Not SIGHUP: under nohup, the target would inherit that it is ignored. */
+    private static final int USR1 = 10;
 
     private SignalShell signals;
     private Process target;
@@ -64,15 +65,15 @@ class SignalShellIT {
     void aProcessThatIsGoneIsNoFailure() throws Exception {
         ProcessTable.Identity gone = identity(target);
         target.destroyForcibly().waitFor();
-        signals.send(gone, "HUP");
+        signals.send(gone, "USR1");
     }
 
     @Test
     void anotherProcessOfTheSameIdGetsNothing() throws Exception {
         ProcessTable.Identity present = identity(target);
         signals.send(new ProcessTable.Identity(present.pid(), present.startTicks() + 1), "TERM");
-        signals.send(present, "HUP");
-        assertEquals(HUP, endOf(target), "the first signal was for one that is gone");
+        signals.send(present, "USR1");
+        assertEquals(USR1, endOf(target), "the first signal was for one that is gone");
     }
 
     @Test
@@ -81,8 +82,8 @@ class SignalShellIT {
         ProcessHandle shell = shells().get(0);
         shell.destroyForcibly();
         shell.onExit().get(10, TimeUnit.SECONDS);
-        signals.send(identity(target), "HUP");
-        assertEquals(HUP, endOf(target));
+        signals.send(identity(target), "USR1");
+        assertEquals(USR1, endOf(target));
     }
 
     @Test
@@ -90,8 +91,8 @@ class SignalShellIT {
         signals.send(identity(target), "CONT");
         ProcessHandle shell = shells().get(0);
         TestMember.signal("STOP", shell.pid());
-        signals.send(identity(target), "HUP");
-        assertEquals(HUP, endOf(target));
+        signals.send(identity(target), "USR1");
+        assertEquals(USR1, endOf(target));
         shell.onExit().get(10, TimeUnit.SECONDS);
     }
 }

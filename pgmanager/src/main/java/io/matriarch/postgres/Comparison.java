@@ -28,7 +28,7 @@ record Comparison(DataDirectory dataDirectory, ControlFile control, LocalSql sql
 
     /** The result for a running standby. */
     enum Standing {
-        /** The other server has all local WAL in its history. */
+        /** The other server has all local WAL in its history, or may yet get it. */
         BEHIND,
         /** The other server is in recovery and lacks local WAL. Its promotion would leave this standby diverged. */
         AHEAD,
@@ -39,6 +39,9 @@ record Comparison(DataDirectory dataDirectory, ControlFile control, LocalSql sql
     Standing ofRunning(UpstreamServer upstream, UpstreamServer.Identity other) throws SQLException, IOException {
         ControlFile.Contents contents = control.read()
                 .orElseThrow(() -> new IOException("the control file cannot be read"));
+        if (isOnLaterTimeline(contents, upstream, other)) {
+            return Standing.BEHIND;
+        }
         Lsn received = Lsn.ZERO;
         Lsn replayed = Lsn.ZERO;
         try {
@@ -66,6 +69,19 @@ record Comparison(DataDirectory dataDirectory, ControlFile control, LocalSql sql
         Standing standing = standing(local, upstream, other);
         return standing == Standing.BEHIND && isTwin(local, contents, upstream, other) ? outside(upstream, other)
                 : standing;
+    }
+
+    /**
+     * Checks whether the other server is a standby of another site that has not reached the local timeline. It may yet
+     * catch up, so nothing is given up for it. PostgreSQL does not stream from it until then.
+     */
+    boolean isOnLaterTimeline(ControlFile.Contents contents, UpstreamServer upstream, UpstreamServer.Identity other)
+            throws IOException {
+        if (!upstream.isRemote() || !other.inRecovery()) {
+            return false;
+        }
+        return WalOnDisk.dataTimeline(dataDirectory.path(), contents).compareTo(other.timeline()) > 0
+                || onDisk(contents).filter(local -> local.timeline().compareTo(other.timeline()) > 0).isPresent();
     }
 
     private static Standing standing(Local local, UpstreamServer upstream, UpstreamServer.Identity other) {

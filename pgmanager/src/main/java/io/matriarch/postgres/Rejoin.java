@@ -95,6 +95,10 @@ final class Rejoin {
             LOG.info("{} is still in recovery; starting as a secondary{}", upstream, behind ? "" : " without a source");
             return behind;
         }
+        if (comparison.isOnLaterTimeline(contents, upstream, other)) {
+            LOG.info("{} is a standby that is still on timeline {}; keeping the local data", upstream, other.timeline());
+            return true;
+        }
         startedTowards = other.timeline();
         Divergence.Verdict verdict = comparison.ofStopped(contents, upstream, other);
         LOG.info("local data: {} on timeline {} at {}; {} is on timeline {}: rewind {}", data.clusterState(), data.checkpointTimeline(),

@@ -33,6 +33,10 @@ final class Connections {
             return new Target(host, port, other, login, sockets, superuser);
         }
 
+        Target at(String other) {
+            return new Target(other, port, database, login, sockets, superuser);
+        }
+
         /** The host as libpq takes it. */
         String libpqHost() {
             return sockets.map(Path::toString).orElse(host);
@@ -71,7 +75,11 @@ final class Connections {
 
     /** Opens a connection that understands replication commands. */
     static Connection openReplication(Target target, Duration answer) throws SQLException {
-        Properties p = properties(target, "Matriarch", answer);
+        return openReplication(target, "Matriarch", answer);
+    }
+
+    static Connection openReplication(Target target, String applicationName, Duration answer) throws SQLException {
+        Properties p = properties(target, applicationName, answer);
         p.setProperty("replication", "true");
         p.setProperty("options", SessionOptions.WRITABLE);
         p.setProperty("assumeMinServerVersion", "13");
@@ -79,8 +87,55 @@ final class Connections {
         return connect(target, p);
     }
 
-    /** Tries the alternate password if the server rejects the first. */
+    /**
+     * Of several hosts, takes the primary, or else the first that answers: the history of a cluster is that of its primary.
+     * The driver would divide one connectTimeout among all hosts, so that a lost one hides the others.
+     */
     private static Connection connect(Target target, Properties p) throws SQLException {
+        String[] hosts = target.host().split(",");
+        if (hosts.length == 1) {
+            return logIn(target, p);
+        }
+        Connection found = null;
+        SQLException failure = null;
+        for (String host : hosts) {
+            Connection next = null;
+            try {
+                next = logIn(target.at(host.strip()), (Properties) p.clone());
+                if (isWritable(next)) {
+                    close(found);
+                    return next;
+                }
+                if (found == null) {
+                    found = next;
+                } else {
+                    next.close();
+                }
+            } catch (SQLException e) {
+                close(next);
+                boolean saysMore = failure == null || !String.valueOf(e.getSQLState()).startsWith("08");
+                failure = saysMore ? e : failure;
+            }
+        }
+        if (found == null) {
+            throw failure;
+        }
+        return found;
+    }
+
+    private static void close(Connection connection) throws SQLException {
+        if (connection != null) {
+            connection.close();
+        }
+    }
+
+    /** Checks a session that this class has opened. It is read-only for no other reason than recovery. */
+    static boolean isWritable(Connection connection) throws SQLException {
+        return LocalSql.ask(connection, "SHOW transaction_read_only").equals(Optional.of("off"));
+    }
+
+    /** Tries the alternate password if the server rejects the first. */
+    private static Connection logIn(Target target, Properties p) throws SQLException {
         try {
             return DriverManager.getConnection(address(target), p);
         } catch (SQLException e) {
@@ -133,10 +188,8 @@ final class Connections {
     }
 
     private static String address(Target target) {
-        String hosts = java.util.Arrays.stream(target.host().split(",")).map(String::strip)
-                .map(host -> (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + target.port())
-                .collect(java.util.stream.Collectors.joining(","));
-        return "jdbc:postgresql://" + hosts + "/" + java.net.URLEncoder.encode(target.database(),
+        String host = target.host().strip();
+        return "jdbc:postgresql://" + (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + target.port() + "/" + java.net.URLEncoder.encode(target.database(),
                 java.nio.charset.StandardCharsets.UTF_8);
     }
 }

@@ -20,11 +20,9 @@ import org.slf4j.LoggerFactory;
 final class ReadyWal {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadyWal.class);
-    private static final Duration TO_ARCHIVE = Duration.ofMinutes(10);
     private static final Duration TO_SAY = Duration.ofSeconds(10);
     private static final String READY = ".ready";
     private static final String DONE = ".done";
-    private static final int MOST_FAILURES = 3;
     private static final int HAS_LIBRARIES = 15;
     /** What PostgreSQL says for %r before a recovery has got anywhere. */
     private static final String NO_RESTART_POINT = "0".repeat(24);
@@ -32,8 +30,21 @@ final class ReadyWal {
     private final Path dataDirectory;
     private final ConfigurationFiles files;
     private final Programs programs;
+    private final Patience patience;
+
+    /** How long a command may take, and after how many failures the remaining files are left. */
+    record Patience(Duration perFile, int failures) {
+        static final Patience FULL = new Patience(Duration.ofMinutes(10), 3);
+        /** For a server that others are waiting for. */
+        static final Patience BRIEF = new Patience(Duration.ofSeconds(10), 1);
+    }
 
     ReadyWal(Path dataDirectory, ConfigurationFiles files, Programs programs) {
+        this(dataDirectory, files, programs, Patience.FULL);
+    }
+
+    ReadyWal(Path dataDirectory, ConfigurationFiles files, Programs programs, Patience patience) {
+        this.patience = patience;
         this.dataDirectory = dataDirectory;
         this.files = files;
         this.programs = programs;
@@ -100,7 +111,7 @@ final class ReadyWal {
         int failures = 0;
         for (Path mark : ready) {
             work.goOn();
-            if (failures == MOST_FAILURES) {
+            if (failures == patience.failures()) {
                 break;
             }
             boolean done = archive(work, backlog, command, mark);
@@ -195,7 +206,7 @@ final class ReadyWal {
     /** The command begins on a line of its own, as it may have several. */
     private Programs.Result run(String command) throws OperationFailedException {
         return programs.run(List.of("/bin/sh", "-c", "cd \"$1\" || exit 126\n" + command, "sh", dataDirectory.toString()),
-                programs.serverVariables(), TO_ARCHIVE);
+                programs.serverVariables(), patience.perFile());
     }
 
     /** The command that archives, with the placeholders that PostgreSQL knows filled in. */

@@ -69,11 +69,16 @@ final class Rewind {
      *                       checkpoint, for which PostgreSQL begins a segment that it does not archive
      */
     void archiveRest(Work work, boolean toOtherCluster) throws OperationFailedException {
+        archiveRest(work, toOtherCluster, ReadyWal.Patience.FULL);
+    }
+
+    /** What the archive does not take within this patience is archived in the background. */
+    void archiveRest(Work work, boolean toOtherCluster, ReadyWal.Patience patience) throws OperationFailedException {
         Optional<ControlFile.Contents> left = control.read().filter(c -> !wasReplica(c.data()));
         if (left.isPresent()) {
             Optional<String> last = left.filter(c -> toOtherCluster && c.data().clusterState().equals("shut down"))
                     .map(c -> new WalSegments(dataDirectory.path(), c.walSegmentBytes()).nameAt(c.data().checkpointTimeline(), c.data().checkpoint()));
-            ReadyWal wal = new ReadyWal(dataDirectory.path(), files, programs);
+            ReadyWal wal = new ReadyWal(dataDirectory.path(), files, programs, patience);
             ArchiveBacklog backlog = new ArchiveBacklog(dataDirectory, left.get());
             if (toOtherCluster) {
                 wal.archive(work, backlog, last);

@@ -5,6 +5,8 @@
 scope: main
 # NODE: unique in the cluster, for example node2, node3.
 name: node1
+# NODE: the data center or zone, if the cluster spans several.
+# site: east
 # Prefix of the cluster's keys in the store (Patroni's DCS). This is the default.
 namespace: /service
 
@@ -140,6 +142,8 @@ bootstrap:
     maximum_lag_on_failover: 1048576
     # off, on or quorum: whether commits wait for a replica.
     synchronous_mode: off
+    # With sites: remote_only makes commits wait for a replica at another site.
+    # synchronous_cross_site: any
     # Permanent slots, which survive a failover. Other slots that no member needs are dropped, unless ignore_slots names them.
     # slots:
     #   warehouse: {type: logical, database: app, plugin: pgoutput}

@@ -34,20 +34,22 @@ class TidyTest {
             Map.entry("etcd", Set.of("tls", "dcs", "store", "cluster", "config")),
             Map.entry("backup", Set.of("cluster", "config")),
             Map.entry("ha", Set.of("backup", "cluster", "config")),
-            Map.entry("doctor", Set.of("backup", "ha", "cluster", "config")),
+            Map.entry("site", Set.of("ha", "cluster", "config")),
+            Map.entry("doctor", Set.of("site", "backup", "ha", "cluster", "config")),
             Map.entry("explain", Set.of("doctor", "ha", "cluster", "config")),
-            Map.entry("postgres", Set.of("platform", "doctor", "ha", "cluster", "config")),
+            Map.entry("postgres", Set.of("site", "platform", "doctor", "ha", "cluster", "config")),
             Map.entry("loop", Set.of("backup", "ha", "postgres", "dcs", "cluster", "config")),
-            Map.entry("rest", Set.of("tls", "explain", "doctor", "loop", "ha", "dcs", "cluster", "config")),
+            Map.entry("rest", Set.of("site", "tls", "explain", "doctor", "loop", "ha", "dcs", "cluster", "config")),
             Map.entry("rest.console", Set.of("rest", "explain", "doctor", "loop", "ha", "dcs", "cluster", "config")),
             Map.entry("router", Set.of("loop", "ha", "dcs", "cluster", "config")),
             Map.entry("etcdapi", Set.of("tls", "dcs", "store", "cluster", "config")),
-            Map.entry("tools", Set.of("platform", "backup", "tls", "tools.drill", "tools.bench", "tools.migrate", "tools.roll", "tools.setup", "explain", "doctor", "postgres",
-                    "tools.cli", "tools.gate", "tools.backup", "tools.upgrade", "tools.deploy", "tools.diagnose",
+            Map.entry("tools", Set.of("site", "platform", "backup", "tls", "tools.drill", "tools.bench", "tools.migrate", "tools.roll", "tools.setup", "explain", "doctor", "postgres",
+                    "tools.cli", "tools.gate", "tools.backup", "tools.upgrade", "tools.deploy", "tools.diagnose", "tools.site",
                     "rest.console", "rest", "raft", "etcd", "dcs",
                     "store", "cluster", "config")),
             Map.entry("tools.cli", Set.of("tools.setup", "cluster", "config", "dcs", "doctor", "raft", "rest", "store", "tls")),
-            Map.entry("tools.gate", Set.of("tools.cli", "doctor", "dcs", "store", "cluster", "config")),
+            Map.entry("tools.gate", Set.of("site", "tools.cli", "doctor", "dcs", "store", "cluster", "config")),
+            Map.entry("tools.site", Set.of("site", "ha", "cluster", "config", "doctor", "rest", "tools.cli", "tools.gate")),
             Map.entry("tools.upgrade", Set.of("cluster", "config", "dcs", "doctor", "raft", "rest", "tools.backup", "tools.cli", "tools.gate")),
             Map.entry("tools.backup", Set.of("tools.cli", "tools.gate", "tools.setup", "backup", "cluster", "config", "dcs", "doctor", "rest")),
             Map.entry("tools.deploy", Set.of("tools.cli", "tools.gate", "tools.drill", "tools.setup", "cluster", "config", "dcs", "doctor", "platform", "postgres", "raft", "rest", "tls")),
@@ -57,11 +59,11 @@ class TidyTest {
             Map.entry("tools.setup", Set.of("platform", "config")),
             Map.entry("tools.migrate", Set.of("tools.cli", "postgres", "ha", "tls", "dcs", "store", "cluster", "config")),
             Map.entry("tools.drill", Set.of("platform", "postgres", "raft", "dcs", "cluster", "config")),
-            Map.entry("agent.doctor", Set.of("platform", "doctor", "loop", "postgres", "ha", "raft", "dcs", "cluster", "config")),
+            Map.entry("agent.doctor", Set.of("site", "platform", "doctor", "loop", "postgres", "ha", "raft", "dcs", "cluster", "config")),
             Map.entry("agent", Set.of("tls", "agent.doctor", "doctor", "tools", "rest.console", "rest", "router", "etcdapi", "loop", "postgres", "ha", "raft", "etcd",
                     "dcs", "store", "cluster", "config")));
 
-    private static final Set<String> PURE = Set.of("backup", "cluster", "store", "ha", "doctor", "explain");
+    private static final Set<String> PURE = Set.of("backup", "cluster", "store", "ha", "doctor", "explain", "site");
 
     private static final Map<String, String> BANNED_IN_PURE = Map.ofEntries(
             Map.entry("System\\.(nanoTime|currentTimeMillis|getenv|getProperty|out|err|exit)", "pass it in"),
@@ -79,7 +81,7 @@ class TidyTest {
             "org\\.apache\\.ratis\\.thirdparty\\.io\\.netty", Set.of("raft", "router", "etcdapi", "agent"),
             "io\\.javalin", Set.of("rest"),
             "org\\.yaml\\.snakeyaml", Set.of("config", "tools.cli", "tools.deploy", "tools.drill"),
-            "picocli", Set.of("tools", "tools.cli", "tools.gate", "tools.backup", "tools.upgrade", "tools.deploy", "tools.diagnose", "tools.drill", "agent"));
+            "picocli", Set.of("tools", "tools.cli", "tools.gate", "tools.backup", "tools.upgrade", "tools.site", "tools.deploy", "tools.diagnose", "tools.drill", "agent"));
 
     private static final Pattern VAGUE = Pattern.compile(
             "\\b(?:class|interface|record|enum)\\s+((?:Abstract|Default)\\w+|\\w*(?:Manager|Service|Handler|Processor|Helper|Utils?|Impl|Common))\\b");

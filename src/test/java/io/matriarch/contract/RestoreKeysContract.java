@@ -14,14 +14,18 @@ import io.matriarch.cluster.RestoreOperation.Step;
 import io.matriarch.cluster.RestoreOperation.Target;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.UpgradeOperation;
+import io.matriarch.cluster.Versioned;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.WriteResult;
+import io.matriarch.harness.SampleSiteChange;
 import io.matriarch.harness.SampleUpgrade;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -48,6 +52,21 @@ public interface RestoreKeysContract extends LeaderLockContract {
             Revision last = assertConditional(trio, (expected, lock) -> trio.member(0).writeOperation(restore(), expected, lock, Trio.PATIENCE));
             assertEquals(Optional.of(restore()), trio.view().operation().value());
             assertEquals(last, trio.view().operation().modified());
+        }
+    }
+
+    @Test
+    default void theRecordOfASiteAndTheConfigurationChangeTogetherOrNotAtAll(TestInfo test) {
+        try (Trio trio = Trio.open(this, test)) {
+            SiteChange change = SampleSiteChange.stopped();
+            assertConditional(trio, (expected, lock) -> trio.member(0).writeSiteChange(
+                    new SiteChange.Write(change, expected, Optional.empty(), Revision.ABSENT), lock, Trio.PATIENCE));
+            SiteChange.Write stale = change.writeAsStandby(trio.view());
+            Trio.assertApplied(trio.member(1).writeConfig(Map.of("ttl", 40), Optional.empty(), Trio.PATIENCE));
+            Trio.assertRejected(trio.member(0).writeSiteChange(stale, Optional.empty(), Trio.PATIENCE));
+            Revision both = Trio.assertApplied(trio.member(0).writeSiteChange(change.writeAsStandby(trio.view()), Optional.empty(), Trio.PATIENCE));
+            assertEquals(both, trio.view().config().modified());
+            assertEquals(new Versioned<>(Optional.of(change), both), trio.view().operations().site());
         }
     }
 

@@ -56,6 +56,8 @@ class ExaminationTest {
             p.tag("b", Map.of("site", "north"));
             p.tag("c", Map.of("site", "south", "nofailover", true));
         }));
+        all.put(Check.SPLIT_BRAIN, new Fault(CRITICAL, "(198.51.100.7:5432) both accept writes",
+                p -> p.publish("a", "", Map.of(), Map.of("split_brain", "198.51.100.7:5432"))));
         all.put(Check.QUORUM_EVEN, new Fault(WARNING, "has 4 voters",
                 p -> p.plant("a", "peer.voters", List.of(voter("a", true), voter("b", true),
                 voter("c", true), voter("d", true)))));

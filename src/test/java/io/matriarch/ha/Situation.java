@@ -55,6 +55,7 @@ public final class Situation {
     Optional<FailoverRequest> failover = Optional.empty();
     TimelineHistory history = new TimelineHistory(true, List.of());
     Lsn optime = new Lsn(5000);
+    Optional<String> currentSite = Optional.empty();
     Optional<SyncState> sync = Optional.empty();
     Map<String, String> failsafe = Map.of();
     Versioned<BackupState> backup = Versioned.absent();
@@ -310,7 +311,7 @@ public final class Situation {
     public Observation seen() {
         ClusterView view = new ClusterView(new Revision(10), initialize, leader, members,
                 new DynamicConfig(config, configRevision, configWritten.orElse(configRevision)), failover, history,
-                new ClusterStatus(optime, Map.of(), List.of()), sync, failsafe, Optional.empty(), backup, Versioned.absent(), timelines,
+                new ClusterStatus(optime, Map.of(), List.of(), currentSite), sync, failsafe, Optional.empty(), backup, Versioned.absent(), timelines,
                 operations);
         return new Observation(now, WALL, storeAnswers ? Optional.of(view) : Optional.empty(), lock, postgres, peers,
                 task, intent, settings, memory, cuts);

@@ -11,6 +11,7 @@ import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineGrants;
@@ -26,6 +27,7 @@ import io.matriarch.ha.RestartConditions;
 import io.matriarch.ha.RestoreFiles;
 import io.matriarch.ha.ScheduledRestart;
 import io.matriarch.ha.Situation;
+import io.matriarch.harness.SampleSiteChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +51,9 @@ class EffectorTest {
             TimelineGrants.of("8000", new Timeline(1), Situation.A), Optional.empty());
     private static final Effect COMMIT = new Effect.CommitRestore(RESTORE, new Revision(3),
             new RestoreFiles.Promoted("7000", new Timeline(2), new Lsn(4096), TimelineHistory.ABSENT), Optional.empty());
+
+    private static final Effect SITE_CHANGE = new Effect.WriteSiteChange(
+            new SiteChange.Write(SampleSiteChange.stopped(), new Revision(3), Optional.empty(), new Revision(2)));
 
     private final Observation seen = Situation.leading().seen();
     private final Loops loops = new Loops(seen);
@@ -79,7 +84,7 @@ class EffectorTest {
                 new Effect.WriteOperation(RESTORE, new Revision(3)), COMMIT, new Effect.PrepareCopy(RESTORE.id(), RESTORE.order()),
                 new Effect.DiscardCopy(), new Effect.DiscardKept(), new Effect.WriteUpgrade(UPGRADE, new Revision(3)), COMMIT_UPGRADE,
                 new Effect.CheckUpgrade(UPGRADE.id(), UPGRADE.order(), Optional.empty()), new Effect.UpgradeChore(Effect.UpgradeChore.Chore.CLEAR),
-                new Effect.Exit(1, "bye"));
+                SITE_CHANGE, new Effect.Exit(1, "bye"));
     }
 
     @Test
@@ -98,7 +103,7 @@ class EffectorTest {
                     new Effect.ReleaseLeaderLock(Optional.empty()), new Effect.HandOverLeaderLock(Situation.B, STATUS),
                     new Effect.ClaimInitialize(), new Effect.WriteInitialize("1", true), new Effect.WriteStatus(STATUS),
                     new Effect.ClearFailover(new Revision(9)), new Effect.RestoreConfig(Map.of(), Revision.ABSENT),
-                    new Effect.WriteOperation(RESTORE, new Revision(3)), COMMIT, new Effect.WriteUpgrade(UPGRADE, new Revision(3)), COMMIT_UPGRADE}) {
+                    new Effect.WriteOperation(RESTORE, new Revision(3)), COMMIT, new Effect.WriteUpgrade(UPGRADE, new Revision(3)), COMMIT_UPGRADE, SITE_CHANGE}) {
                 assertTrue(effector.perform(effect, seen).isPresent(), effect + " " + result);
             }
         }

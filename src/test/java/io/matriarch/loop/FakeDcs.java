@@ -9,6 +9,7 @@ import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
@@ -211,6 +212,11 @@ final class FakeDcs implements Dcs {
     @Override
     public WriteResult writeUpgrade(UpgradeOperation upgrade, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
         return write("writeUpgrade " + upgrade.step());
+    }
+
+    @Override
+    public WriteResult writeSiteChange(SiteChange.Write write, Optional<LeaderLock> mine, Duration timeout) {
+        return write("writeSiteChange " + write.change().step());
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
@@ -109,6 +110,21 @@ class EndpointsTest {
                 of("the store says otherwise", "POST /cut", "{'epoch':7,'leader':'b'}", "409 not asked for"),
                 of("with a vote", f -> f.cutReply = VOTE, "POST /cut", "{'epoch':7,'leader':'b'}",
                         "200 {\"epoch\": 7, \"timeline\": 2, \"lsn\": 4096}")));
+    }
+
+    @TestFactory
+    List<DynamicTest> sites() {
+        Consumer<FakePorts> placed = f -> Map.of("a", "east", "b", "east", "c", "west").forEach((name, site) ->
+                f.node.cluster.put(Situations.member(name, Map.of(), Map.of("site", site, Operations.KINDS_FIELD, Operations.KINDS))));
+        return run(List.of(
+                of("a switchover to a site", placed.andThen(movesTo("c")), SWITCHOVER, "{'leader':'a','site':'west'}",
+                        "200 Successfully switched over to \"c\""),
+                of("it ends at another site", placed.andThen(movesTo("b")), SWITCHOVER, "{'leader':'a','site':'west'}",
+                        "200 Switched over to \"b\" instead of a member at site \"west\""),
+                of("a site that is no string", SWITCHOVER, "{'leader':'a','site':7}",
+                        "400 site should be the name of a site, as a string"),
+                of("an order without an action", "POST /site", "{'id':'x'}",
+                        "400 the body is no order of matriarch site-switchover")));
     }
 
     @TestFactory

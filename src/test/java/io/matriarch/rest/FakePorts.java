@@ -110,6 +110,12 @@ final class FakePorts implements Dcs, AgentControl, PeerProbe {
     }
 
     @Override
+    public WriteResult requestSwitchover(MemberName leader, String site, Optional<String> scheduledAt,
+                                         Optional<Duration> drain, Duration timeout) {
+        return requestFailover(Optional.of(leader), Optional.empty(), scheduledAt, timeout);
+    }
+
+    @Override
     public WriteResult requestFailover(Optional<MemberName> leader, Optional<MemberName> candidate,
                                        Optional<String> scheduledAt, Duration timeout) {
         calls.add("failover from " + leader.map(MemberName::value) + " to " + candidate.map(MemberName::value)

@@ -10,6 +10,7 @@ import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
@@ -188,6 +189,11 @@ class SimulatedDcs implements Dcs {
     @Override
     public WriteResult writeUpgrade(UpgradeOperation upgrade, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
         return real.writeUpgrade(upgrade, expected, mine, timeout);
+    }
+
+    @Override
+    public WriteResult writeSiteChange(SiteChange.Write write, Optional<LeaderLock> mine, Duration timeout) {
+        return real.writeSiteChange(write, mine, timeout);
     }
 
     @Override

@@ -1,9 +1,12 @@
 package io.matriarch.simulation;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Sites;
 import io.matriarch.cluster.Tags;
+import io.matriarch.config.SyncPlacement;
 import io.matriarch.ha.HaSettings;
 import io.matriarch.ha.SlotSettings;
+import io.matriarch.ha.StandbyCluster;
 import io.matriarch.ha.SyncSettings;
 import io.matriarch.ha.SyncSettings.Mode;
 import io.matriarch.loop.MemberCard;
@@ -60,7 +63,9 @@ final class SimulatedSettings implements SettingsSource {
             settings.nostream = Tags.nostream(tags);
             settings.replicatefrom = Optional.ofNullable((String) tags.get("replicatefrom")).map(MemberName::new);
             settings.initialConfig = initial();
-            settings.sync = sync(config);
+            settings.standby = StandbyCluster.of(config);
+            settings.sync = settings.standby.isPresent() ? SyncSettings.OFF : sync(config);
+            settings.site = Optional.ofNullable((String) tags.get(Sites.FIELD));
             settings.failsafe = options.failsafe();
             settings.maxLeaderLease = Duration.ofMillis((long) (options.longestLease() * 1_000));
             settings.slots = SlotSettings.of(config);
@@ -79,6 +84,9 @@ final class SimulatedSettings implements SettingsSource {
             document.put("synchronous_mode_strict", options.sync().strict());
             document.put("synchronous_node_count", options.sync().nodeCount());
         }
+        if (options.sync().placement() != SyncPlacement.ANY) {
+            document.put(SyncPlacement.KEY, options.sync().placement().word());
+        }
         if (!slots.isEmpty()) {
             document.put("slots", slots.stream().collect(Collectors.toMap(name -> name, name -> Map.of("type", "physical"))));
         }
@@ -90,7 +98,7 @@ final class SimulatedSettings implements SettingsSource {
         Object mode = config.getOrDefault("synchronous_mode", false);
         return new SyncSettings("quorum".equals(mode) ? Mode.QUORUM : Boolean.TRUE.equals(mode) ? Mode.PRIORITY : Mode.OFF,
                 Boolean.TRUE.equals(config.get("synchronous_mode_strict")),
-                (int) number(config, "synchronous_node_count", 1), -1);
+                (int) number(config, "synchronous_node_count", 1), -1, Optional.empty(), SyncPlacement.in(config));
     }
 
     private static Duration seconds(Map<String, Object> config, String key, long otherwise) {

@@ -202,7 +202,7 @@ class PlanCommandsTest {
         assertEquals("""
                 Would be done: cluster batman follows x:5432
                 a leads afterwards. Writes stop indefinitely. The possible data loss is unknown.
-                  1. a stops PostgreSQL, which disconnects its clients
+                  1. a lets running transactions finish while routers hold new connections, and stops PostgreSQL
                   2. a starts as a standby of x:5432
                   3. the other members follow a
                 This cluster accepts no writes until 'matriarch promote-cluster'.

@@ -5,6 +5,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Sites;
 import io.matriarch.cluster.TypedTime;
 import io.matriarch.config.HostPort;
 import java.time.LocalDate;
@@ -19,7 +20,7 @@ public final class ClusterDocument {
 
     private static final int DEFAULT_PORT = 5432;
     private static final String UNKNOWN = "unknown";
-    private static final List<String> COPIED = List.of("pending_restart", "pending_restart_reason", "scheduled_restart", "problem");
+    private static final List<String> COPIED = List.of(Sites.FIELD, "pending_restart", "pending_restart_reason", "scheduled_restart", "problem");
 
     private ClusterDocument() {
     }
@@ -36,6 +37,7 @@ public final class ClusterDocument {
             scheduled.put("at", f.scheduledAt().map(ClusterDocument::moment).get());
             f.leader().ifPresent(l -> scheduled.put("from", l.value()));
             f.candidate().ifPresent(c -> scheduled.put("to", c.value()));
+            f.site().ifPresent(site -> scheduled.put(Sites.FIELD, site));
             doc.put("scheduled_switchover", scheduled);
         });
         doc.put("scope", scope);

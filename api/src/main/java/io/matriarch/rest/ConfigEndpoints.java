@@ -1,10 +1,13 @@
 package io.matriarch.rest;
 
+import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.config.DynamicCheck;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.WriteResult;
+import io.matriarch.ha.StandbyCluster;
 import io.matriarch.loop.AgentControl;
+import io.matriarch.site.SiteOrders;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,13 +28,14 @@ final class ConfigEndpoints {
     /** Merges the body into the configuration, unless somebody else changed it meanwhile. */
     Reply patch(Request request) throws Refusal {
         Map<String, Object> patch = request.body().required();
-        DynamicConfig config = cluster.fresh().config();
+        ClusterView view = cluster.fresh();
+        DynamicConfig config = view.config();
         if (!config.isPresent()) {
             return Reply.errorPage(503, "Service Unavailable", "The cluster has no valid configuration to change");
         }
         ConfigPatch.Outcome outcome = ConfigPatch.apply(config.document(), patch);
         if (outcome.changed()) {
-            refuseBroken(config.document(), outcome.document());
+            refuseBroken(view, outcome.document());
             WriteResult result = dcs.writeConfig(outcome.document(), Optional.of(config.modified()),
                     ClusterReader.TIMEOUT);
             if (result instanceof WriteResult.Rejected) {
@@ -48,9 +52,10 @@ final class ConfigEndpoints {
     /** Replaces the configuration, whatever it is. */
     Reply put(Request request) throws Refusal {
         Map<String, Object> document = request.body().required();
-        DynamicConfig config = cluster.fresh().config();
+        ClusterView view = cluster.fresh();
+        DynamicConfig config = view.config();
         if (!config.isPresent() || !ConfigPatch.isSame(config.document(), document)) {
-            refuseBroken(config.document(), document);
+            refuseBroken(view, document);
             WriteResult result = dcs.writeConfig(document, Optional.empty(), ClusterReader.TIMEOUT);
             if (!result.isApplied() && !(result instanceof WriteResult.Unknown && hasArrived(document))) {
                 return Reply.errorPage(502, "Bad Gateway", "The store did not confirm the change");
@@ -59,8 +64,11 @@ final class ConfigEndpoints {
         return Reply.json(200, document);
     }
 
-    private static void refuseBroken(Map<String, Object> before, Map<String, Object> after) throws Refusal {
-        List<String> broken = DynamicCheck.broken(before, after);
+    private static void refuseBroken(ClusterView view, Map<String, Object> after) throws Refusal {
+        if (SiteOrders.isDecided(view) && StandbyCluster.of(after).isEmpty()) {
+            throw Refusal.text(412, "nothing was changed: " + SiteOrders.DECIDED);
+        }
+        List<String> broken = DynamicCheck.broken(view.config().document(), after);
         if (!broken.isEmpty()) {
             throw Refusal.text(400, "nothing was changed: " + String.join("; ", broken));
         }

@@ -10,6 +10,7 @@ import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.MemberFacts;
 import io.matriarch.doctor.Remedy;
 import io.matriarch.doctor.Severity;
+import io.matriarch.doctor.SiteLoss;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.PeerReports;
@@ -26,11 +27,17 @@ import java.util.TreeMap;
  * @param findings   the worst first
  * @param examined   how many members told their facts
  * @param unexamined what could not be examined, and why: a member, or a group of its facts
+ * @param sites      what the loss of each site would mean
  */
-public record Diagnosis(List<Finding> findings, int examined, Map<String, String> unexamined) {
+public record Diagnosis(List<Finding> findings, int examined, Map<String, String> unexamined, List<SiteLoss> sites) {
 
     /** All answers are of one moment. */
     private static final Tick NOW = new Tick(0);
+
+    /** Of a cluster at one site. */
+    public Diagnosis(List<Finding> findings, int examined, Map<String, String> unexamined) {
+        this(findings, examined, unexamined, List.of());
+    }
 
     /**
      * Examines what was read and answered.
@@ -54,7 +61,8 @@ public record Diagnosis(List<Finding> findings, int examined, Map<String, String
                         : reports.containsKey(name) ? "it did not respond in time" : "it does not answer");
             }
         });
-        return new Diagnosis(Examination.of(new ClusterFacts(cluster, view, reports, members, now)), members.size(), unexamined);
+        ClusterFacts all = new ClusterFacts(cluster, view, reports, members, now);
+        return new Diagnosis(Examination.of(all), members.size(), unexamined, SiteLoss.ofEachSite(all));
     }
 
     /** Of a cluster whose store does not answer, and with it nobody who could lead. */

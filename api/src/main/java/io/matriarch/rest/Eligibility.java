@@ -3,6 +3,7 @@ package io.matriarch.rest;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Sites;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.loop.PeerProbe;
 import java.time.Duration;
@@ -62,12 +63,14 @@ final class Eligibility {
         boolean sync = needsSync(view);
         for (Member m : view.members().values()) {
             boolean leads = holder.isPresent() && holder.get().equals(m.name().value());
-            if (!leads && m.record().apiUrl().isPresent() && (!sync || ClusterMode.isInSync(view, m.name()))) {
+            boolean atSite = order.site().isEmpty() || order.site().equals(Sites.of(m));
+            if (!leads && atSite && m.record().apiUrl().isPresent() && (!sync || ClusterMode.isInSync(view, m.name()))) {
                 others.put(m.name(), m);
             }
         }
         if (others.isEmpty()) {
-            throw impossible(order, sync ? "can not find sync_standby" : "cluster does not have members except leader");
+            throw impossible(order, sync ? "can not find sync_standby" + order.site().map(site -> " at site " + site).orElse("")
+                    : "cluster does not have members except leader");
         }
         return others;
     }

@@ -25,7 +25,7 @@ final class Endpoints {
 
     private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS");
     /** The routes to which {@code restapi.authenticate_reads} applies. */
-    private static final Set<String> PROTECTED_READS = Set.of("GET doctor", "GET events", "GET config", "GET console");
+    private static final Set<String> PROTECTED_READS = Set.of("GET doctor", "GET events", "GET config", "GET console", "GET site");
     /** Has rules of its own for who is heard. */
     private static final String VOTE = "POST cut";
     /** How long a look at PostgreSQL is waited for where the client does not say; then the last status has to do. */
@@ -68,6 +68,7 @@ final class Endpoints {
         MetricsText metrics = new MetricsText(ports.version(), ports.scope(), ports.name());
         ConsoleEndpoints console = new ConsoleEndpoints(ports.console(), r -> slow(r).orElseThrow().answer(r));
         PostgresEndpoints postgres = new PostgresEndpoints(cluster, ports.control(), ports.wall());
+        SiteEndpoints site = new SiteEndpoints(ports, cluster);
         return Map.ofEntries(
                 Map.entry("GET metrics", r -> Reply.metrics(metrics.of(ports.board().read(), ports.measurements().apply(serving), ports.ticker().now()))),
                 Map.entry("GET cluster", r -> information.cluster()),
@@ -75,6 +76,8 @@ final class Endpoints {
                 Map.entry("GET config", r -> information.config()),
                 Map.entry("GET doctor", this::doctor),
                 Map.entry("GET events", new EventsEndpoint(new ClusterEvents(ports.journal(), ports.dcs(), ports.name()))::events),
+                Map.entry("GET site", r -> site.status()),
+                Map.entry("POST site", site::order),
                 Map.entry("GET console", console::get),
                 Map.entry("POST console", console::post),
                 Map.entry("GET failsafe", r -> information.failsafe()),

@@ -68,8 +68,11 @@ final class FailoverEndpoints {
         if (order.at().isEmpty()) {
             eligibility.check(order, view);
         }
-        WriteResult written = ports.dcs().requestFailover(order.leader().map(MemberName::new),
-                order.candidate().map(MemberName::new), order.at().map(TimeText::iso), order.drain(), ClusterReader.TIMEOUT);
+        Optional<MemberName> leader = order.leader().map(MemberName::new);
+        Optional<String> at = order.at().map(TimeText::iso);
+        WriteResult written = order.site().isPresent()
+                ? ports.dcs().requestSwitchover(leader.orElseThrow(), order.site().get(), at, order.drain(), ClusterReader.TIMEOUT)
+                : ports.dcs().requestFailover(leader, order.candidate().map(MemberName::new), at, order.drain(), ClusterReader.TIMEOUT);
         if (written instanceof WriteResult.Rejected || written instanceof WriteResult.Unknown && order.at().isPresent()) {
             return Reply.text(503, "failed to write failover key into DCS");
         }

@@ -2,8 +2,10 @@ package io.matriarch.rest;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
+import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.cluster.Sites;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -19,9 +21,10 @@ import java.util.stream.Stream;
  * @param candidate  whom to move it to
  * @param at         when; empty for now
  * @param drain      how long running transactions may take; empty for the usual time
+ * @param site       where to move it to, if no candidate is named
  */
 record FailoverOrder(boolean switchover, Optional<String> leader, Optional<String> candidate,
-                     Optional<OffsetDateTime> at, Optional<Duration> drain) {
+                     Optional<OffsetDateTime> at, Optional<Duration> drain, Optional<String> site) {
 
     /**
      * Checks a request body.
@@ -57,7 +60,22 @@ record FailoverOrder(boolean switchover, Optional<String> leader, Optional<Strin
         if (at.isEmpty() && obstacle.isPresent()) {
             throw Refusal.text(412, obstacle.get() + ". See: matriarch doctor");
         }
-        return new FailoverOrder(switchover || leader.isPresent(), leader, candidate, at, DrainField.of(body));
+        return new FailoverOrder(switchover || leader.isPresent(), leader, candidate, at, DrainField.of(body), site(body, view, candidate));
+    }
+
+    private static Optional<String> site(Map<String, Object> body, ClusterView view, Optional<String> candidate) throws Refusal {
+        Object value = body.get(Sites.FIELD);
+        if (value == null || value.equals("")) {
+            return Optional.empty();
+        }
+        if (!(value instanceof String site)) {
+            throw Refusal.text(400, "site should be the name of a site, as a string");
+        }
+        Optional<String> obstacle = Sites.obstacleToSwitchover(view, site, candidate);
+        if (obstacle.isPresent()) {
+            throw Refusal.text(412, obstacle.get());
+        }
+        return candidate.isPresent() ? Optional.empty() : Optional.of(site);
     }
 
     /** {@code switchover} or {@code failover}. */
@@ -87,6 +105,9 @@ record FailoverOrder(boolean switchover, Optional<String> leader, Optional<Strin
         if (now.isPresent() && !now.equals(before)) {
             if (!leads(view)) {
                 return Optional.empty(); // the promotion can still fail, and the lock move on
+            }
+            if (site.isPresent() && !site.equals(view.member(new MemberName(now.get())).flatMap(Sites::of))) {
+                return Optional.of(Reply.text(200, past() + " to \"" + now.get() + "\" instead of a member at site \"" + site.get() + "\""));
             }
             boolean asWished = candidate.isEmpty() || candidate.equals(now);
             return Optional.of(Reply.text(200, asWished

@@ -2,6 +2,7 @@ package io.matriarch.rest;
 
 import io.matriarch.cluster.Archiving;
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.DrainTime;
 import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
@@ -71,7 +72,7 @@ public final class LeaderPlan {
 
     private Plan plan() {
         Forecast.Move move = ground.forecast().move(new FailoverRequest(order.leader().map(MemberName::new), order.candidate().map(MemberName::new),
-                Optional.empty(), Revision.ABSENT));
+                Optional.empty(), Revision.ABSENT, DrainTime.USUAL, order.site()));
         if (move.successor().isEmpty()) {
             List<String> remarks = new ArrayList<>(move.notes());
             remarks.addAll(silent(ground));

@@ -5,6 +5,7 @@ import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.loop.NodeStatus;
+import io.matriarch.site.SiteOrder;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,9 +17,9 @@ final class OperatorEvents {
 
     private static final Map<String, String> ACTIONS = Map.of("POST switchover", "switchover", "POST failover", "failover",
             "DELETE switchover", "cancel switchover", "POST restart", "restart", "DELETE restart", "cancel restart",
-            "POST reinitialize", "reinitialize", "PATCH config", "config", "PUT config", "config");
+            "POST reinitialize", "reinitialize", "PATCH config", "config", "PUT config", "config", "POST site", "site");
     /** What a switchover or a restart may be asked with. */
-    private static final List<String> WISHES = List.of("leader", "candidate", "member", "scheduled_at", "schedule", "role", "restart_pending", "force", "from_leader");
+    private static final List<String> WISHES = List.of("leader", "candidate", "member", "site", "scheduled_at", "schedule", "role", "restart_pending", "force", "from_leader");
 
     private final RestPorts ports;
 
@@ -57,6 +58,9 @@ final class OperatorEvents {
         facts.put("from", request.clientAddress());
         facts.put("status", reply.status());
         Map<String, Object> asked = request.body().object();
+        if (action.equals("site") && SiteOrder.Action.CHECK.name().equals(asked.get("action"))) {
+            return;
+        }
         String name = action;
         String text;
         if (action.equals("config")) {

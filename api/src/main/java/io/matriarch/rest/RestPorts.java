@@ -3,11 +3,13 @@ package io.matriarch.rest;
 import io.matriarch.config.HbaRules;
 import io.matriarch.config.RestApiConfig;
 import io.matriarch.dcs.Dcs;
+import io.matriarch.ha.StandbyCluster;
 import io.matriarch.loop.AgentControl;
 import io.matriarch.loop.EventJournal;
 import io.matriarch.loop.PeerProbe;
 import io.matriarch.loop.StatusBoard;
 import io.matriarch.loop.Ticker;
+import io.matriarch.site.Sighting;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -30,11 +32,19 @@ import java.util.function.Supplier;
  * @param journal of this member; what operators do goes there, too
  * @param console what is shown below {@code /console}; empty for a server without one
  * @param hba     who gets into PostgreSQL how; empty while that is not known. One thread, may take seconds
+ * @param otherSite logs in to the servers of another cluster; any thread, takes seconds
  */
 public record RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dcs dcs, AgentControl control,
                         PeerProbe peers, String scope, String name, String version, Function<RestApiConfig, List<Measurement>> measurements,
                         Optional<String> program, Supplier<Map<String, Object>> facts, EventJournal journal, Optional<Console> console,
-                        Supplier<Optional<HbaRules>> hba) {
+                        Supplier<Optional<HbaRules>> hba, Function<StandbyCluster, List<Sighting>> otherSite) {
+    /** Without a way to another cluster. */
+    public RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dcs dcs, AgentControl control, PeerProbe peers, String scope, String name,
+                     String version, Function<RestApiConfig, List<Measurement>> measurements, Optional<String> program,
+                     Supplier<Map<String, Object>> facts, EventJournal journal, Optional<Console> console, Supplier<Optional<HbaRules>> hba) {
+        this(board, ticker, wall, dcs, control, peers, scope, name, version, measurements, program, facts, journal, console, hba, other -> List.of());
+    }
+
 
     /** Without figures of its own. */
     public RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dcs dcs, AgentControl control, PeerProbe peers,
@@ -51,6 +61,7 @@ public record RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dc
 
     /** The same with a console. */
     public RestPorts with(Console shown) {
-        return new RestPorts(board, ticker, wall, dcs, control, peers, scope, name, version, measurements, program, facts, journal, Optional.of(shown), hba);
+        return new RestPorts(board, ticker, wall, dcs, control, peers, scope, name, version, measurements, program, facts, journal, Optional.of(shown), hba,
+                otherSite);
     }
 }

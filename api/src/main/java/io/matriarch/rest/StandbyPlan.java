@@ -3,6 +3,7 @@ package io.matriarch.rest;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.DynamicCheck;
 import io.matriarch.ha.StandbyCluster;
+import io.matriarch.site.SiteOrders;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -24,6 +25,9 @@ public final class StandbyPlan {
     public static Plan of(PlanGround ground, Optional<Map<String, Object>> source) {
         Map<String, Object> before = ground.view().config().document();
         Map<String, Object> after = ConfigPatch.apply(before, Collections.singletonMap("standby_cluster", source.orElse(null))).document();
+        if (source.isEmpty() && SiteOrders.isDecided(ground.view())) {
+            return Plan.refused(SiteOrders.DECIDED, List.of());
+        }
         List<String> broken = DynamicCheck.broken(before, after);
         if (!broken.isEmpty()) {
             return Plan.refused("nothing was changed: " + String.join("; ", broken), List.of());
@@ -38,7 +42,7 @@ public final class StandbyPlan {
     private static Plan demotion(PlanGround ground, MemberName leader, StandbyCluster other) {
         String source = other.upstream().map(upstream -> upstream.host() + ":" + upstream.port()).orElse("the WAL archive of another cluster");
         return new Plan(Optional.empty(), "cluster " + ground.cluster() + " follows " + source, following(Optional.of(leader)), List.of(
-                leader + " stops PostgreSQL, which disconnects its clients",
+                leader + " lets running transactions finish while routers hold new connections, and stops PostgreSQL",
                 leader + " starts as a standby of " + source,
                 "the other members follow " + leader),
                 List.of("This cluster accepts no writes until 'matriarch promote-cluster'.",

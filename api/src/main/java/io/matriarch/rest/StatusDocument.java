@@ -3,6 +3,7 @@ package io.matriarch.rest;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.Sites;
 import io.matriarch.ha.ApplicationNames;
 import io.matriarch.ha.Closed;
 import io.matriarch.ha.Decision;
@@ -139,6 +140,7 @@ public final class StatusDocument {
             doc.put("failsafe_mode_is_active", true);
         }
         doc.put("dcs_last_seen", Math.max(0, status.dcsLastSeen().getEpochSecond()));
+        status.settings().options().site().ifPresent(site -> doc.put(Sites.FIELD, site));
         if (!status.tags().isEmpty()) {
             doc.put("tags", status.tags());
         }

@@ -186,10 +186,11 @@ public final class ConfigLoader {
         top.withoutEffect("Citus is not supported in this version", "citus");
         // These belong into the dynamic configuration; Patroni ignores them here as well.
         top.withoutEffect("it belongs in the dynamic configuration (bootstrap.dcs, then edit-config)", "ttl", "loop_wait",
-            "retry_timeout", "maximum_lag_on_failover", "synchronous_mode", "synchronous_mode_strict", "standby_cluster", "slots");
+            "retry_timeout", "maximum_lag_on_failover", "synchronous_mode", "synchronous_mode_strict", SyncPlacement.KEY, "standby_cluster", "slots");
         AgentConfig config = new AgentConfig(scope, name, namespace, restapi, ctl, bootstrap, postgresql, raft,
             raft.isPresent() ? Optional.empty() : etcd, tags, watchdog, guard, log, StoreReader.adapter(top),
-                RouterReader.read(top, Optional.of(scope), Optional.of((restapi.tls().isPresent() ? "https://" : "http://") + restapi.connectAddress())));
+                RouterReader.read(top, Optional.of(scope), Optional.of((restapi.tls().isPresent() ? "https://" : "http://") + restapi.connectAddress())),
+                top.text("site").filter(site -> !site.isBlank()));
         Collisions.report(config, reading.findings(), reading.source());
         TrustedLogins.report(config, reading);
         return config;

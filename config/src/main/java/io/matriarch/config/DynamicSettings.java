@@ -50,11 +50,13 @@ final class DynamicSettings {
             section.flag(key, false);
         }
         synchronousMode();
+        syncPlacement();
         memberSlotsTtl();
         SlotsCheck slots = new SlotsCheck(section);
         SLOTS.forEach(slots::permanent);
         slots.ignored();
-        slots.standbyCluster();
+        slots.otherCluster("standby_cluster", "this is not a standby cluster");
+        slots.otherCluster("other_site", "the section is ignored");
         postgresql(section.child("postgresql"));
         // not part of the reading: a wrong option that is already stored must not turn the archiving off
         BackupSettings.read(section).ifPresent(backup -> {
@@ -80,6 +82,12 @@ final class DynamicSettings {
             && (PlainValue.flag(scalar).isPresent() || scalar.text().equalsIgnoreCase("quorum")))).isEmpty();
         if (!good) {
             section.bad("synchronous_mode", "true, false or quorum");
+        }
+    }
+
+    private void syncPlacement() {
+        if (section.text(SyncPlacement.KEY).filter(text -> SyncPlacement.parse(text).isEmpty()).isPresent()) {
+            section.bad(SyncPlacement.KEY, "any, local_only, remote_only, prefer_local or prefer_remote");
         }
     }
 

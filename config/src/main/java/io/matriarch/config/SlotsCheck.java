@@ -57,8 +57,9 @@ final class SlotsCheck {
         }
     }
 
-    void standbyCluster() {
-        Section standby = section.child("standby_cluster");
+    /** @param otherwise what follows if the section names no source */
+    void otherCluster(String key, String otherwise) {
+        Section standby = section.child(key);
         if (standby.block().isEmpty()) {
             return;
         }
@@ -68,7 +69,7 @@ final class SlotsCheck {
         }
         if (List.of("host", "port", "restore_command").stream().noneMatch(standby::has)) {
             standby.findings().warn(standby.origin("host"), standby.full("host")
-                    + ": missing, and so are port and restore_command; this is not a standby cluster");
+                    + ": missing, and so are port and restore_command; " + otherwise);
         }
     }
 }

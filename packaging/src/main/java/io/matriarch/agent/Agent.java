@@ -161,7 +161,7 @@ final class Agent {
         RestPorts ports = new RestPorts(board, ticker, InstantSource.system(), dcs,
                 loop.control(), peers, config.scope(), config.name(), Version.SURFACE,
                 figures.andThen(own -> Stream.of(own, routing.measurements(), assessment()).flatMap(List::stream).toList()), Optional.of(Version.PRODUCT),
-                doctor::document, events, Optional.empty(), () -> postgres.server().flatMap(LocalPostgres::hbaRules));
+                doctor::document, events, Optional.empty(), () -> postgres.server().flatMap(LocalPostgres::hbaRules), doctor::logIn);
         consoleCalls = new MemberCalls(ticker, memberTls);
         consoleCalls.logInWith(login(config));
         console = new LiveConsole(ports, new LiveConsole.Sources(doctor::findings, () -> GroupPeers.of(store.group()),

@@ -12,6 +12,7 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.Internal;
 import io.matriarch.ha.Grants;
+import io.matriarch.ha.StandbyCluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -60,9 +61,9 @@ public record BackupStatus(Coverage coverage, Optional<BackupCatalog.Window> win
         }
     }
 
-    /** Returns empty if the dynamic configuration has no section {@code backup}. */
+    /** Returns empty if the dynamic configuration has no section {@code backup}, and for a standby cluster, which takes no backups. */
     public static Optional<BackupStatus> of(ClusterView view) {
-        if (view.config().document().get(BackupSettings.KEY) == null) {
+        if (view.config().document().get(BackupSettings.KEY) == null || StandbyCluster.of(view.config().document()).isPresent()) {
             return Optional.empty();
         }
         Optional<BackupSettings> settings = BackupSettings.of(view.config().document());

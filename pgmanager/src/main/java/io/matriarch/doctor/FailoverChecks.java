@@ -5,6 +5,7 @@ import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Sites;
 import io.matriarch.cluster.Tags;
 import io.matriarch.config.DynamicNumber;
 import io.matriarch.ha.PeerReport;
@@ -37,7 +38,7 @@ final class FailoverChecks {
     static void look(ClusterFacts cluster, Findings found) {
         boolean hidden = cluster.view().members().keySet().stream().anyMatch(cluster::isHidden);
         if (!cluster.reports().isEmpty() && !hidden) { // a member that only this client cannot reach may be the successor
-            Succession.Outlook outlook = Succession.without(cluster.leader(), unpaused(cluster.view()), cluster.reports(), NOW, cluster.now());
+            Succession.Outlook outlook = outlook(cluster, cluster.reports());
             if (outlook.successors().isEmpty()) {
                 nobody(cluster, outlook.obstacles(), found);
             } else {
@@ -46,6 +47,11 @@ final class FailoverChecks {
             }
         }
         replay(cluster, found);
+    }
+
+    /** Predicts the loss of the leader, if only these members answer. */
+    static Succession.Outlook outlook(ClusterFacts cluster, Map<MemberName, PeerReport> reports) {
+        return Succession.without(cluster.leader(), unpaused(cluster.view()), reports, NOW, cluster.now());
     }
 
     /** A pause has a check of its own, and what would be after it is what counts here. */
@@ -129,7 +135,7 @@ final class FailoverChecks {
         Optional<String> here = cluster.leader().flatMap(cluster.view()::member).flatMap(FailoverChecks::site);
         Set<Optional<String>> all = cluster.view().members().values().stream().map(FailoverChecks::site).collect(Collectors.toSet());
         boolean alone = successors.stream().map(cluster.view()::member).flatMap(Optional::stream).allMatch(member -> site(member).equals(here));
-        if (here.isPresent() && all.size() > 1 && alone) {
+        if (here.isPresent() && all.size() > 1 && alone && Sites.members(cluster.view()).isEmpty()) {
             found.add(Check.FAILOVER_SITE, Severity.WARNING, "If the site " + here.get() + " is lost, no member can take over: all candidates ("
                     + Words.names(successors) + ") are there.",
                     Remedy.run("Allow a member at another site to lead: remove the tag nofailover from its configuration file, then",

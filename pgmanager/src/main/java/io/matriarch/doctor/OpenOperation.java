@@ -5,6 +5,7 @@ import io.matriarch.cluster.OperationHeader;
 import io.matriarch.cluster.Operations.Entry;
 import io.matriarch.cluster.Operations.Source;
 import io.matriarch.cluster.RunningCommand;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.config.Internal;
 import java.util.EnumSet;
 import java.util.Set;
@@ -42,6 +43,7 @@ public record OpenOperation(Severity severity, String meaning, Remedy remedy) {
                     Remedy.run("Follow it with matriarch restore show --watch, or", "matriarch restore abort"));
             case UPGRADE -> UpgradeStatus.of(view)
                     .map(open -> new OpenOperation(open.severity(), open.meaning(), open.remedy())).orElseThrow();
+            case SITE -> SiteChecks.open(SiteChange.in(view).orElseThrow());
             case UNKNOWN -> unknown(entry);
         };
     }

@@ -18,8 +18,7 @@ final class QuorumChecks {
     }
 
     static void look(ClusterFacts cluster, Findings found) {
-        Optional<PeerFacts> leading = cluster.members().values().stream().flatMap(facts -> facts.peer().stream())
-                .filter(peer -> !peer.voters().isEmpty()).max(Comparator.comparing(PeerFacts::leads));
+        Optional<PeerFacts> leading = bestView(cluster);
         leading.ifPresent(peer -> {
             even(peer, found);
             if (peer.leads()) {
@@ -27,6 +26,12 @@ final class QuorumChecks {
             }
         });
         leading.ifPresentOrElse(peer -> partners(cluster, peer, found), () -> lists(cluster, found));
+    }
+
+    /** Returns the group as its leader sees it or, failing that, as any peer does. */
+    static Optional<PeerFacts> bestView(ClusterFacts cluster) {
+        return cluster.members().values().stream().flatMap(facts -> facts.peer().stream())
+                .filter(peer -> !peer.voters().isEmpty()).max(Comparator.comparing(PeerFacts::leads));
     }
 
     private static void even(PeerFacts peer, Findings found) {

@@ -102,9 +102,7 @@ final class Cutover {
                     f.memory().with(m -> m.drop(f.lease())),
                     new Effect.ReleaseLeaderLock(f.shutdownPosition().map(f::statusAt)));
         }
-        Operation stop = new Operation.Stop(Operation.StopMode.FAST, true, f.primaryStopTimeout(),
-                f.drain(kind.drain()), kind.successors(f));
-        return stops(f, kind, "stopping PostgreSQL", Facts.CALM, new Effect.Begin(stop));
+        return stops(f, kind, "stopping PostgreSQL", Facts.CALM, PlannedStop.of(f, kind.drain(), kind.successors(f)));
     }
 
     private static Decision stops(Facts f, CutoverKind kind, String reason, Duration next, Effect effect) {

@@ -1,13 +1,11 @@
 package io.matriarch.ha;
 
 import io.matriarch.cluster.DrainTime;
-import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation.Former;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** What a long operation adds to the {@link Cutover}. An instance stands for its record in one view. */
 interface CutoverKind {
@@ -36,7 +34,7 @@ interface CutoverKind {
 
     /** Returns the standbys of which one must have all WAL before the stop ends. */
     default Set<MemberName> successors(Facts f) {
-        return Candidates.eligible(f, f.me()).stream().map(Member::name).collect(Collectors.toSet());
+        return PlannedStop.heirs(f);
     }
 
     /** Decides for a member without the lock while promotions are forbidden. */

@@ -56,6 +56,7 @@ public final class Decider {
                 .or(() -> RunningTask.decide(f))
                 .or(() -> WrongCluster.decide(f))
                 .or(() -> Founding.withoutData(f))
+                .or(() -> SiteRules.decide(f))
                 .or(() -> Paused.decide(f))
                 .orElseGet(() -> RestartSchedule.attend(f, Switchover.awaiting(f, byLock(f))));
     }

@@ -8,6 +8,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
@@ -226,6 +227,11 @@ public sealed interface Effect {
             /** Cancels a check, and removes all files of the upgrade. */
             CLEAR
         }
+    }
+
+    /** Writes the record of the cluster's role, perhaps with the config key, if neither has changed and the lock is held. */
+    @Internal
+    record WriteSiteChange(SiteChange.Write write) implements Effect {
     }
 
     /** Kills every process of the data directory that may write, now: stop, kill, scan until none is left. */

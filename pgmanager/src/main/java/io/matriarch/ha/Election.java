@@ -160,7 +160,9 @@ final class Election {
         others.removeIf(voter -> MissedTimeline.beforePromotion(f, voter));
         key.leader().ifPresent(others::add);
         others.remove(leader);
-        return others;
+        boolean filtered = others.removeIf(voter -> !SitePreference.mayConfirm(f, leader, voter));
+        boolean oneHasEveryCommit = others.size() > key.quorum() || key.leader().filter(others::contains).isPresent();
+        return filtered && !oneHasEveryCommit ? Set.of() : others;
     }
 
     /** What commits have to wait for once this member begins to write under the sync key as it is. */

@@ -215,7 +215,7 @@ record Facts(Observation seen, HaMemory memory) {
     /** The final status that goes with the lock when it is given up: how far the log is. */
     ClusterStatus statusAt(Lsn position) {
         ClusterStatus known = view().map(ClusterView::status).orElse(ClusterStatus.EMPTY);
-        return new ClusterStatus(position, known.slots(), known.retainSlots());
+        return new ClusterStatus(position, known.slots(), known.retainSlots(), known.currentSite());
     }
 
     /** How long a primary may take to stop before it is killed. Where others have every commit the operator may say. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Prefers a replica that could archive as the primary. That only breaks ties. It ranks below
@@ -38,30 +39,42 @@ final class Fitness {
 
     /** Lets an equal member that can archive take the free lock first. For a member that may take it. */
     static Optional<Decision> yielding(Facts f, Map<MemberName, PeerReport> answers) {
+        if (!isImpaired(f, f.me())) {
+            return Optional.empty();
+        }
+        return yieldTo(f, answers, HEAD_START, "this member cannot archive WAL",
+                name -> !isImpaired(f, name) && isEqual(f, name, answers.get(name)));
+    }
+
+    private static boolean isEqual(Facts f, MemberName name, PeerReport report) {
+        return LeaderRace.order(f, report) == 0 && !SitePreference.outranks(f, name)
+                && Tags.failoverPriority(report.tags()) == f.settings().failoverPriority();
+    }
+
+    /** Gives a better rival a head start, unless an operator has named this member. */
+    static Optional<Decision> yieldTo(Facts f, Map<MemberName, PeerReport> answers, Duration headStart, String why,
+                                      Predicate<MemberName> isBetter) {
         boolean chosen = f.view().flatMap(ClusterView::failover).filter(request -> !Switchover.isAhead(f, request))
                 .flatMap(FailoverRequest::candidate).equals(Optional.of(f.me()));
         Tick since = f.memory().upkeep().yieldedAt().orElse(f.now());
-        Duration left = HEAD_START.minus(f.now().since(since));
-        if (chosen || left.compareTo(Duration.ZERO) <= 0 || !isImpaired(f, f.me())) {
+        if (chosen || f.now().since(since).compareTo(headStart) >= 0) {
             return Optional.empty();
         }
         for (MemberName name : answers.keySet()) {
-            if (!isImpaired(f, name) && isEqualRival(f, name, answers)) {
+            if (isBetter.test(name) && races(f, name, answers)) {
                 return Optional.of(f.decide(Rule.RACE_YIELDS, "letting " + name + " take the leader lock first,"
-                        + " because this member cannot archive WAL", Facts.SOON,
+                        + " because " + why, Facts.SOON,
                         f.memory().with(m -> m.upkeep.yieldedAt = Optional.of(since))));
             }
         }
         return Optional.empty();
     }
 
-    private static boolean isEqualRival(Facts f, MemberName name, Map<MemberName, PeerReport> answers) {
+    private static boolean races(Facts f, MemberName name, Map<MemberName, PeerReport> answers) {
         PeerReport report = answers.get(name);
         Map<MemberName, PeerReport> withOwnVote = new TreeMap<>(answers);
         withOwnVote.put(f.me(), report);
-        boolean races = f.member(name).isPresent() && !f.memory().formerLeader().equals(Optional.of(name))
+        return f.member(name).isPresent() && !f.memory().formerLeader().equals(Optional.of(name))
                 && Candidates.limitation(report).isEmpty() && Election.canWin(f, name, withOwnVote);
-        return races && LeaderRace.order(f, report) == 0
-                && Tags.failoverPriority(report.tags()) == f.settings().failoverPriority();
     }
 }

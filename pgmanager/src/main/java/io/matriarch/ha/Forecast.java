@@ -6,6 +6,7 @@ import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.cluster.Sites;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.config.DynamicNumber;
 import io.matriarch.ha.HaMemory.Asked;
@@ -99,6 +100,7 @@ public final class Forecast {
             s.sync = SettingsMerge.sync(dynamic);
             s.slots = SlotSettings.of(dynamic);
             s.standby = StandbyCluster.of(dynamic);
+            s.site = view.member(me).flatMap(Sites::of);
         });
         HaMemory memory = HaMemory.EMPTY.with(m -> {
             m.started = true;

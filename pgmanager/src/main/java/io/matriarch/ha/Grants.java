@@ -6,6 +6,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineGrants;
@@ -115,6 +116,7 @@ public final class Grants {
     private static Timeline highestOfCluster(ClusterView view) {
         List<Timeline> used = new ArrayList<>(List.of(RestoreFloor.toldTimeline(view)));
         TimelineGrants.in(view).ifPresent(key -> used.add(key.highest()));
+        SiteChange.openingIn(view).flatMap(SiteChange.Opening::reserved).ifPresent(used::add);
         for (Member member : view.members().values()) {
             member.record().timeline().ifPresent(used::add);
             TimelineGrants.highestOf(member).ifPresent(used::add);

@@ -14,11 +14,18 @@ import java.util.Optional;
  * @param byRole    whether any setting of the server counts in one role alone
  * @param votes     whether the store needs this process, which then stays whatever is wrong with its PostgreSQL
  * @param maxLeaderLease how long the lease of the leader key may become where {@link Stalls} ask for it; zero when it is to stay
+ * @param site      the data center or availability zone of this member
  */
 public record HaOptions(boolean callbacks, Optional<StandbyCluster> standby, SlotSettings slots, boolean leaderless,
-                        Limits limits, boolean byRole, boolean votes, Duration maxLeaderLease) {
+                        Limits limits, boolean byRole, boolean votes, Duration maxLeaderLease, Optional<String> site) {
 
     public static final HaOptions NONE = new HaOptions(false, Optional.empty(), SlotSettings.NONE, false, Limits.NONE, false);
+
+    /** Options of a member without a site. */
+    public HaOptions(boolean callbacks, Optional<StandbyCluster> standby, SlotSettings slots, boolean leaderless, Limits limits, boolean byRole,
+                     boolean votes, Duration maxLeaderLease) {
+        this(callbacks, standby, slots, leaderless, limits, byRole, votes, maxLeaderLease, Optional.empty());
+    }
 
     /** Options of a member without a vote, whose lease stays as it is set. */
     public HaOptions(boolean callbacks, Optional<StandbyCluster> standby, SlotSettings slots, boolean leaderless, Limits limits, boolean byRole) {
@@ -37,7 +44,7 @@ public record HaOptions(boolean callbacks, Optional<StandbyCluster> standby, Slo
 
     /** The same options with other limits. */
     public HaOptions withLimits(Limits others) {
-        return new HaOptions(callbacks, standby, slots, leaderless, others, byRole, votes, maxLeaderLease);
+        return new HaOptions(callbacks, standby, slots, leaderless, others, byRole, votes, maxLeaderLease, site);
     }
 
     /**

@@ -103,6 +103,7 @@ public record HaSettings(MemberName me, Duration loopWait, Duration ttl, Duratio
         public boolean byRole;
         public boolean votes;
         public Duration maxLeaderLease = Duration.ZERO;
+        public Optional<String> site = Optional.empty();
 
         private Draft(MemberName me) {
             this.me = me;
@@ -135,13 +136,14 @@ public record HaSettings(MemberName me, Duration loopWait, Duration ttl, Duratio
             byRole = known.options.byRole();
             votes = known.options.votes();
             maxLeaderLease = known.options.maxLeaderLease();
+            site = known.options.site();
         }
 
         private HaSettings changed(Consumer<Draft> change) {
             change.accept(this);
             return new HaSettings(me, loopWait, ttl, retryTimeout, leaderLease, maximumLagOnFailover, primaryStartTimeout, pgCtlTimeout,
                     checkTimeline, useSlots, mayBootstrap, nofailover, failoverPriority, nostream, replicatefrom, initialConfig, sync,
-                    failsafe, new HaOptions(callbacks, standby, slots, leaderless, limits, byRole, votes, maxLeaderLease));
+                    failsafe, new HaOptions(callbacks, standby, slots, leaderless, limits, byRole, votes, maxLeaderLease, site));
         }
     }
 }

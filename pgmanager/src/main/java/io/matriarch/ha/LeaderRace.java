@@ -110,7 +110,8 @@ final class LeaderRace {
             return Liveness.awaiting(f).decide(Rule.RACE_AWAITS_RESUME, "waiting for (" + paused.get()
                     + "), which led last and may not know that the pause is over", Facts.SOON);
         }
-        Optional<Decision> yielding = wins ? Fitness.yielding(f, answers.get()) : Optional.empty();
+        Optional<Decision> yielding = !wins ? Optional.empty()
+                : SitePreference.yielding(f, answers.get()).or(() -> Fitness.yielding(f, answers.get()));
         if (yielding.isPresent()) {
             return yielding.get();
         }
@@ -352,7 +353,8 @@ final class LeaderRace {
             return true;
         }
         int priority = Tags.failoverPriority(report.tags());
-        if (order == 0 && priority > f.settings().failoverPriority() && !former.equals(Optional.of(name))) {
+        if (order == 0 && priority > f.settings().failoverPriority() && !former.equals(Optional.of(name))
+                && !SitePreference.outranks(f, name)) {
             notes.add(Note.info(name + " has equally tolerable WAL position and priority " + priority
                     + ", while this node has priority " + f.settings().failoverPriority()));
             return true;

@@ -80,13 +80,14 @@ final class PrimaryDuties {
         Upkeep upkeep = memory.upkeep();
         boolean due = upkeep.statusAt().map(at -> f.now().since(at).compareTo(f.settings().loopWait()) >= 0)
                 .orElse(true);
-        if (!flushed.isKnown() || !due) {
+        ClusterView view = f.view().orElseThrow();
+        boolean sameSite = view.status().currentSite().equals(f.settings().options().site());
+        if (!flushed.isKnown() || (!due && sameSite)) {
             return memory;
         }
-        ClusterView view = f.view().orElseThrow();
         ClusterStatus next = SlotDuty.status(f, f.memory(), view, flushed);
         boolean sameSlots = next.slots().equals(view.status().slots()) && next.retainSlots().equals(view.status().retainSlots());
-        if (flushed.equals(upkeep.statusWritten()) && sameSlots) {
+        if (flushed.equals(upkeep.statusWritten()) && sameSlots && sameSite) {
             return memory;
         }
         effects.add(new Effect.WriteStatus(next));

@@ -38,6 +38,11 @@ public final class PrivateName {
         return readable(scope, LONGEST / 2) + "/" + readable(member.value(), LONGEST / 2);
     }
 
+    /** Whether a name is one of {@link #abroad}. */
+    static boolean isAbroad(String applicationName) {
+        return applicationName.indexOf('/') >= 0;
+    }
+
     /** Whether PostgreSQL takes the plain names as they are and tells them apart, so that commits can wait for each. */
     static boolean areNeedless(Set<MemberName> members) {
         return members.stream().map(MemberName::value).allMatch(name -> name.length() <= LONGEST && !name.equals("*")

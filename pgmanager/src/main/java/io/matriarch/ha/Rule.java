@@ -80,7 +80,7 @@ public enum Rule {
     RACE_AWAITS_PRIMARY,
     /** The store was away for so long that it has forgotten members, one of which may be ahead. */
     RACE_AWAITS_MEMBERS,
-    /** This member cannot archive, and gives an equally advanced one a head start. */
+    /** This member cannot archive or is at another site, and gives an equally advanced one a head start. */
     RACE_YIELDS,
     /** Members that are alive have not answered yet, and one of them may be ahead. */
     RACE_AWAITS_ANSWERS,
@@ -170,6 +170,12 @@ public enum Rule {
     START_STANDBY_LEADER,
     /** The lock of the standby cluster goes to the candidate. */
     HAND_OVER_STANDBY,
+    /** The holder of the lock records a step of a demotion or of a site switchover. */
+    SITE_RECORDS,
+    /** The cluster was promoted after a position that this member has not reached. */
+    SITE_LACKS_WAL,
+    /** The cluster is no standby cluster any more, and the former primary has not started as its standby leader yet. */
+    SITE_CANCELS_START,
 
     // Replicas
     /** All is well: replica of the holder of the lock. */

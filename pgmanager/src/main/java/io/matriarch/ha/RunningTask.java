@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.SiteChange;
 import java.util.Optional;
 
 /** A long operation is under way: hold still, unless it stands in the way of something that matters more. */
@@ -23,6 +24,9 @@ final class RunningTask {
         if (awaitsClosedStandbyInVain(f, operation)) {
             return Optional.of(f.decide(Rule.CANCEL_WAIT_FOR_STANDBY, "the standby waits for WAL and accepts no connections: no longer waiting for it to open",
                     Facts.SOON, new Effect.CancelOperation()));
+        }
+        if (SiteRules.isObsolete(f, operation)) {
+            return Optional.of(f.decide(Rule.SITE_CANCELS_START, "Cancelling long running task " + label, Facts.SOON, new Effect.CancelOperation()));
         }
         Optional<Decision> overtaken = f.paused() ? Optional.empty() : overtaken(f, operation);
         if (overtaken.isPresent()) {
@@ -51,7 +55,8 @@ final class RunningTask {
     }
 
     private static String label(Facts f, Operation operation) {
-        boolean demoting = operation instanceof Operation.Stop && f.holds() && f.standbyCluster().isPresent();
+        boolean demoting = operation instanceof Operation.Stop && f.holds() && (f.standbyCluster().isPresent()
+                || f.view().flatMap(SiteChange::in).filter(SiteChange::isOpen).isPresent());
         if (demoting) {
             return "demoting to a standby cluster";
         }

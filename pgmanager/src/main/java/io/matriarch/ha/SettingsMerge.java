@@ -5,6 +5,7 @@ import io.matriarch.config.AgentConfig;
 import io.matriarch.config.DynamicNumber;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.config.RaftConfig;
+import io.matriarch.config.SyncPlacement;
 import io.matriarch.config.TagsConfig;
 import java.time.Duration;
 import java.util.Locale;
@@ -29,6 +30,7 @@ public final class SettingsMerge {
             settings.mayBootstrap = config.bootstrap().present() && !settings.nofailover;
             settings.initialConfig = config.bootstrap().dcs();
             settings.sync = sync(dynamic);
+            settings.site = config.site();
             settings.failsafe = config.raft().isEmpty() && flag(dynamic.get("failsafe_mode"), false);
             settings.votes = config.raft().flatMap(RaftConfig::selfAddr).isPresent();
             settings.maxLeaderLease = config.raft().map(RaftConfig::maxLeaderLease).orElse(Duration.ZERO);
@@ -80,7 +82,7 @@ public final class SettingsMerge {
         boolean said = flag(names, true) == flag(names, false);
         return new SyncSettings(mode, flag(dynamic.get("synchronous_mode_strict"), false),
                 (int) DynamicNumber.SYNCHRONOUS_NODE_COUNT.in(dynamic), DynamicNumber.MAXIMUM_LAG_ON_SYNCNODE.in(dynamic),
-                said ? Optional.of(flag(names, false)) : Optional.empty());
+                said ? Optional.of(flag(names, false)) : Optional.empty(), SyncPlacement.in(dynamic));
     }
 
     private static Map<?, ?> postgresql(Map<String, Object> dynamic) {

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The agent was told to end: PostgreSQL stops first, then the lock is given up, then the process ends. The stop may take what every
@@ -69,7 +68,7 @@ final class Shutdown {
             boolean primary = f.postgres().role() == PostgresRole.PRIMARY;
             Duration limit = primary ? f.primaryStopTimeout() : f.settings().pgCtlTimeout();
             Optional<Duration> drain = primary && f.holds() ? f.drain(DrainTime.USUAL) : Optional.empty();
-            Set<MemberName> successors = primary ? Candidates.eligible(f, f.me()).stream().map(Member::name).collect(Collectors.toSet()) : Set.of();
+            Set<MemberName> successors = primary ? PlannedStop.heirs(f) : Set.of();
             return f.decide(Rule.SHUTDOWN_STOPS, "stopping PostgreSQL", Facts.CALM,
                     new Effect.Begin(new Operation.Stop(Operation.StopMode.FAST, primary, limit, drain, successors)));
         }

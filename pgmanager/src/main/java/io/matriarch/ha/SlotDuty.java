@@ -213,7 +213,7 @@ final class SlotDuty {
     /** The status key of the leader: its position, that of its slots, and whose slots are to be kept. */
     static ClusterStatus status(Facts f, HaMemory memory, ClusterView view, Lsn position) {
         if (!f.settings().useSlots()) {
-            return new ClusterStatus(position, Map.of(), List.of());
+            return new ClusterStatus(position, Map.of(), List.of(), f.settings().options().site());
         }
         SlotSettings settings = f.settings().options().slots();
         boolean all = !settings.memberTtl().isZero();
@@ -231,6 +231,6 @@ final class SlotDuty {
         }
         TreeSet<String> retained = new TreeSet<>(all ? memory.slots().lastSeen().keySet() : List.of());
         retained.removeAll(settings.permanent().keySet());
-        return new ClusterStatus(position, positions, List.copyOf(retained));
+        return new ClusterStatus(position, positions, List.copyOf(retained), f.settings().options().site());
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.ha;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.SiteChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,17 @@ public record StandbyCluster(Optional<String> host, int port, Optional<String> s
 
     /** The section of a document of the config key; empty when it names neither host nor port nor restore_command. */
     public static Optional<StandbyCluster> of(Map<String, Object> dynamic) {
-        if (!(dynamic.get("standby_cluster") instanceof Map<?, ?> section)) {
+        return ofSection(dynamic.get(SiteChange.SOURCE));
+    }
+
+    /** The section {@code other_site}, which has the same keys. */
+    public static Optional<StandbyCluster> otherSite(Map<String, Object> dynamic) {
+        return ofSection(dynamic.get(SiteChange.OTHER_SITE));
+    }
+
+    /** The value of either section. */
+    public static Optional<StandbyCluster> ofSection(Object value) {
+        if (!(value instanceof Map<?, ?> section)) {
             return Optional.empty();
         }
         Optional<String> host = text(section.get("host"));
@@ -50,6 +61,10 @@ public record StandbyCluster(Optional<String> host, int port, Optional<String> s
     private static Optional<String> text(Object value) {
         return Optional.ofNullable(value).filter(v -> !Boolean.FALSE.equals(v)).map(v -> v instanceof Double d && d == Math.rint(d)
                 ? Long.toString(d.longValue()) : v.toString()).filter(t -> !t.isBlank());
+    }
+
+    StandbyCluster withoutSlot() {
+        return new StandbyCluster(host, port, Optional.empty(), recovery, delay, methods);
     }
 
     /** The server to stream from; empty when there is none and WAL comes from an archive. */

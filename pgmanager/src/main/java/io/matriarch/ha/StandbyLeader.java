@@ -1,6 +1,7 @@
 package io.matriarch.ha;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.DrainTime;
 import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.MemberName;
 import java.util.ArrayList;
@@ -21,10 +22,7 @@ final class StandbyLeader {
             return start(f, cluster);
         }
         if (postgres.isRunningPrimary()) {
-            List<Effect> effects = new ArrayList<>(); // it comes back with the settings of a standby cluster
-            HaMemory memory = PrimaryDuties.settings(f, f.memory(), effects);
-            effects.add(new Effect.Begin(new Operation.Stop(Operation.StopMode.FAST, true, f.settings().pgCtlTimeout())));
-            return new Decision(Rule.DEMOTE_CLUSTER, "cannot be a real primary in standby cluster", effects, memory, Facts.CALM);
+            return f.decide(Rule.DEMOTE_CLUSTER, "cannot be a real primary in standby cluster", Facts.CALM, PlannedStop.towards(f, DrainTime.USUAL, cluster));
         }
         if (!postgres.canFollow()) {
             return postgres.mayWrite() ? Recovery.notWritable(f)

@@ -8,6 +8,7 @@ import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.cluster.Sites;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Tags;
 import io.matriarch.config.DynamicNumber;
@@ -133,7 +134,9 @@ public final class Succession {
                 obstacle(member).ifPresentOrElse(why -> obstacles.put(member.name(), why), () -> successors.add(member.name()));
             }
         }
-        successors.sort(Comparator.comparing(name -> Archiving.isImpaired(view.members().get(name))));
+        Optional<String> site = view.status().currentSite();
+        successors.sort(Comparator.comparing((MemberName name) -> site.isPresent() && !site.equals(Sites.of(view.members().get(name))))
+                .thenComparing(name -> Archiving.isImpaired(view.members().get(name))));
         Map<MemberName, String> texts = new LinkedHashMap<>();
         obstacles.forEach((name, obstacle) -> texts.put(name, obstacle.text()));
         return new Prediction(new Outlook(successors, texts, successors.stream().findFirst().map(first -> cost(view.members().get(first), last))), obstacles);
@@ -250,6 +253,7 @@ public final class Succession {
             settings.checkTimeline = DynamicConfig.isOn(dynamic.get("check_timeline"));
             settings.sync = SettingsMerge.sync(dynamic);
             settings.standby = StandbyCluster.of(dynamic);
+            settings.site = Sites.of(member);
         });
     }
 }

@@ -131,12 +131,15 @@ final class Switchover {
         }
         List<Note> notes = new ArrayList<>();
         Election.mismatch(f, request).ifPresent(notes::add);
-        List<MemberName> candidates = Fitness.ableFirst(f, Candidates.of(f, request.candidate(), Optional.empty(), answers.get(), notes), answers.get()).stream()
+        List<MemberName> fit = Fitness.ableFirst(f, Candidates.of(f, request.candidate(), Optional.empty(), answers.get(), notes), answers.get());
+        List<MemberName> candidates = SitePreference.forSwitchover(f, request, fit).stream()
                 .filter(name -> !request.isSwitchover() || hasSlots(f, name, answers.get().get(name), notes)).toList();
         if (candidates.isEmpty() && brief.isPresent()) {
             return f.ask(Rule.SWITCHOVER_ASKS, asking, Purpose.SWITCHOVER, Optional.empty(), CALM_PATIENCE);
         }
         if (candidates.isEmpty()) {
+            request.site().ifPresent(site -> notes.add(Note.warning(action + ": no member at site " + site + " can take over"
+                    + (Election.key(f).isPresent() ? "; only a synchronous standby can" : ""))));
             notes.add(Note.warning(action + ": no healthy members found, " + plain(action) + " is not possible"));
             return clear(f, request, notes.toArray(Note[]::new));
         }
@@ -171,8 +174,7 @@ final class Switchover {
             m.asked = Optional.empty();
             m.switchover = Optional.of(new Move(candidate, action, request.modified(), Optional.empty()));
         });
-        return f.decide(Rule.SWITCHOVER_STOPS, action + ": demoting myself", Facts.CALM, memory, new Effect.Begin(new Operation.Stop(
-                Operation.StopMode.FAST, true, f.primaryStopTimeout(), f.drain(request.drain()), Set.of(firstHop(f, candidate)))));
+        return f.decide(Rule.SWITCHOVER_STOPS, action + ": demoting myself", Facts.CALM, memory, PlannedStop.of(f, request.drain(), Set.of(firstHop(f, candidate))));
     }
 
     /** Returns the standby of this primary through which the candidate receives WAL: the candidate itself, unless it is cascaded. */

@@ -36,7 +36,7 @@ final class SyncCandidates {
         Map<MemberName, Member> fit = new LinkedHashMap<>();
         connected.keySet().forEach(name -> f.member(name).filter(member -> isFit(member, state) && !RestoreRules.withdraws(f, name))
                 .ifPresent(member -> fit.put(name, member)));
-        fit.keySet().removeIf(name -> MissedTimeline.afterPromotion(f, name));
+        fit.keySet().removeIf(name -> MissedTimeline.afterPromotion(f, name) || !SitePreference.mayConfirm(f, f.me(), name));
         fit.values().removeIf(member -> Optional.ofNullable(member.record().tags().get("replicatefrom"))
                 .map(String::valueOf).filter(from -> fit.keySet().stream().anyMatch(n -> n.value().equals(from))).isPresent());
         Lsn newest = fit.size() > 1 ? fit.keySet().stream().map(name -> connected.get(name).flushed()).reduce(Lsn.ZERO, Lsn::max)
@@ -49,12 +49,19 @@ final class SyncCandidates {
         boolean ableIsNear = candidates.stream()
                 .anyMatch(name -> !Fitness.isImpaired(f, name) && newest.value() - connected.get(name).flushed().value() <= NEAR);
         candidates.sort(Comparator.comparing((MemberName name) -> !fit.get(name).record().mayLead())
+                .thenComparing(name -> !SitePreference.isWantedAsSynchronous(f, name))
                 .thenComparing(name -> -Tags.syncPriority(fit.get(name).record().tags()))
                 .thenComparing(name -> ableIsNear && Fitness.isImpaired(f, name))
                 .thenComparing(name -> rank(connected.get(name)))
                 .thenComparing(name -> connected.get(name).flushed(), Comparator.reverseOrder())
                 .thenComparing(Comparator.naturalOrder()));
-        return StalledStandbys.without(f, candidates);
+        return atPreferredSites(f, StalledStandbys.without(f, candidates));
+    }
+
+    /** A quorum is confirmed by the nearest standbys, so those at other sites only fill up the number. */
+    private static List<MemberName> atPreferredSites(Facts f, List<MemberName> sorted) {
+        long preferred = sorted.stream().takeWhile(name -> SitePreference.isWantedAsSynchronous(f, name)).count();
+        return preferred == 0 ? sorted : sorted.stream().limit(Math.max(preferred, f.settings().sync().nodeCount())).toList();
     }
 
     /** Streaming rows of members; of two rows of one name the one that is further. */

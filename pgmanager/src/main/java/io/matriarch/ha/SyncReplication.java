@@ -141,8 +141,14 @@ final class SyncReplication {
         return f.view().orElseThrow().sync().flatMap(SyncState::leader).filter(f.me()::equals).isPresent();
     }
 
-    /** Nobody is there: commits wait, and the key stays as it is. */
+    /** Nobody is there: commits wait, and the key stays as it is, except for standbys that are now at the wrong site. */
     private static Optional<Move> strict(Facts f, StandbyNames names) {
+        SyncState key = f.view().orElseThrow().sync().orElseThrow();
+        Set<MemberName> allowed = new TreeSet<>(key.standbys());
+        if (allowed.removeIf(name -> f.member(name).isPresent() && !SitePreference.mayConfirm(f, f.me(), name))) {
+            boolean oneHasEveryCommit = allowed.size() > key.quorum();
+            return Optional.of(write(f, oneHasEveryCommit ? new SyncStep.Key(f.me(), key.quorum(), allowed) : new SyncStep.Key(f.me(), 0, Set.of())));
+        }
         String wanted = Election.names(f, f.view().orElseThrow().sync()).text();
         List<Note> notes = f.memory().sync().warned() ? List.of() : List.of(Note.warning(
                 "No active replication connections from Patroni members and synchronous_mode_strict is requested. "

@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.config.SyncPlacement;
 import java.util.Optional;
 
 /**
@@ -10,10 +11,16 @@ import java.util.Optional;
  * @param maximumLag bytes a replica may lag behind to be chosen; zero or less means no limit
  * @param privateNames whether members stream under names that only they have from the start; false has them return to their
  *                   plain names once nobody else uses one; empty when they are to keep what they once needed
+ * @param placement  at which sites the synchronous standbys are
  */
-public record SyncSettings(Mode mode, boolean strict, int nodeCount, long maximumLag, Optional<Boolean> privateNames) {
+public record SyncSettings(Mode mode, boolean strict, int nodeCount, long maximumLag, Optional<Boolean> privateNames, SyncPlacement placement) {
 
     public static final SyncSettings OFF = new SyncSettings(Mode.OFF, false, 1, -1);
+
+    /** Settings that ignore sites. */
+    public SyncSettings(Mode mode, boolean strict, int nodeCount, long maximumLag, Optional<Boolean> privateNames) {
+        this(mode, strict, nodeCount, maximumLag, privateNames, SyncPlacement.ANY);
+    }
 
     /** Settings that leave the names to the need. */
     public SyncSettings(Mode mode, boolean strict, int nodeCount, long maximumLag) {

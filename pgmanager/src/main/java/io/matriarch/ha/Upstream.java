@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import java.util.Optional;
 
@@ -31,6 +32,11 @@ public record Upstream(MemberName name, String host, int port, Optional<String> 
     /** A member of this cluster. */
     public Upstream(MemberName name, String host, int port, Optional<String> database, int timeline) {
         this(name, host, port, database, timeline, false, Optional.empty());
+    }
+
+    /** The server of a member; empty if it has published no address that can be read. */
+    public static Optional<Upstream> of(Member member) {
+        return Upstreams.of(member);
     }
 
     /** The same server, which gets its log from this one. */

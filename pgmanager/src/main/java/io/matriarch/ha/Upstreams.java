@@ -4,11 +4,13 @@ import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.cluster.Sites;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Tags;
 import io.matriarch.cluster.Timeline;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,6 +20,7 @@ final class Upstreams {
     private static final Pattern CONN_URL =
             Pattern.compile("postgres(?:ql)?://(?:[^/@]*@)?(\\[[^]]+]|[^:/\\[\\]?]+)(?::(\\d{1,5}))?(?:/([^?]*))?(?:\\?.*)?");
     private static final int USUAL_PORT = 5432;
+    private static final int TRIES_AT_OWN_SITE = 2;
 
     private Upstreams() {
     }
@@ -52,7 +55,8 @@ final class Upstreams {
     }
 
     /**
-     * The member to take a base backup from: a running replica tagged {@code clonefrom}, else the leader. Of several replicas
+     * The member to take a base backup from: a running replica tagged {@code clonefrom}, else the leader. Both, and then any streaming
+     * replica, are first sought at the own site. Of several replicas
      * members choose by their own names, so that those that copy at the same time spread. Who is named by the sync key goes on to
      * count as one that has every commit: its copy comes from the leader, and not before that one is elected.
      */
@@ -61,13 +65,25 @@ final class Upstreams {
         if (naming.filter(key -> !key.leader().equals(Optional.of(leader))).isPresent()) {
             return Optional.empty();
         }
-        List<Member> tagged = facts.view().stream().flatMap(view -> view.members().values().stream())
+        List<Member> replicas = facts.view().stream().flatMap(view -> view.members().values().stream())
                 .filter(member -> !fromLeader && naming.isEmpty() && !member.name().equals(leader) && !member.name().equals(facts.me()))
-                .filter(member -> Tags.clonefrom(member.record().tags()))
                 .filter(member -> member.record().state().equals(PostgresState.RUNNING.wire()))
                 .filter(member -> of(member).isPresent()).toList();
-        return tagged.isEmpty() ? facts.member(leader).filter(member -> of(member).isPresent())
-                : Optional.of(tagged.get(Math.floorMod(facts.me().value().hashCode(), tagged.size())));
+        Optional<Member> leading = facts.member(leader).filter(member -> of(member).isPresent());
+        Predicate<Member> tagged = member -> Tags.clonefrom(member.record().tags());
+        Optional<String> site = facts.settings().options().site().filter(own -> facts.memory().backoff().failures() < TRIES_AT_OWN_SITE);
+        Predicate<Member> near = member -> site.isPresent() && site.equals(Sites.of(member));
+        return pick(facts, replicas, near.and(tagged)).or(() -> leading.filter(near))
+                .or(() -> pick(facts, replicas, near.and(Upstreams::isCurrent))).or(() -> pick(facts, replicas, tagged)).or(() -> leading);
+    }
+
+    private static Optional<Member> pick(Facts facts, List<Member> replicas, Predicate<Member> wanted) {
+        List<Member> found = replicas.stream().filter(wanted).toList();
+        return found.isEmpty() ? Optional.empty() : Optional.of(found.get(Math.floorMod(facts.me().value().hashCode(), found.size())));
+    }
+
+    private static boolean isCurrent(Member replica) {
+        return replica.record().replicationState().equals(Optional.of("streaming")) && !replica.record().extra().containsKey(Member.MemberRecord.APPLY_DELAY);
     }
 
     /** Whether the running configuration has a replica stream from there, under the name that it is to have there. */

@@ -19,7 +19,7 @@
  * <li>Safety (the rules that come before all others): {@link LockSafety}, {@link GuardDuty}, {@link WrongCluster},
  * {@link StoreAway}, {@link FailsafeSlots}, {@link Stalls}
  * <li>Nobody holds the lock (who takes it, and when): {@link LeaderRace}, {@link Liveness}, {@link RaceBackoff},
- * {@link Candidates}, {@link Fitness}, {@link Succession}
+ * {@link Candidates}, {@link Fitness}, {@link SitePreference}, {@link Succession}
  * <li>Elections (no acknowledged commit is lost where replication is synchronous): {@link Election}, {@link CutRules},
  * {@link CutVote}, {@link Grants}, {@link Ungranted}, {@link MissedTimeline}
  * <li>The holder of the lock (is the primary, or leads a standby cluster): {@link Holder}, {@link PrimaryDuties},
@@ -33,13 +33,14 @@
  * <li>Replication slots: {@link SlotDuty}, {@link SlotCopies}, {@link SlotReport}, {@link WantedSlots}, {@link SlotStep}, {@link SlotName}, {@link SlotState},
  * {@link LogicalSlot}
  * <li>Long operations (begun by an effect, observed on later ticks): {@link Operation}, {@link RunningTask}, {@link Founding}
- * <li>Operators (and the end of the agent): {@link OperatorIntent}, {@link OperatorRequests}, {@link DrainProgress}, {@link Drained}, {@link Switchover}, {@link DroppedRequest},
+ * <li>Operators (and the end of the agent): {@link OperatorIntent}, {@link OperatorRequests}, {@link DrainProgress}, {@link Drained}, {@link Switchover}, {@link DroppedRequest}, {@link PlannedStop},
  * {@link Paused}, {@link Appointment}, {@link RestartSchedule}, {@link ScheduledRestart}, {@link RestartConditions},
  * {@link Shutdown}, {@link LeaveRunning}, {@link RestartGrace}, {@link Forecast}, {@link CandidateReplay}, {@link ReplayWait}
  * <li>Backups, and restore of the whole cluster: {@link BackupPlanner},
  * {@link Cutover}, {@link CutoverKind}, {@link RestoreCutover},
  * {@link RestoreRules}, {@link RestoreDuties}, {@link RestoreFloor}, {@link RestoreFiles}, {@link UnknownOperations}
  * <li>A major upgrade: {@link UpgradeRules}, {@link UpgradeCutover}, {@link UpgradeUndo}, {@link SupersededData}, {@link UpgradeDuties}, {@link UpgradeFiles}
+ * <li>Two clusters that swap their roles: {@link SiteRules}
  * <li>The user's callbacks: {@link Callbacks}, {@link CallbackAction}
  * </ul>
  */

@@ -345,6 +345,9 @@ final class Effector {
             return Optional.of(seen.lock().lock().map(mine ->
                     Outcome.of(dcs.writeFailsafe(mine, e.members(), timeout))).orElse(Outcome.DONE));
         }
+        if (effect instanceof Effect.WriteSiteChange e) {
+            return Optional.of(seen.lock().lock().isEmpty() ? NO_LOCK : changed(dcs.writeSiteChange(e.write(), seen.lock().lock(), timeout)));
+        }
         if (effect instanceof Effect.WriteHistory e) {
             return Optional.of(history(e, seen, timeout));
         }

@@ -1,5 +1,6 @@
 package io.matriarch.loop;
 
+import io.matriarch.cluster.Sites;
 import io.matriarch.ha.ApplicationNames;
 import io.matriarch.ha.HaMemory;
 import io.matriarch.ha.Observation;
@@ -28,6 +29,7 @@ public record MemberCard(Optional<String> connUrl, Optional<String> apiUrl, Opti
     Map<String, Object> extra(Observation seen) {
         Map<String, Object> fields = new LinkedHashMap<>();
         proxyUrl.ifPresent(url -> fields.put("proxy_url", url));
+        seen.settings().options().site().ifPresent(site -> fields.put(Sites.FIELD, site));
         ApplicationNames.token(seen).ifPresent(token -> fields.put(ApplicationNames.FIELD, token));
         return fields;
     }

@@ -398,7 +398,7 @@ final class ConfigurationFiles {
 
     /** The settings of managed backups come first, so that any value of the user takes precedence. */
     private static String archiving(ServerSettings settings) {
-        return PgBackRestConfig.of(settings).map(backups -> "archive_mode = 'on'\narchive_timeout = '60'\narchive_command = "
+        return PgBackRestConfig.asPrimary(settings).map(backups -> "archive_mode = 'on'\narchive_timeout = '60'\narchive_command = "
                 + SettingsFile.quoted(backups.archiveCommand()) + "\n").orElse("");
     }
 

@@ -36,7 +36,12 @@ record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSetting
 
     /** Returns empty unless the agents manage backups. A standby cluster takes none. */
     static Optional<PgBackRestConfig> of(ServerSettings server) {
-        return BackupSettings.of(server.dynamic()).filter(settings -> server.standbyCluster().isEmpty())
+        return asPrimary(server).filter(config -> server.standbyCluster().isEmpty());
+    }
+
+    /** Returns the same for a standby cluster too, whose servers must be able to archive without a restart. */
+    static Optional<PgBackRestConfig> asPrimary(ServerSettings server) {
+        return BackupSettings.of(server.dynamic())
                 .map(settings -> new PgBackRestConfig(new DataDirectory(server.local().dataDir()), server.scope(), settings, server.local().backup(),
                         server.local().privateSettings().environment().keySet()));
     }

@@ -103,6 +103,10 @@ public final class PostgresFactFinder {
         }
     }
 
+    public OtherSiteServers otherSite() {
+        return new OtherSiteServers(settings);
+    }
+
     /** Logs in as a rewind and a copy do. */
     public Logins logIn(MemberName member, HostPort address) {
         UpstreamServer server = new UpstreamServer(new Upstream(member, address.host(), address.port(), Optional.empty(), 0), settings.get(), pgpass);

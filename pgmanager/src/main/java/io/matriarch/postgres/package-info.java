@@ -9,7 +9,7 @@
  * {@link ControlFile}, {@link ControlLayout}, {@link PendingRestart}, {@link PausedReplay}, {@link ClosedStandby}, {@link HandoverProbe}, {@link ServerLog}
  * <li>Failures in which no process dies: {@link VolumeProbe}, {@link PostmasterProbe}, {@link ProcessState}
  * <li>What the doctor asks (on sessions of its own): {@link PostgresFactFinder}, {@link ServerLook}, {@link HbaLook}, {@link BackupTool}, {@link WaitingSettings},
- * {@link OverrideLook}
+ * {@link OverrideLook}, {@link OtherSiteServers}
  * <li>Long operations (one at a time, on a thread of their own): {@link OperationRunner}, {@link Work}, {@link Operations},
  * {@link Starter}, {@link Drain}, {@link DrainFlagSession}, {@link ClientSessions}, {@link LateWalSenders},
  * {@link Premises}, {@link RecoverySync}, {@link CheckpointProgress}, {@link StopProgress}, {@link SlowArchive}, {@link OperationFailedException}

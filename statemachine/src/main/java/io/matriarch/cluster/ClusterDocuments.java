@@ -43,6 +43,7 @@ public final class ClusterDocuments {
         if (!status.retainSlots().isEmpty()) {
             json.put("retain_slots", status.retainSlots());
         }
+        status.currentSite().ifPresent(site -> json.put("current_site", site));
         return Json.write(json);
     }
 
@@ -90,11 +91,18 @@ public final class ClusterDocuments {
     /** The failover key with a field that Patroni and earlier versions ignore. */
     public static String failover(Optional<MemberName> leader, Optional<MemberName> candidate, Optional<String> scheduledAt,
                                   Optional<Duration> drain) {
+        return failover(leader, candidate, scheduledAt, drain, Optional.empty());
+    }
+
+    /** The failover key with the site to move the lock to. */
+    public static String failover(Optional<MemberName> leader, Optional<MemberName> candidate, Optional<String> scheduledAt,
+                                  Optional<Duration> drain, Optional<String> site) {
         Map<String, Object> json = new LinkedHashMap<>();
         leader.ifPresent(name -> json.put("leader", name.value()));
         candidate.ifPresent(name -> json.put("member", name.value()));
         scheduledAt.ifPresent(time -> json.put("scheduled_at", time));
         drain.ifPresent(time -> json.put(DrainTime.FIELD, DrainTime.seconds(time)));
+        site.ifPresent(name -> json.put(Sites.FIELD, name));
         return Json.write(json);
     }
 
@@ -168,19 +176,21 @@ public final class ClusterDocuments {
         Optional<MemberName> candidate;
         Optional<String> scheduledAt = Optional.empty();
         Duration drain = DrainTime.USUAL;
+        Optional<String> site = Optional.empty();
         if (json.isPresent()) {
             Map<?, ?> fields = json.get() instanceof Map<?, ?> map ? map : Map.of();
             leader = name(fields.get("leader"));
             candidate = name(fields.get("member"));
             scheduledAt = Json.text(fields.get("scheduled_at")).filter(text -> !text.isEmpty());
             drain = DrainTime.parse(fields.get(DrainTime.FIELD)).orElse(drain);
+            site = Json.text(fields.get(Sites.FIELD)).filter(text -> !text.isEmpty());
         } else {
             String[] parts = kv.value().split(":", 3);
             leader = name(parts[0]);
             candidate = parts.length > 1 ? name(parts[1]) : Optional.empty();
         }
         return leader.isEmpty() && candidate.isEmpty() ? Optional.empty()
-                : Optional.of(new FailoverRequest(leader, candidate, scheduledAt, kv.modified(), drain));
+                : Optional.of(new FailoverRequest(leader, candidate, scheduledAt, kv.modified(), drain, site));
     }
 
     private static TimelineHistory readHistory(StoredKey kv) {
@@ -205,7 +215,8 @@ public final class ClusterDocuments {
                     Json.number(lsn).ifPresent(n -> slots.put(String.valueOf(slot), new Lsn(n)))));
             List<String> retained = Json.list(fields.get("retain_slots")).stream()
                     .filter(String.class::isInstance).map(String.class::cast).toList();
-            return Optional.of(new ClusterStatus(new Lsn(Json.number(fields.get("optime")).orElse(0L)), slots, retained));
+            return Optional.of(new ClusterStatus(new Lsn(Json.number(fields.get("optime")).orElse(0L)), slots, retained,
+                    Json.text(fields.get("current_site"))));
         }
         return json.flatMap(Json::number).map(optime -> new ClusterStatus(new Lsn(optime), Map.of(), List.of()));
     }

@@ -80,6 +80,11 @@ public record ClusterKeys(String base) {
         return prefix() + "operations/current";
     }
 
+    /** The last change between primary and standby cluster. */
+    public String siteChange() {
+        return prefix() + "operations/site";
+    }
+
     /** The long command that is running. */
     public String runningCommand() {
         return prefix() + "operations/command";

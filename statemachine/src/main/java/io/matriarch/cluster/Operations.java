@@ -12,16 +12,16 @@ import java.util.stream.Stream;
 
 /** The keys of all long operations as one view: what is open, whether promotions are forbidden, and the floor. */
 @Internal
-public record Operations(List<Entry> entries, Versioned<UpgradeOperation> upgrade) {
+public record Operations(List<Entry> entries, Versioned<UpgradeOperation> upgrade, Versioned<SiteChange> site) {
 
     public static final Operations NONE = new Operations(List.of());
     /** The field of a member key that lists the kinds of operation that its agent can carry out. */
     public static final String KINDS_FIELD = "operations";
-    public static final List<String> KINDS = List.of(RestoreOperation.KIND, UpgradeOperation.KIND);
+    public static final List<String> KINDS = List.of(RestoreOperation.KIND, UpgradeOperation.KIND, SiteChange.KIND);
 
-    /** The keys of a cluster that has never begun a major upgrade. */
+    /** The keys of a cluster that has never begun a major upgrade or changed its role. */
     public Operations(List<Entry> entries) {
-        this(entries, Versioned.absent());
+        this(entries, Versioned.absent(), Versioned.absent());
     }
 
     /** What a key is about. */
@@ -36,6 +36,8 @@ public record Operations(List<Entry> entries, Versioned<UpgradeOperation> upgrad
         RESTORE,
         /** An {@link UpgradeOperation} that this version can read. */
         UPGRADE,
+        /** A {@link SiteChange} that this version can read. */
+        SITE,
         /** A record of another kind or format. */
         UNKNOWN
     }
@@ -72,7 +74,7 @@ public record Operations(List<Entry> entries, Versioned<UpgradeOperation> upgrad
     /** Returns the names of all keys that belong here, those of running commands first. */
     public static List<String> keys(ClusterKeys keys) {
         return List.of(keys.runningCommand(), keys.rollLock(), keys.currentOperation(), keys.operation(),
-                keys.rollProgress(), keys.migration());
+                keys.siteChange(), keys.rollProgress(), keys.migration());
     }
 
     static Operations read(ClusterKeys keys, Map<String, StoredKey> byKey, Optional<RestoreOperation> restore,
@@ -80,6 +82,8 @@ public record Operations(List<Entry> entries, Versioned<UpgradeOperation> upgrad
         Optional<String> systemIdentifier = Optional.ofNullable(byKey.get(keys.initialize())).map(StoredKey::value);
         Versioned<UpgradeOperation> upgrade =
                 Versioned.read(Optional.ofNullable(byKey.get(keys.currentOperation())), UpgradeOperation.class);
+        Versioned<SiteChange> site =
+                Versioned.read(Optional.ofNullable(byKey.get(keys.siteChange())), SiteChange.class);
         List<Entry> entries = new ArrayList<>();
         for (String key : keys(keys)) {
             StoredKey stored = byKey.get(key);
@@ -99,6 +103,8 @@ public record Operations(List<Entry> entries, Versioned<UpgradeOperation> upgrad
                 entries.add(new Entry(Source.RESTORE, stored, header, restore.get().isUnderWay()));
             } else if (key.equals(keys.currentOperation()) && upgrade.value().isPresent()) {
                 entries.add(new Entry(Source.UPGRADE, stored, header, upgrade.value().get().isOpen()));
+            } else if (key.equals(keys.siteChange()) && site.value().isPresent()) {
+                entries.add(new Entry(Source.SITE, stored, header, site.value().get().isOpen()));
             } else {
                 Optional<Floor> unreached = header.flatMap(OperationHeader::floor)
                         .filter(floor -> applies(floor, systemIdentifier) && !isReached(floor, members));
@@ -106,7 +112,7 @@ public record Operations(List<Entry> entries, Versioned<UpgradeOperation> upgrad
                 entries.add(new Entry(Source.UNKNOWN, stored, header, open, unreached));
             }
         }
-        return new Operations(List.copyOf(entries), upgrade);
+        return new Operations(List.copyOf(entries), upgrade, site);
     }
 
     private static boolean isReached(Floor floor, Collection<Member> members) {

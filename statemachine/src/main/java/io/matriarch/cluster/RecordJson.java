@@ -46,7 +46,7 @@ public final class RecordJson {
     }
 
     /** Returns empty if the value is not such a record. */
-    static <T extends Record> Optional<T> read(Object value, Class<T> type) {
+    public static <T extends Record> Optional<T> read(Object value, Class<T> type) {
         return read(value, type, Revision.ABSENT).value();
     }
 

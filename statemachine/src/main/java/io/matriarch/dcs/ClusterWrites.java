@@ -10,6 +10,7 @@ import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
@@ -145,6 +146,15 @@ final class ClusterWrites {
         return mine.map(lock -> asHolder(lock, key, text, expected)).orElseGet(() -> replace(key, text, Optional.of(expected)));
     }
 
+    Txn siteChange(SiteChange.Write write, Optional<LeaderLock> mine) {
+        Txn record = record(keys.siteChange(), write.change(), write.expected(), mine);
+        List<Compare> compares = new ArrayList<>(record.compares());
+        compares.add(Compare.modified(Bytes.of(keys.config()), write.expectedConfig().value()));
+        List<Op> ops = new ArrayList<>(record.success());
+        write.config().ifPresent(document -> ops.add(put(keys.config(), ClusterDocuments.config(document))));
+        return new Txn(compares, ops, List.of());
+    }
+
     Txn commitRestore(Dcs.RestoreCommit commit, LeaseId lease, Duration duration) {
         RestoreOperation operation = commit.operation();
         RestoreOperation.Floor floor = operation.floor().orElseThrow();
@@ -191,7 +201,7 @@ final class ClusterWrites {
         Compare same = new Compare(Bytes.of(keys.initialize()), Bytes.EMPTY, Compare.Target.VALUE, Compare.Result.EQUAL, 0, Bytes.of(former));
         List<Op> ops = new ArrayList<>();
         for (String key : List.of(keys.config(), keys.failover(), keys.history(), keys.status(), keys.optimeLeader(), keys.sync(), keys.failsafe(),
-                keys.backup(), keys.operation(), keys.currentOperation(), keys.timeline())) {
+                keys.backup(), keys.operation(), keys.currentOperation(), keys.siteChange(), keys.timeline())) {
             ops.add(delete(Bytes.of(key)));
         }
         ops.add(present.map(identifier -> put(keys.initialize(), identifier)).orElseGet(() -> delete(Bytes.of(keys.initialize()))));

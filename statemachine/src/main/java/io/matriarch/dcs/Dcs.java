@@ -9,6 +9,7 @@ import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
@@ -149,6 +150,11 @@ public interface Dcs extends LeaseRenewals, AutoCloseable {
         return requestFailover(leader, candidate, scheduledAt, timeout);
     }
 
+    /** Replaces the failover key with a switchover to any member of a site. */
+    default WriteResult requestSwitchover(MemberName leader, String site, Optional<String> scheduledAt, Optional<Duration> drain, Duration timeout) {
+        return new WriteResult.Rejected("this store keeps no sites");
+    }
+
     /**
      * Writes the hold key, which ends by itself after {@code duration} unless it is written again.
      *
@@ -210,6 +216,11 @@ public interface Dcs extends LeaseRenewals, AutoCloseable {
     @Internal
     record UpgradeCommit(UpgradeOperation upgrade, Revision expected, MemberName leader, ClusterStatus status, TimelineGrants timelines,
                          Optional<SyncState> sync) {
+    }
+
+    /** Replaces the record of the cluster's role, perhaps with the config key, if neither has changed and the lock, if one is given, is held. */
+    default WriteResult writeSiteChange(SiteChange.Write write, Optional<LeaderLock> mine, Duration timeout) {
+        return new WriteResult.Rejected("this store keeps no operations");
     }
 
     /** Empties the failover key when its revision is still {@code expected}. */

@@ -12,6 +12,7 @@ import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.StoredKey;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineGrants;
@@ -210,7 +211,7 @@ public final class StoreDcs implements Dcs {
     private ClusterStatus withKnownSlots(ClusterStatus status) {
         ClusterStatus known = lastStatus;
         return new ClusterStatus(status.optime(), status.slots().isEmpty() ? known.slots() : status.slots(),
-                status.retainSlots().isEmpty() ? known.retainSlots() : status.retainSlots());
+                status.retainSlots().isEmpty() ? known.retainSlots() : status.retainSlots(), status.currentSite().or(known::currentSite));
     }
 
     @Override
@@ -298,6 +299,12 @@ public final class StoreDcs implements Dcs {
     }
 
     @Override
+    public WriteResult requestSwitchover(MemberName leader, String site, Optional<String> scheduledAt, Optional<Duration> drain, Duration timeout) {
+        String request = ClusterDocuments.failover(Optional.of(leader), Optional.empty(), scheduledAt, drain, Optional.of(site));
+        return write(writes.replace(keys.failover(), request, Optional.empty()), timeout);
+    }
+
+    @Override
     public WriteResult writeHold(LeaderLock mine, Revision since, LeaseId lease, Duration duration, Duration timeout) {
         return writeAsHolder(writes.hold(mine, since, lease, duration), timeout);
     }
@@ -330,6 +337,11 @@ public final class StoreDcs implements Dcs {
     @Override
     public WriteResult commitUpgrade(UpgradeCommit commit, LeaseId lease, Duration duration, Duration timeout) {
         return acquire(writes.commitUpgrade(commit, lease, duration), commit.leader(), lease, timeout);
+    }
+
+    @Override
+    public WriteResult writeSiteChange(SiteChange.Write write, Optional<LeaderLock> mine, Duration timeout) {
+        return write(writes.siteChange(write, mine), timeout);
     }
 
     @Override

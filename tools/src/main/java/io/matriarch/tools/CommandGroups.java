@@ -15,7 +15,7 @@ final class CommandGroups {
 
     private static final List<Group> GROUPS = List.of(
             new Group("Inspect a cluster", List.of("list", "top", "explain", "doctor", "events", "topology", "history", "version")),
-            new Group("Change the primary", List.of("switchover", "failover", "demote-cluster", "promote-cluster")),
+            new Group("Change the primary", List.of("switchover", "failover", "site-switchover", "demote-cluster", "promote-cluster")),
             new Group("Maintain a cluster", List.of("restart", "roll", "upgrade", "reinit", "flush", "pause", "resume", "node", "rotate",
                     "operation", "raft", "remove")),
             new Group("Back up and restore", List.of("backup", "restore")),

@@ -4,6 +4,8 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Sites;
+import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.doctor.ApplyDelay;
 import io.matriarch.rest.ClusterMode;
@@ -11,6 +13,7 @@ import io.matriarch.rest.LeaderPlan;
 import io.matriarch.rest.Plan;
 import io.matriarch.rest.PlanGround;
 import io.matriarch.rest.TimeText;
+import io.matriarch.tools.cli.CommandTimeout;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.DrainOption;
@@ -44,9 +47,9 @@ final class LeaderChange {
     }
 
     /** @throws CtlError when it cannot be, or the operator said no */
-    void switchover(Optional<String> leader, Optional<String> candidate, Optional<String> scheduled) {
+    void switchover(Optional<String> leader, Optional<String> candidate, Optional<String> site, Optional<String> scheduled) {
         ClusterView view = topology();
-        Request request = switchoverOf(view, leader, candidate, scheduled);
+        Request request = switchoverOf(view, leader, candidate, site, scheduled);
         String question = request.at().map(t -> "schedule switchover of cluster " + session.cluster() + " at " + t)
                 .orElse("switchover cluster " + session.cluster());
         confirm("Are you sure you want to " + question + ", demoting current leader " + request.leader().orElseThrow() + "?",
@@ -55,8 +58,8 @@ final class LeaderChange {
     }
 
     /** What {@link #switchover} would come to, without a question. */
-    Plan switchoverPlan(PlanGround ground, Optional<String> leader, Optional<String> candidate, Optional<String> scheduled) {
-        return plan(ground, switchoverOf(ground.view(), leader, candidate, scheduled));
+    Plan switchoverPlan(PlanGround ground, Optional<String> leader, Optional<String> candidate, Optional<String> site, Optional<String> scheduled) {
+        return plan(ground, switchoverOf(ground.view(), leader, candidate, site, scheduled));
     }
 
     private Plan plan(PlanGround ground, Request request) {
@@ -66,19 +69,23 @@ final class LeaderChange {
         return stopsPrimaryNow ? new CutSessions(session, ground.view()).addTo(plan) : plan;
     }
 
-    private Request switchoverOf(ClusterView view, Optional<String> leader, Optional<String> candidate, Optional<String> scheduled) {
+    private Request switchoverOf(ClusterView view, Optional<String> leader, Optional<String> candidate, Optional<String> site, Optional<String> scheduled) {
         String current = holder(view).orElseThrow(() -> new CtlError("This cluster has no leader"));
         String from = leader.orElseGet(() -> force ? current : session.terminal().ask(
                 ClusterMode.of(view).standby() ? "Standby Leader" : "Primary", current));
         if (!from.equals(current)) {
             throw new CtlError("Member " + from + " is not the leader of cluster " + session.cluster());
         }
-        Optional<String> to = candidate(view, candidate, "switchover");
+        site.flatMap(name -> Sites.obstacleToSwitchover(view, name, candidate)).ifPresent(obstacle -> {
+            throw new CtlError("Switchover is not possible: " + obstacle);
+        });
+        Optional<String> anyAt = site.filter(name -> candidate.isEmpty());
+        Optional<String> to = anyAt.isPresent() ? Optional.empty() : candidate(view, candidate, "switchover");
         Optional<String> at = time(scheduled);
         if (at.isPresent() && view.isPaused()) {
             throw new CtlError("Can't schedule switchover in the paused state");
         }
-        return new Request("switchover", Optional.of(from), to, at, drain);
+        return new Request("switchover", Optional.of(from), to, at, drain, anyAt);
     }
 
     /** @throws CtlError when it cannot be, or the operator said no */
@@ -100,7 +107,7 @@ final class LeaderChange {
     }
 
     private Request failoverOf(ClusterView view, Optional<String> candidate) {
-        return new Request("failover", Optional.empty(), candidate(view, candidate, "failover"), Optional.empty(), drain);
+        return new Request("failover", Optional.empty(), candidate(view, candidate, "failover"), Optional.empty(), drain, Optional.empty());
     }
 
     /** The options that name the planned successor, whoever may be a better one by then. */
@@ -108,13 +115,15 @@ final class LeaderChange {
         return List.of(List.of("--candidate", plan.outcome().leader().orElseThrow().value()), List.of("--force"));
     }
 
-    private record Request(String action, Optional<String> leader, Optional<String> candidate, Optional<String> at, DrainOption drain) {
+    private record Request(String action, Optional<String> leader, Optional<String> candidate, Optional<String> at, DrainOption drain,
+                           Optional<String> site) {
 
         Map<String, Object> body() {
             Map<String, Object> body = new HashMap<>();
             body.put("candidate", candidate.orElse(null));
             leader.ifPresent(l -> body.put("leader", l));
             at.ifPresent(t -> body.put("scheduled_at", t));
+            site.ifPresent(name -> body.put(Sites.FIELD, name));
             drain.addTo(body);
             return body;
         }
@@ -213,8 +222,11 @@ final class LeaderChange {
     }
 
     private void writeKey(Request request) {
-        WriteResult result = session.store().requestFailover(request.leader().map(MemberName::new),
-                request.candidate().map(MemberName::new), request.at(), drain.time());
+        Optional<MemberName> leader = request.leader().map(MemberName::new);
+        WriteResult result = request.site().isPresent()
+                ? new StoreDcs(session.store().replicated(), session.keys()).requestSwitchover(leader.orElseThrow(), request.site().get(), request.at(),
+                        drain.time(), session.timeout().orElse(CommandTimeout.BRIEF))
+                : session.store().requestFailover(leader, request.candidate().map(MemberName::new), request.at(), drain.time());
         if (result instanceof WriteResult.Rejected rejected) {
             throw new CtlError("the store refused the request: " + rejected.why());
         }

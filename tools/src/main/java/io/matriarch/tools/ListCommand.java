@@ -3,6 +3,7 @@ package io.matriarch.tools;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.OutputFormat;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,6 +28,9 @@ final class ListCommand extends PatroniCommand implements Runnable {
             description = "Output format: pretty, tsv, json, yaml or yml.")
     private OutputFormat format;
 
+    @Option(names = "--site", paramLabel = "NAME", description = "List only the members at this site.")
+    private Optional<String> site = Optional.empty();
+
     @Mixin
     private Repeat repeat;
 
@@ -36,6 +40,6 @@ final class ListCommand extends PatroniCommand implements Runnable {
 
     @Override
     public void run() {
-        new MemberListing(root, clusters).print(repeat, new MemberListing.Shape(format, extended, timestamp));
+        new MemberListing(root, clusters).print(repeat, new MemberListing.Shape(format, extended, timestamp, site));
     }
 }

@@ -15,6 +15,7 @@ import io.matriarch.tools.deploy.RotateCommand;
 import io.matriarch.tools.deploy.SetupCommand;
 import io.matriarch.tools.diagnose.Diagnostics;
 import io.matriarch.tools.gate.OperationCommand;
+import io.matriarch.tools.site.SiteSwitchoverCommand;
 import io.matriarch.tools.upgrade.UpgradeCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -189,6 +190,7 @@ public final class MatriarchCommand implements Runnable {
         all.put("flush", FlushCommand::new);
         all.put("dsn", DsnCommand::new);
         all.put("query", QueryCommand::new);
+        all.put("site-switchover", SiteSwitchoverCommand::new);
         all.put("demote-cluster", DemoteClusterCommand::new);
         all.put("promote-cluster", PromoteClusterCommand::new);
         all.put("remove", RemoveCommand::new);

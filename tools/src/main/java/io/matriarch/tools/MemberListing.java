@@ -1,6 +1,7 @@
 package io.matriarch.tools;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.Sites;
 import io.matriarch.config.ClientConfig;
 import io.matriarch.rest.ClusterDocument;
 import io.matriarch.tools.backup.BackupText;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Prints the members of one or several clusters, once or again and again. */
 final class MemberListing {
@@ -32,7 +34,10 @@ final class MemberListing {
     }
 
     /** How the tables look. */
-    record Shape(OutputFormat format, boolean extended, boolean timestamp) {
+    record Shape(OutputFormat format, boolean extended, boolean timestamp, Optional<String> site) {
+        Shape(OutputFormat format, boolean extended, boolean timestamp) {
+            this(format, extended, timestamp, Optional.empty());
+        }
     }
 
     void print(Repeat repeat, Shape shape) {
@@ -67,7 +72,10 @@ final class MemberListing {
     }
 
     private static String text(String cluster, ClusterView view, Shape shape) {
-        return new MemberTable(cluster, view.initialize().orElse(null), ClusterDocument.of(view, cluster), shape.format(),
+        Map<String, Object> document = ClusterDocument.of(view, cluster);
+        shape.site().ifPresent(site -> document.put("members",
+                ClusterDocument.members(view).stream().filter(member -> site.equals(member.get(Sites.FIELD))).toList()));
+        return new MemberTable(cluster, view.initialize().orElse(null), document, shape.format(),
                 shape.extended()).render();
     }
 }

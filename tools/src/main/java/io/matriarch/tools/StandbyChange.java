@@ -1,10 +1,16 @@
 package io.matriarch.tools;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
+import io.matriarch.cluster.SiteChange;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.rest.ClusterMode;
 import io.matriarch.rest.Plan;
 import io.matriarch.rest.PlanGround;
 import io.matriarch.rest.StandbyPlan;
+import io.matriarch.site.SiteOrders;
+import io.matriarch.site.SiteStatus;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.Invocation;
@@ -12,12 +18,17 @@ import io.matriarch.tools.cli.MemberApi;
 import io.matriarch.tools.cli.Pause;
 import io.matriarch.tools.gate.LongCommand;
 import io.matriarch.tools.gate.OperationGate;
+import io.matriarch.tools.site.SiteOrdering;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Makes a cluster follow another one, or stand on its own: the dialogue, the request, the wait. One thread. */
 final class StandbyChange {
@@ -28,9 +39,24 @@ final class StandbyChange {
     private final CtlSession session;
     private final Invocation root;
     private final Optional<Map<String, Object>> source;
+    private final Duration drain;
+    private final Optional<After> after;
 
-    /** @param source what to follow; empty to stand on its own */
-    StandbyChange(CtlSession session, Invocation root, Optional<Map<String, Object>> source) {
+    /** The final position of the other cluster. */
+    record After(Lsn position, Optional<Timeline> timeline) {
+    }
+
+    static StandbyChange demotion(CtlSession session, Invocation root, Map<String, Object> source, Duration drain) {
+        return new StandbyChange(session, root, Optional.of(source), drain, Optional.empty());
+    }
+
+    static StandbyChange promotion(CtlSession session, Invocation root, Optional<After> after) {
+        return new StandbyChange(session, root, Optional.empty(), Duration.ZERO, after);
+    }
+
+    private StandbyChange(CtlSession session, Invocation root, Optional<Map<String, Object>> source, Duration drain, Optional<After> after) {
+        this.drain = drain;
+        this.after = after;
         this.session = session;
         this.root = root;
         this.source = source;
@@ -54,20 +80,49 @@ final class StandbyChange {
         Member leader = leader(view);
         session.terminal().line("Current cluster topology");
         session.printMembers(view);
+        if (source.isEmpty() && after.isEmpty()) {
+            session.terminal().warning("Warning: without --after, it is unknown whether the other site has stopped its writes, and whether " + leader.name()
+                    + " has all of its commits. If that site is down, keep its clients away from it until it has been demoted.");
+        }
         if (!force && !session.terminal().confirm("Are you sure you want to " + verb + " " + session.cluster() + " cluster?")) {
             throw new CtlError("Aborted cluster " + noun());
         }
         gate.enter();
-        request(leader, verb);
+        if (!takesOrders(view)) {
+            request(leader, verb);
+        } else if (source.isPresent()) {
+            session.terminal().line(finalPosition(new SiteOrdering(session).demote(source.get(), drain)));
+        } else {
+            SiteOrdering orders = new SiteOrdering(session);
+            orders.promote(after.map(wanted -> orders.awaitReplay(wanted.position(), wanted.timeline())));
+        }
         await(leader, verb);
         session.printMembers(session.store().read());
+    }
+
+    /** Otherwise the configuration is changed as with Patroni, and no position is known. */
+    private boolean takesOrders(ClusterView view) {
+        boolean changes = ClusterMode.of(view).standby() == source.isEmpty();
+        return changes && SiteStatus.unsupported(view).isEmpty() && !(source.isPresent() && view.isPaused());
+    }
+
+    private static String finalPosition(SiteChange.End end) {
+        return "Final position: " + end.text() + ". To promote the other site without losing a commit, run there: matriarch promote-cluster --after "
+                + end.position() + " --timeline " + end.timeline();
     }
 
     /** What {@link #run} would come to. */
     Plan plan(PlanGround ground) {
         gate().check();
         leader(ground.view());
-        return StandbyPlan.of(ground, source);
+        Plan plan = StandbyPlan.of(ground, source);
+        if (after.isEmpty() || plan.isRefused()) {
+            return plan;
+        }
+        List<String> steps = new ArrayList<>(plan.steps());
+        steps.add(0, plan.outcome().leader().orElseThrow() + " replays the WAL up to " + after.get().position());
+        return new Plan(Optional.empty(), plan.summary(), new Plan.Outcome(plan.outcome().leader(), plan.outcome().withoutWrites(), OptionalLong.of(0)),
+                steps, List.of("This assumes that " + after.get().position() + " is the final position that demote-cluster has printed at the other site."));
     }
 
     /** @throws CtlError when nobody leads, or the cluster is what it is to become */
@@ -75,7 +130,16 @@ final class StandbyChange {
         Member leader = view.leader().flatMap(l -> view.member(l.holder()))
                 .orElseThrow(() -> new CtlError("Cluster has no leader, " + noun() + " is not possible"));
         if (source.isPresent() == leader.record().role().wire().equals("standby_leader")) {
+            SiteChange.in(view).filter(last -> source.isPresent() && last.step() == SiteChange.Step.FINISHED && !last.isSwitchover())
+                    .flatMap(SiteChange::end).ifPresent(end -> session.terminal().warning(finalPosition(end)));
             throw new CtlError("Cluster is already in the required state");
+        }
+        if (source.isEmpty() && SiteOrders.isDecided(view)) {
+            throw new CtlError(SiteOrders.DECIDED);
+        }
+        if (after.isPresent() && !SiteStatus.unsupported(view).isEmpty()) {
+            throw new CtlError("--after needs a later version of Matriarch on " + SiteStatus.unsupported(view) + ". Upgrade it, or compare the positions"
+                    + " with matriarch list and omit the option");
         }
         return leader;
     }

@@ -22,6 +22,9 @@ final class SwitchoverCommand extends ClusterCommand implements Callable<Integer
     @Option(names = "--candidate", paramLabel = "NAME", description = "The member to become primary.")
     private Optional<String> candidate;
 
+    @Option(names = "--site", paramLabel = "NAME", description = "The site of the member to become primary.")
+    private Optional<String> site = Optional.empty();
+
     @Option(names = "--scheduled", paramLabel = "TIME", description = "When, for example 2026-11-20T04:00; or now.")
     private Optional<String> scheduled;
 
@@ -43,10 +46,10 @@ final class SwitchoverCommand extends ClusterCommand implements Callable<Integer
         try (CtlSession session = openSession()) {
             if (plan != null) {
                 LeaderChange change = new LeaderChange(session, root.context().clock(), true, drain);
-                return plan.show(root, session, ground -> change.switchoverPlan(ground, leader, candidate, scheduled), LeaderChange::exactly);
+                return plan.show(root, session, ground -> change.switchoverPlan(ground, leader, candidate, site, scheduled), LeaderChange::exactly);
             }
             new LeaderChange(session, root.context().clock(), force, drain)
-                    .switchover(leader, candidate, scheduled);
+                    .switchover(leader, candidate, site, scheduled);
             return 0;
         }
     }

@@ -5,6 +5,7 @@ import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.Sites;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.explain.Assessment;
 import io.matriarch.explain.Assessment.MemberState;
@@ -63,6 +64,7 @@ final class MemberDocuments {
         document.put("sync", ClusterMode.isInSync(view, name));
         document.put("timeline", answer.<Object>map(said -> said.status().get("timeline")).orElseGet(() -> member.record().timeline().map(Timeline::value).orElse(null)));
         document.put("host", ClusterDocument.server(member).orElse(null));
+        Sites.of(member).ifPresent(site -> document.put(Sites.FIELD, site));
         document.put("answers", answer.isPresent());
         document.put("tags", answer.<Object>map(said -> said.status().get("tags")).filter(Map.class::isInstance).orElse(member.record().tags()));
         document.put("pending_restart", answer.map(said -> said.is("pending_restart")).orElse(Boolean.TRUE.equals(member.record().extra().get("pending_restart"))));

@@ -63,6 +63,7 @@ const card = (state, member, button) => html`
     <p class="host">${member.host ?? 'its member key has expired'}</p>
     <dl>
       ${fact('State', status(member), !member.answers)}
+      ${member.site ? fact('Site', member.site) : nothing}
       ${member.leads || member.lag_bytes === null ? nothing
         : [fact('Lag', lag(member), member.lag_forbids), fact('Sync', member.sync ? 'synchronous' : 'asynchronous')]}
       ${member.timeline && member.answers ? fact('Timeline', member.timeline) : nothing}

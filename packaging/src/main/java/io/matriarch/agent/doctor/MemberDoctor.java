@@ -20,17 +20,23 @@ import io.matriarch.doctor.ServerFacts;
 import io.matriarch.doctor.Severity;
 import io.matriarch.doctor.VolumeFindings;
 import io.matriarch.ha.PeerReport;
+import io.matriarch.ha.StandbyCluster;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.NodeStatus;
 import io.matriarch.loop.PeerProbe;
 import io.matriarch.loop.StatusBoard;
 import io.matriarch.loop.Ticker;
 import io.matriarch.postgres.LocalPostgres;
+import io.matriarch.postgres.OtherSiteServers;
 import io.matriarch.raft.GroupStatus;
+import io.matriarch.site.Sighting;
+import io.matriarch.site.SplitBrain;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,6 +68,7 @@ public final class MemberDoctor implements AutoCloseable {
     private final HostLook host = new HostLook(Path.of("/"));
     private final AgentLook agent;
     private final MeshLook mesh;
+    private final SplitBrainWatch splitBrain;
     private volatile AgentConfig config;
     private volatile List<Finding> findings = List.of();
     /** Of the rounds alone. */
@@ -100,6 +107,7 @@ public final class MemberDoctor implements AutoCloseable {
         this.disks = new DiskLook(means.ticker());
         this.agent = new AgentLook(config, means.remarks());
         this.mesh = new MeshLook(looks, means.peers());
+        this.splitBrain = new SplitBrainWatch(means.board(), means.server());
     }
 
     /** Begins with the rounds. */
@@ -122,7 +130,7 @@ public final class MemberDoctor implements AutoCloseable {
         return means.board().read().map(status -> VolumeFindings.add(findings, status.settings().me(), status.postgres().vitals().volume())).orElse(findings);
     }
 
-    /** What the member key says of it: the ids of critical findings and of warnings. */
+    /** What the member key says of it: the ids of critical findings and of warnings, and a second primary. */
     public Map<String, Object> remarks() {
         Map<String, Object> ids = new TreeMap<>();
         for (Severity severity : List.of(Severity.CRITICAL, Severity.WARNING)) {
@@ -132,7 +140,22 @@ public final class MemberDoctor implements AutoCloseable {
                 ids.put(severity.word(), found);
             }
         }
-        return ids.isEmpty() ? Map.of() : Map.of(FIELD, ids);
+        Map<String, Object> fields = new TreeMap<>(ids.isEmpty() ? Map.of() : Map.of(FIELD, ids));
+        splitBrain.attend().ifPresent(address -> fields.put(SplitBrain.FIELD, address));
+        return fields;
+    }
+
+    /** Logs in to all servers of another cluster at the same time. */
+    public List<Sighting> logIn(StandbyCluster other) {
+        Map<HostPort, Looks.Look<Sighting>> begun = new LinkedHashMap<>();
+        OtherSiteServers.addresses(other).forEach(address -> begun.put(address, looks.begin("login to " + address,
+                () -> means.server().get().orElseThrow(() -> new IllegalStateException("PostgreSQL cannot be used")).facts().otherSite().look(address))));
+        List<Sighting> seen = new ArrayList<>();
+        begun.forEach((address, look) -> {
+            Map<String, String> failures = new TreeMap<>();
+            seen.add(look.await(PATIENCE, failures).orElseGet(() -> Sighting.failed(address.toString(), failures.get(look.name()))));
+        });
+        return seen;
     }
 
     /** All facts, for {@code GET /doctor}. */
@@ -212,6 +235,7 @@ public final class MemberDoctor implements AutoCloseable {
     @Override
     public synchronized void close() {
         rounds.ifPresent(Background.Repetition::close);
+        splitBrain.close();
         looks.close();
         means.peers().close();
     }

@@ -31,7 +31,7 @@ import javax.net.ssl.SSLHandshakeException;
 public final class HttpMemberApi implements MemberApi {
 
     /** If these requests cannot be delivered, the command turns to the store or to another member without delay. */
-    private static final Set<String> URGENT = Set.of("failover", "switchover", "config");
+    private static final Set<String> URGENT = Set.of("failover", "switchover", "config", "site");
     /** A restart is answered when it has ended, which may take {@code primary_start_timeout}. */
     private static final Duration ANSWER = Duration.ofMinutes(15);
 
@@ -54,7 +54,7 @@ public final class HttpMemberApi implements MemberApi {
     @Override
     public Reply send(String method, String apiUrl, String path, Map<String, Object> body) throws IOException {
         boolean reads = method.equals("GET");
-        Duration patience = reads ? timeout.limit() : ANSWER;
+        Duration patience = reads || path.equals("site") ? timeout.limit() : ANSWER; // writes may be stopped meanwhile
         Duration connect = timeout.orElse(CommandTimeout.BRIEF);
         while (true) {
             // Reads run side by side, so their progress is reported by whoever collects them.

@@ -1,5 +1,6 @@
 package io.matriarch.tools.cli;
 
+import io.matriarch.cluster.Sites;
 import io.matriarch.config.Internal;
 import io.matriarch.tools.cli.TextTable.Column;
 import java.util.ArrayList;
@@ -57,6 +58,9 @@ public record MemberTable(String cluster, String initialize, Map<String, Object>
 
     private List<String> columns(List<Map<String, Object>> members) {
         List<String> columns = new ArrayList<>(ALWAYS);
+        if (members.stream().anyMatch(m -> isUsed(m.get(Sites.FIELD)))) {
+            columns.add("Site");
+        }
         WHEN_USED.stream().filter(c -> extended || members.stream().anyMatch(m -> isUsed(m.get(key(c)))))
                 .forEach(columns::add);
         if (!format.isForPeople() && members.stream().anyMatch(m -> isUsed(m.get(PROBLEM)))) {
@@ -97,6 +101,7 @@ public record MemberTable(String cluster, String initialize, Map<String, Object>
         cells.put("Pending restart", Boolean.TRUE.equals(member.get("pending_restart")) ? "*" : "");
         cells.put("Pending restart reason", reasons(member.get("pending_restart_reason")));
         cells.put("Scheduled restart", schedule(member.get("scheduled_restart")));
+        cells.put("Site", member.getOrDefault(Sites.FIELD, ""));
         cells.put("Problem", member.getOrDefault(PROBLEM, ""));
         if (isUsed(member.get("tags"))) {
             cells.put("Tags", member.get("tags"));
@@ -200,7 +205,7 @@ public record MemberTable(String cluster, String initialize, Map<String, Object>
         }
         if (document.get("scheduled_switchover") instanceof Map<?, ?> scheduled) {
             out.append(" Switchover scheduled at: ").append(scheduled.get("at")).append('\n');
-            for (String end : List.of("from", "to")) {
+            for (String end : List.of("from", "to", Sites.FIELD)) {
                 if (scheduled.get(end) != null) {
                     out.append(String.format("%24s: %s\n", end, scheduled.get(end)));
                 }

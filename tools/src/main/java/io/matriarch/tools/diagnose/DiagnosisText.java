@@ -59,6 +59,9 @@ record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unans
         document.put("findings", diagnosis.findings().stream().map(DiagnosisText::object).toList());
         document.put("examined", diagnosis.examined());
         document.put("unexamined", diagnosis.unexamined());
+        if (!diagnosis.sites().isEmpty()) {
+            document.put("sites", diagnosis.sites().stream().map(SiteLossText::object).toList());
+        }
         return document;
     }
 
@@ -88,6 +91,7 @@ record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unans
                 .append(finding.check().id())
                 .append(finding.member().map(name -> "  " + name).orElse("")).append("\n  ").append(finding.meaning()).append("\n  ")
                 .append(finding.remedy()).append('\n'));
+        out.append(SiteLossText.table(diagnosis.sites()));
         if (!diagnosis.unexamined().isEmpty()) {
             out.append("\nNot examined:\n");
             diagnosis.unexamined().forEach((what, why) -> out.append("  ").append(what).append(": ").append(why).append('\n'));

@@ -9,11 +9,11 @@ import java.util.Locale;
 @Internal
 public enum LongCommand {
     ROLL, RESTORE, RESTORE_UNDO, ROTATE_PASSWORDS, MIGRATE, MIGRATE_ROLLBACK, DEMOTE_CLUSTER, PROMOTE_CLUSTER,
-    NODE_ADD, NODE_REPLACE, NODE_REMOVE, UPGRADE, UPGRADE_UNDO;
+    NODE_ADD, NODE_REPLACE, NODE_REMOVE, UPGRADE, UPGRADE_UNDO, SITE_SWITCHOVER;
 
     /** Returns the command as it is typed. */
     String words() {
-        boolean isOneWord = this == DEMOTE_CLUSTER || this == PROMOTE_CLUSTER;
+        boolean isOneWord = this == DEMOTE_CLUSTER || this == PROMOTE_CLUSTER || this == SITE_SWITCHOVER;
         return name().toLowerCase(Locale.ROOT).replace('_', isOneWord ? '-' : ' ');
     }
 
@@ -21,7 +21,8 @@ public enum LongCommand {
     boolean isForEmergencies() {
         return switch (this) {
             case PROMOTE_CLUSTER, NODE_ADD, NODE_REPLACE, NODE_REMOVE, MIGRATE_ROLLBACK -> true;
-            case ROLL, RESTORE, RESTORE_UNDO, ROTATE_PASSWORDS, MIGRATE, DEMOTE_CLUSTER, UPGRADE, UPGRADE_UNDO -> false;
+            case ROLL, RESTORE, RESTORE_UNDO, ROTATE_PASSWORDS, MIGRATE, DEMOTE_CLUSTER, UPGRADE, UPGRADE_UNDO,
+                    SITE_SWITCHOVER -> false;
         };
     }
 
@@ -34,7 +35,8 @@ public enum LongCommand {
             case UPGRADE -> entry.source() == Source.UPGRADE;
             case UPGRADE_UNDO -> entry.source() == Source.UPGRADE || isWatchOf(UPGRADE, entry);
             case MIGRATE, MIGRATE_ROLLBACK -> entry.source() == Source.MIGRATION;
-            case ROTATE_PASSWORDS, DEMOTE_CLUSTER, PROMOTE_CLUSTER, NODE_ADD, NODE_REPLACE, NODE_REMOVE -> false;
+            case DEMOTE_CLUSTER, SITE_SWITCHOVER -> entry.source() == Source.SITE;
+            case ROTATE_PASSWORDS, PROMOTE_CLUSTER, NODE_ADD, NODE_REPLACE, NODE_REMOVE -> false;
         };
     }
 

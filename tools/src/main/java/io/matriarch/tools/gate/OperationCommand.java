@@ -6,6 +6,7 @@ import io.matriarch.cluster.Operations.Entry;
 import io.matriarch.cluster.Operations.Source;
 import io.matriarch.config.Internal;
 import io.matriarch.doctor.OpenOperation;
+import io.matriarch.site.SiteOrders;
 import io.matriarch.store.Op;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.ClusterArgument;
@@ -44,8 +45,9 @@ public final class OperationCommand implements Runnable {
         "This is a last resort. Nothing is reverted, and no process is stopped.",
         "Promotions are allowed again, even if the operation has left data half",
         "converted. It is safer to abort it with the version that began it.",
-        "For the others, use restore abort, upgrade abort, roll cancel or",
-        "migrate rollback."})
+        "For the others, use restore abort, upgrade abort, roll cancel,",
+        "site-switchover --abort or migrate rollback. A site switchover can be",
+        "discarded only after its decision, if the other site is lost."})
     int discard(@Option(names = "--force", description = "Do not prompt.") boolean force,
                 @Option(names = "--drop-floor", description = "If all data from after the operation's commit is lost,"
                         + " let the earlier data lead. Gives up all commits since then.") boolean dropFloor,
@@ -55,7 +57,8 @@ public final class OperationCommand implements Runnable {
             ClusterView view = session.store().read();
             List<Entry> open = view.operations().open();
             Optional<Entry> found = open.stream()
-                    .filter(entry -> entry.isRunning() || entry.source() == Source.UNKNOWN).findFirst();
+                    .filter(entry -> entry.isRunning() || entry.source() == Source.UNKNOWN
+                            || (entry.source() == Source.SITE && SiteOrders.isDecided(view))).findFirst();
             if (found.isEmpty()) {
                 terminal.line("There is nothing to discard");
                 open.forEach(entry -> terminal.line(OpenOperation.of(entry, view).text()));
@@ -85,6 +88,10 @@ public final class OperationCommand implements Runnable {
     private static String consequence(Entry entry, boolean dropFloor) {
         if (entry.isRunning()) {
             return "Its process is not stopped, and may continue beside the next command.";
+        }
+        if (entry.source() == Source.SITE) {
+            return "This site stays a standby cluster, but promote-cluster is allowed again. If the other site has"
+                    + " accepted writes, they are missing here; if it still does, that makes a split brain.";
         }
         if (entry.unreached().isPresent()) {
             return dropFloor ? "Data from before it may lead again. Commits on timeline "

@@ -1,0 +1,86 @@
+package io.matriarch.doctor;
+
+import io.matriarch.cluster.Member;
+import io.matriarch.cluster.SiteChange;
+import io.matriarch.cluster.Sites;
+import io.matriarch.config.SyncPlacement;
+import io.matriarch.doctor.SiteLoss.Answer;
+import io.matriarch.ha.StandbyCluster;
+import io.matriarch.site.SplitBrain;
+import java.util.Optional;
+
+/** Whether a cluster that spans sites survives the loss of each, and whether two clusters agree on their roles. */
+final class SiteChecks {
+    private SiteChecks() {
+    }
+
+    static void look(ClusterFacts cluster, Findings found) {
+        splitBrain(cluster, found);
+        SiteLoss.ofEachSite(cluster).forEach(loss -> loss(cluster, loss, found));
+        SyncPlacement placement = SyncPlacement.in(cluster.dynamic());
+        boolean hasSites = !Sites.members(cluster.view()).isEmpty();
+        for (Member member : cluster.view().members().values()) {
+            if (placement != SyncPlacement.ANY && Sites.of(member).isEmpty()) {
+                found.add(Check.FAILOVER_SITE, hasSites ? Severity.WARNING : Severity.HINT, member.name(),
+                        "This member has no site. As a standby it counts as neither local nor remote, and as the"
+                                + " primary it ignores synchronous_cross_site (" + placement.word() + ").",
+                        Remedy.run("Set site in its configuration file, then", "matriarch reload "
+                                + Words.shell(cluster.cluster()) + " " + Words.shell(member.name())));
+            }
+        }
+    }
+
+    private static void splitBrain(ClusterFacts cluster, Findings found) {
+        Optional<String> rival = cluster.leader().flatMap(cluster.view()::member).flatMap(SplitBrain::publishedBy);
+        if (rival.isEmpty()) {
+            return;
+        }
+        boolean knowsOther = StandbyCluster.otherSite(cluster.dynamic()).isPresent();
+        found.add(Check.SPLIT_BRAIN, Severity.CRITICAL, "Split brain: " + cluster.leader().orElseThrow() + " and the"
+                + " primary of the other site (" + rival.get() + ") both accept writes, and each has commits that the"
+                + " other lacks.", Remedy.run("If the clusters are meant to be independent, remove other_site from the"
+                + " dynamic configuration of both. Otherwise send all clients to one site, and save the rows that you"
+                + " need from the other, which loses them. Then, on that other site",
+                "matriarch demote-cluster" + (knowsOther ? "" : " --help")));
+    }
+
+    static OpenOperation open(SiteChange change) {
+        String origin = " (by " + change.by() + ", since " + change.begun() + ")";
+        Remedy resume = Remedy.run("To return to this site, run matriarch site-switchover --abort. To resume",
+                "matriarch " + (change.isSwitchover() ? "site-switchover" : "demote-cluster"));
+        return switch (change.step()) {
+            case STOPPED -> new OpenOperation(Severity.CRITICAL, "A site switchover" + origin + " has demoted this"
+                    + " cluster, and has not promoted the other site.", resume);
+            case DECIDED -> new OpenOperation(Severity.CRITICAL, "A site switchover" + origin + " has decided to"
+                    + " promote the other site, and this cluster does not follow a primary there yet.",
+                    Remedy.run("To finish it", "matriarch site-switchover"));
+            default -> new OpenOperation(Severity.WARNING, "The primary is to stop for a demotion of the cluster"
+                    + origin + ".", resume);
+        };
+    }
+
+    private static void loss(ClusterFacts cluster, SiteLoss loss, Findings found) {
+        String ifLost = "If the site " + loss.site() + " is lost, ";
+        if (loss.majority() == Answer.NO) {
+            found.add(Check.FAILOVER_SITE, Severity.WARNING, ifLost + "the Raft group has no majority, and no member"
+                    + " can lead.", "Keep a majority of the voters outside each site. With two sites, start a witness"
+                    + " at a third, then: matriarch raft add ADDRESS");
+        }
+        boolean isSynchronous = SyncChecks.isWanted(cluster);
+        boolean isPromised = isSynchronous && SyncPlacement.in(cluster.dynamic()) == SyncPlacement.REMOTE_ONLY;
+        Remedy confirmElsewhere = isPromised
+                ? Remedy.run("Find out why no standby at another site is synchronous", "matriarch explain")
+                : Remedy.run("To have commits wait for another site", "matriarch edit-config"
+                        + (isSynchronous ? "" : " -s synchronous_mode=quorum")
+                        + " -s synchronous_cross_site=remote_only");
+        if (loss.successor() == Answer.NO) {
+            boolean lacksVotes = isSynchronous && loss.everyCommit() == Answer.NO;
+            found.add(Check.FAILOVER_SITE, Severity.WARNING, ifLost + "no member can take over"
+                    + (lacksVotes ? ", because acknowledged commits may exist only there." : "."), lacksVotes
+                    ? confirmElsewhere : Remedy.run("Find out what keeps the others from it", "matriarch explain"));
+        } else if (loss.everyCommit() == Answer.NO && StandbyCluster.of(cluster.dynamic()).isEmpty()) {
+            found.add(Check.FAILOVER_SITE, isPromised ? Severity.WARNING : Severity.HINT,
+                    ifLost + "the most recent commits may be lost with it.", confirmElsewhere);
+        }
+    }
+}

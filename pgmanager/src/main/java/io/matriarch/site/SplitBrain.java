@@ -1,0 +1,28 @@
+package io.matriarch.site;
+
+import io.matriarch.cluster.Member;
+import io.matriarch.config.Internal;
+import io.matriarch.ha.PostgresStatus;
+import java.util.Optional;
+
+/** Two clusters with the same data that both accept writes. A primary that finds the other says so in its key. */
+@Internal
+public final class SplitBrain {
+    /** The field of the member key, with the address of the other primary. */
+    public static final String FIELD = "split_brain";
+    /** The name of a session that the finder keeps on the other primary, which may be unable to look for itself. */
+    public static final String SESSION = "Matriarch split brain";
+
+    private SplitBrain() {
+    }
+
+    /** Returns the address from which another primary keeps its session on this one. */
+    public static Optional<String> reportedTo(PostgresStatus primary) {
+        return primary.replicas().stream().filter(row -> row.applicationName().equals(SESSION)).findFirst()
+                .map(row -> row.clientAddress().orElse("this host"));
+    }
+
+    public static Optional<String> publishedBy(Member member) {
+        return Optional.ofNullable(member.record().extra().get(FIELD)).map(String::valueOf);
+    }
+}

@@ -1,0 +1,69 @@
+package io.matriarch.doctor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.Sites;
+import io.matriarch.cluster.SyncState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The answers for each site, in a cluster with a and b at east, and c at west. */
+class SiteChecksTest {
+    private final Patient patient = new Patient();
+
+    @BeforeEach
+    void place() {
+        Map.of("a", "east", "b", "east", "c", "west").forEach((member, site) -> {
+            patient.publish(member, member.equals("a") ? "" : "streaming", Map.of(), Map.of(Sites.FIELD, site));
+            patient.plant(member, "peer.self", member + ":1");
+        });
+    }
+
+    private List<String> answers() {
+        return SiteLoss.ofEachSite(patient.facts()).stream().map(loss -> loss.site() + " " + loss.majority().word()
+                + " " + loss.successor().word() + " " + loss.everyCommit().word()).toList();
+    }
+
+    private void synchronous(int quorum, String... standbys) {
+        patient.config.put("synchronous_mode", "quorum");
+        patient.sync = Optional.of(new SyncState(Optional.of(new MemberName("a")), quorum,
+                Stream.of(standbys).map(MemberName::new).collect(Collectors.toSet()), new Revision(4)));
+    }
+
+    @Test
+    void theSiteWithTheMajorityCannotBeLost() {
+        assertEquals(List.of("east no yes no", "west yes yes yes"), answers());
+        assertEquals(List.of("warning failover-site", "hint failover-site"), patient.summary());
+        patient.assertSays("If the site east is lost, the Raft group has no majority");
+    }
+
+    @Test
+    void onlyAStandbyElsewhereThatMustConfirmHasEveryCommit() {
+        synchronous(1, "b", "c");
+        assertEquals("east no no no", answers().get(0));
+        assertTrue(patient.commands().contains("synchronous_cross_site=remote_only"), patient::commands);
+        synchronous(0, "c");
+        assertEquals("east no yes yes", answers().get(0));
+    }
+
+    @Test
+    void aVoterThatMayBeOfTheLostSiteLeavesTheMajorityUnknown() {
+        patient.forget("b");
+        assertEquals("east unknown yes no", answers().get(0));
+    }
+
+    @Test
+    void aMemberWithoutASiteIsNamedIfSitesDecide() {
+        patient.config.put("synchronous_cross_site", "prefer_remote");
+        patient.publish("b", "streaming", Map.of(), Map.of());
+        assertTrue(patient.summary().contains("warning failover-site b"), () -> patient.summary().toString());
+    }
+}

@@ -1,0 +1,54 @@
+package io.matriarch.tools;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.cluster.Operations;
+import io.matriarch.cluster.Sites;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code list} and {@code switchover} in a cluster with a and b at east, and c at west. */
+class SiteCommandsTest {
+    private final FakeWorld world = new FakeWorld();
+
+    @BeforeEach
+    void place() {
+        Map.of("a", "east", "b", "east", "c", "west").forEach((member, site) ->
+                world.published.put(member, Map.of(Sites.FIELD, site, Operations.KINDS_FIELD, Operations.KINDS)));
+    }
+
+    @Test
+    void listShowsAndFiltersSites() {
+        assertEquals(0, world.run("", "list", "--site", "west", "--format", "tsv"));
+        List<String> lines = world.out().lines().toList();
+        assertEquals(2, lines.size(), world::out);
+        assertTrue(lines.get(0).endsWith("\tSite") && lines.get(1).matches("batman\tc\t.*\twest"), world::out);
+    }
+
+    @Test
+    void switchoverSendsTheSiteAndAsksForNoCandidate() {
+        assertEquals(0, world.run("a\nnow\ny\n", "switchover", "--site", "west"));
+        assertTrue(world.requests.get(0).contains("site=west"), world.requests::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"--site north|the sites are east, west",
+        "--site west --candidate b|b is not at site west"})
+    void anImpossibleSiteIsRefused(String options, String reason) {
+        assertEquals(1, world.run("", ("switchover --force " + options).split(" ", -1)));
+        assertTrue(world.err().contains(reason), world::err);
+        assertEquals(List.of("closed"), world.requests);
+    }
+
+    @Test
+    void aLeaderThatWouldIgnoreTheSiteIsNotAsked() {
+        world.published.remove("a");
+        assertEquals(1, world.run("", "switchover", "--force", "--site", "west"));
+        assertTrue(world.err().contains("does not know sites"), world::err);
+    }
+}

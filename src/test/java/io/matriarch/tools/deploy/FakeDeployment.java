@@ -108,8 +108,12 @@ final class FakeDeployment implements Hosts, ClusterControl {
         return new HostPort(node(name).hosts().get(0), 2380);
     }
 
+    Terminal terminal() {
+        return new Terminal(new PrintWriter(out), new PrintWriter(out), new BufferedReader(new StringReader("")), false);
+    }
+
     void run(boolean planOnly, Function<Deployment, Procedure> planner) {
-        Terminal terminal = new Terminal(new PrintWriter(out), new PrintWriter(out), new BufferedReader(new StringReader("")), false);
+        Terminal terminal = terminal();
         AtomicLong nanos = new AtomicLong();
         Waiting waiting = new Waiting(terminal, nanos::get, () -> nanos.addAndGet(1_000_000_000));
         planner.apply(new Deployment(new ClusterDirectory(directory), this, this, waiting)).run(terminal, planOnly, Optional.empty());

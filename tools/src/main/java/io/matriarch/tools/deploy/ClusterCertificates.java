@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +43,11 @@ public final class ClusterCertificates {
 
     /** @throws TlsException when the directory holds something already */
     public static ClusterCertificates create(Path directory) throws TlsException, IOException {
+        return create(directory, Optional.empty());
+    }
+
+    /** @param otherSite the directory whose CA of members and clients is shared; the Raft groups stay apart */
+    static ClusterCertificates create(Path directory, Optional<Path> otherSite) throws TlsException, IOException {
         closed(directory);
         if (!isUnused(directory)) {
             throw new CtlError(directory + " is not empty, and nothing is overwritten. Choose another directory, or reissue individual certificates with:"
@@ -53,8 +59,19 @@ public final class ClusterCertificates {
                         "Matriarch authority of peers", AUTHORITY_DAYS),
                 CertificateAuthority.create(directory.resolve(CLIENTS + ".crt"), directory.resolve(CLIENTS + ".key"),
                         "Matriarch authority of members and clients", AUTHORITY_DAYS));
+        if (otherSite.isPresent()) {
+            for (String file : List.of(CLIENTS + ".crt", CLIENTS + ".key")) {
+                Files.write(directory.resolve(file), Files.readAllBytes(otherSite.get().resolve(file)));
+            }
+        }
         Files.delete(marker);
-        return created;
+        return otherSite.isPresent() ? open(directory) : created;
+    }
+
+    /** Returns whether two directories are those of two sites with one CA of members and clients. */
+    static boolean areOfTwoSites(Path one, Path other) throws IOException {
+        return Files.mismatch(one.resolve(CLIENTS + ".crt"), other.resolve(CLIENTS + ".crt")) < 0
+                && Files.mismatch(one.resolve(PEERS + ".crt"), other.resolve(PEERS + ".crt")) >= 0;
     }
 
     /** Returns whether a directory is absent, empty, or left by an interrupted {@link #create}. */

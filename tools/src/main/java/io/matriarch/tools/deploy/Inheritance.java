@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class Inheritance {
 
     private static final Pattern OF_ONE_NODE = Pattern.compile(
-            "(MATRIARCH|PATRONI)_(NAME|RAFT_SELF_ADDR|(RESTAPI|POSTGRESQL)_CONNECT_ADDRESS)");
+            "(MATRIARCH|PATRONI)_(NAME|SITE|RAFT_SELF_ADDR|(RESTAPI|POSTGRESQL)_CONNECT_ADDRESS)");
 
     private final Deployment deployment;
     private final ModelNode model;

@@ -22,10 +22,10 @@ final class NodeFiles {
     private NodeFiles() {
     }
 
-    /** Returns the model's file with the name and the addresses of the new node, and without tags. */
+    /** Returns the model's file with the name and the addresses of the new node, and without tags and site. */
     static String derive(String model, ClusterNode node, List<String> partners) {
         YamlEdit file = new YamlEdit(model.replaceFirst("^# Matriarch on \\S+\\.", "# Matriarch on " + node.name() + "."))
-                .set("name", node.name()).set("raft.self_addr", node.raft().toString()).set("raft.partner_addrs", partners).remove("tags");
+                .set("name", node.name()).set("raft.self_addr", node.raft().toString()).set("raft.partner_addrs", partners).remove("tags").remove("site");
         file = isAddress(node.host()) ? file.remove("raft.bind_addr") : file.set("raft.bind_addr", "*:" + node.raft().port());
         file = node.kind() == Kind.LISTENER ? file.set("raft.role", "listener") : file.remove("raft.role");
         return withAddresses(file, node);
@@ -34,7 +34,7 @@ final class NodeFiles {
     /** Returns a file of the model's {@code conf.d} without the keys that {@link #derive} decides, and with the new node's addresses. */
     static String deriveAddition(String text, ClusterNode model, ClusterNode node) {
         YamlEdit file = new YamlEdit(withOptionalAddresses(text, model, node));
-        for (String key : List.of("name", "tags", "raft.self_addr", "raft.bind_addr", "raft.partner_addrs", "raft.role")) {
+        for (String key : List.of("name", "tags", "site", "raft.self_addr", "raft.bind_addr", "raft.partner_addrs", "raft.role")) {
             file = file.remove(key);
         }
         return withAddresses(file, node);
@@ -54,10 +54,15 @@ final class NodeFiles {
         return file.text();
     }
 
-    /** Returns a derived file with the tags of the node's earlier file. */
+    /** Returns a derived file with the tags and the site of the node's earlier file. */
     static String withTagsOf(String earlier, String derived) {
-        return YamlText.parse(earlier) instanceof Map<?, ?> settings && settings.get("tags") != null
-                ? new YamlEdit(derived).set("tags", settings.get("tags")).text() : derived;
+        YamlEdit file = new YamlEdit(derived);
+        for (String key : List.of("tags", "site")) {
+            if (YamlText.parse(earlier) instanceof Map<?, ?> settings && settings.get(key) != null) {
+                file = file.set(key, settings.get(key));
+            }
+        }
+        return file.text();
     }
 
     private static String withAddresses(YamlEdit model, ClusterNode node) {

@@ -1,6 +1,7 @@
 package io.matriarch.tools.deploy;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.Secret;
@@ -55,6 +56,11 @@ final class PasswordRotation {
         AgentConfig config = directory.config(nodes.get(0));
         procedure.followUp("Update the clients that log in as " + config.postgresql().authentication().superuser().username() + " or "
                 + config.postgresql().authentication().replication().username() + " with a password, such as backup tools and other standbys.");
+        if (deployment.cluster().view().config().document().get(SiteChange.OTHER_SITE) != null) {
+            procedure.note("The standby site keeps the old passwords in its files, and stops streaming at its next connection until it has the new ones.");
+            procedure.followUp("Give the standby site the new passwords now: repeat its matriarch setup --standby-of with --force --send, then run on each"
+                    + " of its nodes: systemctl reload matriarch");
+        }
         procedure.followUp("Update the clients of the REST API: console logins, and ctl.authentication on other hosts.");
         procedure.followUp("The new passwords are in " + nodes.get(0).file() + ". Earlier backups contain the roles' old passwords.");
         return procedure;

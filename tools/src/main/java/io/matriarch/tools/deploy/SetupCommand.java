@@ -92,6 +92,10 @@ public final class SetupCommand implements Callable<Integer> {
         "Without --send, it prints the steps for the other nodes. With --force, it does not ask."})
     private Optional<String> adopt = Optional.empty();
 
+    @Option(names = "--standby-of", paramLabel = "DIR", description = {"Write a standby site for the running cluster whose files setup wrote to DIR.",
+        "Run it on a node of that cluster, which then admits the new nodes."})
+    private Optional<Path> standbyOf = Optional.empty();
+
     @Option(names = "--plan", description = "With --adopt: check the server and the nodes, print the steps, and change nothing.")
     private boolean planOnly;
 
@@ -118,6 +122,10 @@ public final class SetupCommand implements Callable<Integer> {
         if (paths.isGiven() && (adopt.isPresent() || check)) {
             throw new UsageError("--bin-dir and --data-dir cannot be combined with --adopt or --check, which use the existing directories.");
         }
+        if (standbyOf.isPresent() && (adopt.isPresent() || check || backup.isGiven() || paths.isGiven() || scope.isPresent() || pgbouncer || nodes.isEmpty())) {
+            throw new UsageError("--standby-of needs --node. The new site is configured like the existing one, so the other options may only be --witness,"
+                    + " --client, --proxy, --dir, --force and those of --send.");
+        }
         if (check) {
             Set<String> hosts = witnesses.stream().flatMap(typed -> node("--witness", typed).hosts().stream()).collect(Collectors.toSet());
             return new SetupCheck(root, hosts).run(root.file());
@@ -136,6 +144,10 @@ public final class SetupCommand implements Callable<Integer> {
                 paths.programs(root.context().environment().getOrDefault("PATH", "")));
         requireDistinct(plan.voters());
         Terminal terminal = root.context().terminal();
+        if (standbyOf.isPresent()) {
+            standbySite(plan, terminal);
+            return 0;
+        }
         SetupFiles files = new SetupFiles(directory, force, pgbouncer, proxies);
         if (adopt.isPresent()) {
             adopt(plan, files, terminal);
@@ -161,6 +173,27 @@ public final class SetupCommand implements Callable<Integer> {
         }
         terminal.print(steps.toConnect(proxies.stream().findFirst()));
         return 0;
+    }
+
+    private void standbySite(ClusterPlan typed, Terminal terminal) {
+        try (LiveCluster cluster = new LiveCluster(root)) {
+            StandbySiteSetup site = new StandbySiteSetup(new Deployment(new ClusterDirectory(standbyOf.orElseThrow()), new ShellHosts(terminal, send, login),
+                    cluster, Waiting.of(terminal)), terminal);
+            ClusterPlan plan = new ClusterPlan(site.scope(), typed.nodes(), typed.witnesses(), clients, Optional.empty());
+            List<Inheritance> inherited = site.write(plan, new SetupFiles(directory, force, site.hasPgbouncer(), proxies));
+            SetupSteps steps = new SetupSteps(directory, plan);
+            terminal.line("Written to " + directory + ". Read access to this directory gives full control of both sites.\n" + steps.backup()
+                    + "\nThe new nodes need the same PostgreSQL version and extensions. Data directory: " + site.dataDirectory() + "\n");
+            if (send) {
+                new SetupSending(steps, terminal).send(plan, login);
+                inherited.forEach(Inheritance::copy);
+            } else {
+                terminal.print(steps.toSend(login));
+                site.furtherFiles().forEach(file -> terminal.line("  and copy " + file + " to each node"));
+            }
+            terminal.print(steps.toStart());
+            terminal.line("\nOnce the new site streams, check on this node that the two can swap their roles: matriarch site-switchover --plan");
+        }
     }
 
     private void adopt(ClusterPlan plan, SetupFiles files, Terminal terminal) {

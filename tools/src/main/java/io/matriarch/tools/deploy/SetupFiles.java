@@ -65,12 +65,17 @@ final class SetupFiles {
 
     /** Writes the files, and tells whether the passwords are those of before. */
     boolean write(ClusterPlan plan, Path dataDirectory) {
-        return write(plan, Optional.empty(), (node, text) -> new YamlEdit(text).setPath(SetupPaths.DATA_DIR, dataDirectory).text());
+        return write(plan, Optional.empty(), Optional.empty(), (node, text) -> new YamlEdit(text).setPath(SetupPaths.DATA_DIR, dataDirectory).text());
     }
 
     /** Writes the files for the adoption of a data directory, or rewrites those of an earlier attempt. */
     void writeAdopted(ClusterPlan plan, Path dataDirectory, BiFunction<Node, String, String> adapt) {
-        write(plan, Optional.of(dataDirectory), adapt);
+        write(plan, Optional.of(dataDirectory), Optional.empty(), adapt);
+    }
+
+    /** Writes the files of a standby site, whose passwords {@code adapt} takes from the site in the other directory. */
+    void writeBeside(Path otherSite, ClusterPlan plan, BiFunction<Node, String, String> adapt) {
+        write(plan, Optional.empty(), Optional.of(otherSite), adapt);
     }
 
     /** Refuses a directory that {@link #writeAdopted} would refuse. */
@@ -84,14 +89,17 @@ final class SetupFiles {
         }
     }
 
-    private boolean write(ClusterPlan plan, Optional<Path> adopted, BiFunction<Node, String, String> adapt) {
+    private boolean write(ClusterPlan plan, Optional<Path> adopted, Optional<Path> otherSite, BiFunction<Node, String, String> adapt) {
         try {
+            if (otherSite.isPresent() && ClusterCertificates.areIn(directory) && !ClusterCertificates.areOfTwoSites(directory, otherSite.get())) {
+                throw new CtlError(directory + " is not the directory of a standby site of this cluster, so nothing was written. Name a new directory with --dir");
+            }
             boolean again = isMadeBefore(force || adopted.isPresent());
-            Optional<Passwords> kept = again ? passwords(adopted) : Optional.empty();
+            Optional<Passwords> kept = again && otherSite.isEmpty() ? passwords(adopted) : Optional.empty();
             ClusterFiles files = new ClusterFiles(plan, kept.orElseGet(() -> Passwords.generated(SetupFiles::secret)), SetupFiles::addresses);
             Map<Path, String> texts = texts(plan, files, adapt);
             Path absolute = directory.toAbsolutePath();
-            ClusterCertificates certificates = again ? ClusterCertificates.open(absolute) : ClusterCertificates.create(absolute);
+            ClusterCertificates certificates = again ? ClusterCertificates.open(absolute) : ClusterCertificates.create(absolute, otherSite);
             for (Node node : plan.nodes()) {
                 certificates.node(node.name(), node.hosts(), proxies, DAYS);
             }

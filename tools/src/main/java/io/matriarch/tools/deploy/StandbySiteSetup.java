@@ -1,0 +1,135 @@
+package io.matriarch.tools.deploy;
+
+import io.matriarch.cluster.SiteChange;
+import io.matriarch.config.AgentConfig;
+import io.matriarch.config.BackupSettings;
+import io.matriarch.config.HostPort;
+import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.Terminal;
+import io.matriarch.tools.setup.ClusterPlan;
+import io.matriarch.tools.setup.LoginRules;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** {@code setup --standby-of}: writes the files of a standby cluster, and lets the running cluster admit it. */
+final class StandbySiteSetup {
+    private static final LoginRules LOGIN_RULES = new LoginRules(SetupFiles::addresses);
+
+    private final Deployment first;
+    private final Terminal terminal;
+    private final List<ClusterNode> members;
+    private final ClusterNode primary;
+    private final AgentConfig model;
+    private final Optional<ModelNode> live;
+
+    StandbySiteSetup(Deployment first, Terminal terminal) {
+        this.first = first;
+        this.terminal = terminal;
+        members = first.members(first.cluster().group());
+        primary = first.primary();
+        model = first.directory().config(primary);
+        if (first.cluster().view().config().document().get(SiteChange.SOURCE) != null) {
+            throw new CtlError("this is a standby cluster. Run the command at the site that is primary");
+        }
+        first.requireLogin(primary);
+        live = ModelNode.find(first, members);
+    }
+
+    String scope() {
+        return model.scope();
+    }
+
+    /** Returns whether the standby site needs a {@code pgbouncer.ini}, too. */
+    boolean hasPgbouncer() {
+        return Files.exists(first.directory().path().resolve(PoolRecipe.PGBOUNCER.file()));
+    }
+
+    /** Writes the files, and then changes the dynamic configuration. Returns what is to be copied after the files. */
+    List<Inheritance> write(ClusterPlan plan, SetupFiles files) {
+        requireOtherMachines(plan);
+        List<ClusterNode> nodes = plan.nodes().stream().map(node -> at(node, ClusterNode.Kind.VOTER)).toList();
+        List<ClusterNode> witnesses =
+                plan.witnesses().stream().map(node -> at(node, ClusterNode.Kind.WITNESS)).toList();
+        List<HostPort> voters = Stream.concat(nodes.stream(), witnesses.stream()).map(ClusterNode::raft).toList();
+        StandbySiteFiles texts = new StandbySiteFiles(members.stream().filter(node -> !node.isWitness()).toList(),
+                nodes, model.postgresql().connectAddress().port());
+        List<String> added = nodes.stream().flatMap(node -> hbaLines(node).stream()).toList();
+        UnaryOperator<Map<String, Object>> admission = config -> texts.ofFirst(config, added, hbaLines(primary));
+        Map<String, Object> dynamic = texts.ofSecond(NodeFiles.admit(
+                admission.apply(first.cluster().view().config().document()), LOGIN_RULES.ofClients(plan.clients()),
+                hbaLines(primary)));
+        files.writeBeside(first.directory().path(), plan, (node, generated) -> {
+            ClusterNode own = at(node, ClusterNode.Kind.VOTER);
+            return StandbySiteFiles.ofNode(modelText(own), own, Deployment.partners(own, voters), dynamic);
+        });
+        Deployment second = new Deployment(new ClusterDirectory(files.directory()), first.hosts(), first.cluster(),
+                first.waiting());
+        witnesses.forEach(witness -> second.editCopy(witness, file -> file.set("raft.self_addr",
+                witness.raft().toString()).set("raft.partner_addrs", Deployment.partners(witness, voters))));
+        List<Inheritance> inherited = nodes.stream()
+                .flatMap(node -> live.map(found -> new Inheritance(second, found, node)).stream()).toList();
+        inherited.forEach(Inheritance::write);
+        first.cluster().editConfig(admission);
+        report(dynamic, added);
+        return inherited;
+    }
+
+    Path dataDirectory() {
+        Path inDirectory = model.postgresql().dataDir();
+        return live.map(found -> found.path(SetupPaths.DATA_DIR, inDirectory)).orElse(inDirectory);
+    }
+
+    /** Returns the files besides the configuration that the new nodes need as this site has them. */
+    List<String> furtherFiles() {
+        return live.stream().flatMap(found -> found.copied().stream()).map(file -> file.path().toString()).toList();
+    }
+
+    private ClusterNode at(ClusterPlan.Node node, ClusterNode.Kind kind) {
+        return new ClusterNode(node, new HostPort(node.hosts().get(0), primary.raft().port()), kind);
+    }
+
+    private List<String> hbaLines(ClusterNode node) {
+        return NodeFiles.hbaLines(LOGIN_RULES, node, model.postgresql().authentication());
+    }
+
+    private String modelText(ClusterNode node) {
+        if (live.isEmpty()) {
+            return ClusterDirectory.read(first.directory().file(primary));
+        }
+        return NodeFiles.withOptionalAddresses(live.get().configuration(), live.get().node(), node);
+    }
+
+    private void requireOtherMachines(ClusterPlan plan) {
+        for (ClusterPlan.Node node : plan.voters()) {
+            for (ClusterNode member : members) {
+                if (!Collections.disjoint(member.node().hosts(), node.hosts())) {
+                    throw new CtlError(node.name() + " has an address of " + member.name() + " at the primary site,"
+                            + " so nothing was written. The standby site needs machines of its own");
+                }
+            }
+        }
+    }
+
+    private void report(Map<String, Object> dynamic, List<String> added) {
+        if (NodeFiles.hba(dynamic).isEmpty()) {
+            terminal.line("The dynamic configuration has no postgresql.pg_hba. Add these lines to pg_hba.conf on every"
+                    + " member:\n" + String.join("\n", added));
+        }
+        terminal.line("This cluster now admits the new nodes, and names them in other_site.");
+        if (StandbySiteFiles.usesSlots(dynamic)) {
+            terminal.line("Its slot " + StandbySiteFiles.SLOT + " keeps all WAL until they stream, so start them soon."
+                    + " To give the site up: matriarch edit-config -s slots." + StandbySiteFiles.SLOT
+                    + "=null -s other_site=null");
+        }
+        if (BackupSettings.of(dynamic).isPresent()) {
+            terminal.line("Backups follow the site that is primary: install pgBackRest on the new nodes, and give them"
+                    + " access to " + BackupSettings.of(dynamic).get().location() + ".");
+        }
+    }
+}

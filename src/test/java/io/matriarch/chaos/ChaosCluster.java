@@ -8,6 +8,7 @@ import io.matriarch.users.Await;
 import io.matriarch.users.ClusterPlan;
 import io.matriarch.users.MemberPlan;
 import io.matriarch.users.PlayedMember;
+import io.matriarch.users.Processes;
 import io.matriarch.users.TlsChoices;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -23,7 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Three nodes and a repository in network namespaces, with their clients. A JVM can have one at a time. */
+/** Nodes and a repository in network namespaces, with their clients. A JVM can have one at a time. */
 final class ChaosCluster implements AutoCloseable {
 
     private static final Duration STARTUP = Duration.ofMinutes(5);
@@ -32,6 +33,7 @@ final class ChaosCluster implements AutoCloseable {
 
     private final Mode mode;
     private final Options options;
+    private final Layout layout;
     private final Path dir;
     private final NamespaceNetwork network;
     private final Repository repository;
@@ -40,16 +42,22 @@ final class ChaosCluster implements AutoCloseable {
     private final Ledger ledger;
     private final Clients clients;
     private final Thread onExit = new Thread(this::remove);
+    private Optional<SlowLink> link = Optional.empty();
     private volatile boolean closed;
 
-    /** Creates the network. {@link #start} does the rest, so that the logs of a failed start can be kept. */
     ChaosCluster(Mode mode, Options options) throws IOException {
+        this(mode, options, Layout.ONE_SITE);
+    }
+
+    /** Creates the network. {@link #start} does the rest, so that the logs of a failed start can be kept. */
+    ChaosCluster(Mode mode, Options options, Layout layout) throws IOException {
+        this.layout = layout;
         this.mode = mode;
         this.options = options;
         this.ledger = new Ledger(mode, ChaosPlan.LOOP_WAIT.plus(options.longestLease()).plusSeconds(1));
         this.clients = new Clients(nodes, ledger, timeline);
-        this.network = NamespaceNetwork.create(ChaosPlan.NODES + 1);
-        this.repository = new Repository(outside(), network.host(ChaosPlan.NODES));
+        this.network = NamespaceNetwork.create(layout.nodes() + 1);
+        this.repository = new Repository(outside(), outsideHost());
         this.dir = Files.createTempDirectory(Path.of("/dev/shm"), "chaos");
         Runtime.getRuntime().addShutdownHook(onExit);
     }
@@ -58,7 +66,7 @@ final class ChaosCluster implements AutoCloseable {
     void start() throws IOException, TlsException {
         ServerAccount account = ServerAccount.choose();
         account.own(dir);
-        ClusterPlan plan = ChaosPlan.of(dir, options, mode, network);
+        ClusterPlan plan = ChaosPlan.of(dir, options, mode, layout, network);
         if (options.hasBackups()) {
             repository.serve(plan);
         }
@@ -73,10 +81,18 @@ final class ChaosCluster implements AutoCloseable {
             member.writeConfig();
             nodes.add(new Node(member));
         }
+        if (layout == Layout.ZONES) {
+            Witness.start(plan, outside(), outsideHost());
+        } else if (layout == Layout.TWO_CLUSTERS) {
+            link = Optional.of(new SlowLink(network, layout));
+        }
+        List<Node> standbyCluster = nodes.stream().skip(layout.members()).toList();
+        standbyCluster.forEach(Node::keepDown);
         Clients.background(this::supervise);
-        await("two replicas", () -> isTrueOnPrimary(
-                "select count(distinct client_addr) = 2 from pg_stat_replication where state = 'streaming'"));
+        await("its replicas", () -> isTrueOnPrimary("select count(distinct client_addr) = " + (layout.members() - 1)
+                + " from pg_stat_replication where state = 'streaming'"));
         await("the schema", this::createSchema);
+        standbyCluster.forEach(Node::heal);
         clients.start();
         if (options.hasBackups()) {
             await("the first backup", () -> primary()
@@ -133,7 +149,33 @@ final class ChaosCluster implements AutoCloseable {
 
     /** Returns the machine of the repository, which is not a node. */
     Namespace outside() {
-        return new Namespace(network.prefix(ChaosPlan.NODES));
+        return new Namespace(network.prefix(layout.nodes()));
+    }
+
+    String outsideHost() {
+        return network.host(layout.nodes());
+    }
+
+    int siteOf(Node node) {
+        return layout.siteOf(node.member().plan());
+    }
+
+    List<Node> site(int index) {
+        return nodes.stream().filter(node -> siteOf(node) == index).toList();
+    }
+
+    List<String> commandLine(Node node, String... words) {
+        List<String> command = node.namespace().command(PlayedMember.home() + "/bin/matriarch", "-c",
+                node.member().plan().configFile().toString());
+        command.addAll(List.of(words));
+        return command;
+    }
+
+    /** Runs a command on a node. Returns its exit code as the first word, and then its output. */
+    String command(Node node, String... words) {
+        String result = Processes.run(commandLine(node, words));
+        timeline.note("  " + List.of(words) + " on " + node.name() + ": exit code " + result);
+        return result;
     }
 
     Repository repository() {
@@ -202,6 +244,7 @@ final class ChaosCluster implements AutoCloseable {
             }
             repository.stop();
         } finally {
+            link.ifPresent(SlowLink::close);
             network.close();
             Shell.must(List.of("rm", "-rf", dir.toString()));
         }

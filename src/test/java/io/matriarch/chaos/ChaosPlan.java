@@ -12,10 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** The configuration of the three nodes, with every feature on. Small sizes and intervals keep the rounds short. */
+/** The configuration of the nodes, with every feature on. Small sizes and intervals keep the rounds short. */
 final class ChaosPlan {
 
-    static final int NODES = 3;
     static final int POSTGRES_PORT = 5432;
     static final int REST_PORT = 8008;
     static final int RAFT_PORT = 2222;
@@ -28,8 +27,8 @@ final class ChaosPlan {
     private ChaosPlan() {
     }
 
-    static ClusterPlan of(Path dir, Options options, Mode mode, NamespaceNetwork network) {
-        ClusterPlan plan = OrdinaryPlan.of(0, dir, options.binDir(), NODES);
+    static ClusterPlan of(Path dir, Options options, Mode mode, Layout layout, NamespaceNetwork network) {
+        ClusterPlan plan = OrdinaryPlan.of(0, dir, options.binDir(), layout.nodes());
         for (MemberPlan member : plan.members) {
             member.name = "n" + (member.index + 1);
             member.host = network.host(member.index);
@@ -51,6 +50,7 @@ final class ChaosPlan {
             member.set(member.host + ":" + ROUTER_PORT, "router", "listen");
             member.set(List.of(subnet), "router", "allow");
         }
+        layout.configure(plan, network.host(layout.nodes()));
         return plan;
     }
 

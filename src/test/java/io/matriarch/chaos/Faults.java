@@ -1,7 +1,6 @@
 package io.matriarch.chaos;
 
 import io.matriarch.users.Chance;
-import io.matriarch.users.PlayedMember;
 import io.matriarch.users.Processes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -181,11 +180,7 @@ final class Faults {
 
     /** Runs a command on the node, which may fail. */
     private static boolean command(ChaosCluster cluster, Node node, String... words) {
-        List<String> command = node.namespace().command(PlayedMember.home() + "/bin/matriarch", "-c",
-                node.member().plan().configFile().toString());
-        command.addAll(List.of(words));
-        Clients.background(() -> cluster.timeline()
-                .note("  " + List.of(words) + " on " + node.name() + ": exit code " + Processes.run(command)));
+        Clients.background(() -> cluster.command(node, words));
         return true;
     }
 }

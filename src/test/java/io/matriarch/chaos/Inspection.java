@@ -131,7 +131,8 @@ final class Inspection {
             leads |= role.equals("leader") && state.equals("running")
                     && member.path("name").asText().equals(primary.name());
         }
-        boolean healthy = leads && streaming == ChaosPlan.NODES - 1 && synchronous == cluster.mode().standbys();
+        boolean healthy = leads && streaming == cluster.nodes().size() - 1
+                && synchronous == cluster.mode().standbys();
         return healthy ? PASSED : Optional.of("/cluster shows " + members);
     }
 

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The acknowledged commits of one cluster, and the promises about them. All times are of {@link System#nanoTime}.
@@ -72,6 +73,14 @@ final class Ledger {
 
     synchronized int count() {
         return count;
+    }
+
+    /** Returns the longest time between two acknowledgments, of which the second came after a time. */
+    synchronized Duration longestGapSince(long since) {
+        long[] times =
+                reigns.values().stream().flatMap(List::stream).mapToLong(Commit::acknowledged).sorted().toArray();
+        return Duration.ofNanos(IntStream.range(1, times.length).filter(i -> times[i] - since > 0)
+                .mapToLong(i -> times[i] - times[i - 1]).max().orElse(0));
     }
 
     /** Returns the number of commits that were lost as asynchronous mode allows. */

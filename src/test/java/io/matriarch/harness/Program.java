@@ -40,6 +40,7 @@ public enum Program {
     PG_LSCLUSTERS("pg_lsclusters", "postgresql-common"),
     PROMETHEUS("prometheus", "prometheus"),
     PROMTOOL("promtool", "prometheus"),
+    PYTHON("python3", "python3"),
     QEMU_AARCH64("qemu-aarch64", "qemu-user"),
     /** Version 1.65 or later, which serves S3. */
     RCLONE("rclone", "rclone"),

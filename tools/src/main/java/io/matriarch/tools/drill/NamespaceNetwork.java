@@ -88,6 +88,11 @@ public final class NamespaceNetwork implements LocalNetwork {
         return List.of("ip", "netns", "exec", space(agent));
     }
 
+    /** What runs a command beside the bridge {@code br0}, whose port for agent N is {@code vN}. */
+    public List<String> bridgePrefix() {
+        return List.of("ip", "netns", "exec", bridge());
+    }
+
     @Override
     public boolean canCut() {
         return true;

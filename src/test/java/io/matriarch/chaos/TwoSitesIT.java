@@ -1,0 +1,221 @@
+package io.matriarch.chaos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.harness.LongLease;
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.users.Await;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Two clusters of three with a slow link between them, one backup repository, and clients that write to all nodes. */
+@Tag(Part.TIMING)
+@Needs({Program.POSTGRES, Program.IP, Program.NFT, Program.PGBACKREST, Program.RCLONE, Program.PYTHON})
+class TwoSitesIT {
+    private static final int SWAPS = 10;
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    /** pgBackRest tries a repository that refuses for at least this long. */
+    private static final Duration RETRIES = Duration.ofMinutes(1);
+    private static final Pattern ADVICE = Pattern.compile("matriarch (promote-cluster --after \\S+ --timeline \\d+)");
+
+    private ChaosCluster cluster;
+    /** The site that is to be primary. */
+    private int active;
+
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void theSitesSwapTheirRolesWithoutLosingACommit() throws Exception {
+        assumeTrue(ServerAccount.isRoot(), "needs root for network namespaces");
+        Options options = new Options(List.of(), List.of(), 1, 1, PATIENCE, LongLease.LENGTH, List.of(), List.of(),
+                Program.POSTGRES.path().getParent(), Path.of("target/chaos/two-sites"));
+        try (ChaosCluster started = new ChaosCluster(Mode.QUORUM, options, Layout.TWO_CLUSTERS)) {
+            cluster = started;
+            try {
+                cluster.start();
+                awaitRoles();
+                long began = System.nanoTime();
+                thereAndBack();
+                killedAtEachStep();
+                inTwoCommandsWhileTheRepositoryRefuses();
+                assertEquals(Optional.empty(), cluster.timeline().first(began,
+                        event -> event.moment() == Moment.REWIND || event.moment() == Moment.CLONE));
+                abortedWhileTheRepositoryHangs();
+                backupsHaveFollowed();
+                assertEquals(List.of(), new Inspection(cluster, PATIENCE).commits());
+                aLostSiteReturns();
+            } catch (AssertionError | RuntimeException e) {
+                cluster.keepEvidence(options.keep());
+                throw e;
+            }
+        }
+    }
+
+    private Node at(int site) {
+        return cluster.site(site).get(0);
+    }
+
+    private String must(int site, String... words) {
+        String said = cluster.command(at(site), words);
+        assertTrue(said.startsWith("0 "), said);
+        return said;
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        assertTrue(Await.until(condition, PATIENCE), () -> "no " + what + "; " + cluster.troubles());
+    }
+
+    private void awaitWrites() {
+        long now = System.nanoTime();
+        await("writes at site " + active, () -> cluster.clients().wroteSince(now)
+                && cluster.siteOf(cluster.node(cluster.clients().lastPrimary())) == active);
+    }
+
+    /** Waits until the active site takes writes, and all other nodes replay them. */
+    private void awaitRoles() {
+        awaitWrites();
+        String last = cluster.primary().orElseThrow().sql().value("select max(id) from ledger").orElseThrow();
+        for (Node node : cluster.nodes()) {
+            await("replay on " + node.name(), () -> node.sql().value("select id from ledger where id = " + last
+                    + " and (not pg_is_in_recovery() or exists (select from pg_stat_wal_receiver))").isPresent());
+        }
+    }
+
+    private void thereAndBack() {
+        assertTrue(must(active, "site-switchover", "--plan").contains("No commit is lost"));
+        List<Long> gaps = new ArrayList<>();
+        for (int swap = 0; swap < SWAPS; swap++) {
+            long began = System.nanoTime();
+            must(active, "site-switchover", "--force");
+            active = 1 - active;
+            awaitRoles();
+            gaps.add(cluster.ledger().longestGapSince(began).toMillis());
+        }
+        System.out.println("two sites: milliseconds without writes, with the drain: " + gaps);
+    }
+
+    private JsonNode status(int site) {
+        return at(site).rest().send("GET", "/site", Map.of()).json();
+    }
+
+    private String step() {
+        return status(active).path("change").path("step").asText();
+    }
+
+    private void killWhen(BooleanSupplier moment) throws IOException, InterruptedException {
+        Process command = new ProcessBuilder(cluster.commandLine(at(active), "site-switchover", "--force"))
+                .redirectErrorStream(true).start();
+        while (!moment.getAsBoolean()) {
+            if (!command.isAlive()) {
+                fail(new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+            }
+            Await.pause(10);
+        }
+        command.destroyForcibly().waitFor();
+        System.out.println("two sites: the command was killed at step " + step());
+    }
+
+    private void killedAtEachStep() throws IOException, InterruptedException {
+        String earlier = status(active).path("change").path("id").asText();
+        killWhen(() -> !status(active).path("change").path("id").asText().equals(earlier));
+        killWhen(() -> !step().equals("DEMOTING"));
+        assertTrue(cluster.command(at(active), "doctor").contains("CRITICAL  operation-open"));
+        killWhen(() -> !step().equals("STOPPED"));
+        for (String refused : List.of("promote-cluster --force", "site-switchover --abort")) {
+            String said = step().equals("DECIDED") ? cluster.command(at(active), refused.split(" ", -1)) : "1 ";
+            assertTrue(said.startsWith("1 "), said);
+        }
+        killWhen(() -> status(1 - active).path("source").isMissingNode());
+        must(active, "site-switchover", "--force");
+        assertTrue(must(active, "site-switchover", "--force").contains("Nothing to do"));
+        active = 1 - active;
+        awaitRoles();
+    }
+
+    private void inTwoCommandsWhileTheRepositoryRefuses() {
+        cluster.repository().refuse();
+        long began = System.nanoTime();
+        Matcher advice = ADVICE.matcher(must(active, "demote-cluster", "--force"));
+        assertTrue(System.nanoTime() - began < RETRIES.toNanos(), "the demotion has waited for the repository");
+        assertTrue(advice.find());
+        active = 1 - active;
+        must(active, (advice.group(1) + " --force").split(" ", -1));
+        awaitRoles();
+        cluster.repository().heal();
+    }
+
+    private void abortedWhileTheRepositoryHangs() throws IOException, InterruptedException {
+        cluster.repository().hang();
+        killWhen(() -> step().equals("DEMOTING"));
+        await("stop", () -> step().equals("STOPPED"));
+        must(active, "site-switchover", "--abort");
+        awaitWrites();
+        cluster.repository().heal();
+        awaitRoles();
+    }
+
+    private void backupsHaveFollowed() {
+        await("backup at the new primary site", () -> cluster.command(at(active), "backup", "now").startsWith("0 "));
+        assertFalse(must(active, "backup", "list").contains("inherited"));
+        assertEquals(List.of(), new Inspection(cluster, PATIENCE).archiving());
+        String report = cluster.command(at(1 - active), "doctor");
+        // A distribution's own cluster on this machine has the same port, which is reported as postgres-twice.
+        assertFalse(Pattern.compile("CRITICAL  (?!postgres-twice)|backup-").matcher(report).find(), report);
+    }
+
+    private void aLostSiteReturns() {
+        int lost = active;
+        assertEquals(200, at(lost).rest().send("PATCH", "/config",
+                Collections.singletonMap("other_site", null)).status()); // only the other site can see the split brain
+        cluster.site(lost).forEach(Node::keepDown);
+        cluster.site(lost).forEach(Node::powerOff);
+        active = 1 - lost;
+        assertTrue(must(active, "promote-cluster", "--force").contains("it is unknown whether"));
+        awaitWrites();
+
+        cluster.site(lost).forEach(Node::heal);
+        for (int site : List.of(active, lost)) {
+            await("split brain at site " + site,
+                    () -> cluster.command(at(site), "doctor").contains("CRITICAL  split-brain"));
+            assertTrue(cluster.command(at(site), "explain").contains("Split brain"));
+        }
+        long began = System.nanoTime();
+        String nobody = at(active).host().replaceFirst("\\d+$", "99"); // as if the first of those nodes were lost, too
+        must(lost, "demote-cluster", "--force", "--primary-slot-name", Layout.SLOT, "--host",
+                nobody + "," + cluster.site(active).stream().map(Node::host).collect(Collectors.joining(",")));
+        awaitRoles();
+        assertEquals(Optional.empty(), cluster.timeline().first(began, event -> event.moment() == Moment.CLONE));
+        await("end of the split brain", () -> !cluster.command(at(active), "doctor").contains("split-brain"));
+
+        must(active, "site-switchover", "--force");
+        active = lost;
+        awaitRoles();
+        cluster.clients().pause();
+        Inspection inspection = new Inspection(cluster, PATIENCE);
+        assertEquals(List.of(), Stream.of(inspection.equalRows(), inspection.amcheck(true), inspection.exits())
+                .flatMap(List::stream).toList());
+    }
+}

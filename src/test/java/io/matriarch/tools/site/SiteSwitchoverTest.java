@@ -187,6 +187,14 @@ class SiteSwitchoverTest {
     }
 
     @Test
+    void aShortGapInTheStreamIsNoObstacle() {
+        second.receives = section -> nanos.get() > Duration.ofSeconds(2).toNanos();
+        assertEquals(Optional.empty(), SiteSwitchover.examine(first, second::status, waiting).obstacle());
+        second.receives = section -> false;
+        assertTrue(SiteSwitchover.examine(first, second::status, waiting).obstacle().isPresent());
+    }
+
+    @Test
     void theChecksNameWhatIsInTheWay() {
         assertEquals(Optional.empty(), checks().obstacle());
         assertEquals(Map.of("host", "b", "port", 5432, "primary_slot_name", "standby_site"), checks().source());

@@ -15,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * Carries a site switchover from its record to its end. Every step reads both sites again, so it can be repeated.
@@ -27,6 +29,7 @@ final class SiteSwitchover {
     static final Duration UNTIL_REDIRECT = Duration.ofSeconds(3);
     /** Without progress for this long, this site is made primary again. */
     static final Duration UNTIL_ABORT = Duration.ofSeconds(30);
+    private static final Duration TO_STREAM = Duration.ofSeconds(10);
     private static final String ADVICE = "See matriarch explain at both sites, then run matriarch site-switchover"
             + " again, or with --abort";
 
@@ -47,6 +50,16 @@ final class SiteSwitchover {
         this.id = id;
         this.by = by;
         this.waiting = waiting;
+    }
+
+    /** Reads both sites. A standby does not count as streaming while it receives the end of a switched segment. */
+    static SwitchoverChecks examine(Site here, Supplier<SiteStatus> there, Waiting waiting) {
+        AtomicReference<SwitchoverChecks> checks = new AtomicReference<>();
+        new Waiting(text -> { }, Duration.ZERO, waiting.nanoTime(), waiting.pause()).atMost(TO_STREAM, () -> {
+            checks.set(new SwitchoverChecks(here.status(), there.get()));
+            return checks.get().isNotFollowed() ? checks.get().obstacle() : Optional.empty();
+        });
+        return checks.get();
     }
 
     /** Returns when the other site accepts writes and this one follows it. */

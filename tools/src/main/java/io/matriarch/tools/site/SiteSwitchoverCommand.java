@@ -101,7 +101,7 @@ public final class SiteSwitchoverCommand implements Callable<Integer> {
 
     private void begin(CtlSession session, OperationGate gate, Site here, SiteStatus status) {
         Site there = named(session, status);
-        Checked checked = check(here, status, there);
+        Checked checked = check(session, here, there);
         List<String> lines = checked.plan().lines("");
         lines.subList(1, lines.size() - 1).forEach(session.terminal()::line);
         if (!force) {
@@ -109,7 +109,7 @@ public final class SiteSwitchoverCommand implements Callable<Integer> {
                 throw new AbortedError();
             }
             gate.enter();
-            checked = check(here, here.status(), there);
+            checked = check(session, here, there);
         }
         String id = new SiteOrdering(here, SiteOrdering.by(session), SiteOrdering.waiting(session))
                 .begin(checked.demotion());
@@ -174,15 +174,16 @@ public final class SiteSwitchoverCommand implements Callable<Integer> {
         if (status.isStandby()) {
             throw new CtlError("this site is a standby cluster. Run the command at the site that is primary");
         }
-        return check(here, status, named(session, status)).plan();
+        return check(session, here, named(session, status)).plan();
     }
 
     private record Checked(SiteChange.Demotion demotion, Plan plan) {
     }
 
-    private Checked check(Site here, SiteStatus first, Site there) {
-        SiteStatus second = reach(there);
-        SwitchoverChecks checks = new SwitchoverChecks(first, second);
+    private Checked check(CtlSession session, Site here, Site there) {
+        SwitchoverChecks checks = SiteSwitchover.examine(here, () -> reach(there), SiteOrdering.waiting(session));
+        SiteStatus first = checks.here();
+        SiteStatus second = checks.there();
         refuse(checks.obstacle());
         there.check(second.source().orElseThrow());
         List<Sighting> logins = here.check(checks.source());

@@ -61,9 +61,7 @@ record SwitchoverChecks(SiteStatus here, SiteStatus there) {
             return Optional.of("the other site replays WAL with a delay, or its replay is paused. Remove"
                     + " recovery_min_apply_delay there, or run SELECT pg_wal_replay_resume() on its leader");
         }
-        boolean shouldStream = StandbyCluster.ofSection(there.source().orElseThrow()).orElseThrow().host().isPresent();
-        boolean isOnTimeline = standby.timeline().equals(here.server().orElseThrow().timeline());
-        if (!isOnTimeline || (shouldStream && !standby.streaming())) {
+        if (isNotFollowed()) {
             return Optional.of("the other site does not follow timeline " + here.server().orElseThrow().timeline()
                     + " of this one; run there: matriarch explain");
         }
@@ -72,6 +70,16 @@ record SwitchoverChecks(SiteStatus here, SiteStatus there) {
                     + HumanUnits.size(MOST_LAG) + ". Try again when it has caught up");
         }
         return Optional.empty();
+    }
+
+    /** Checks whether the other site has a running standby leader that does not get the WAL of this one now. */
+    boolean isNotFollowed() {
+        if (here.server().isEmpty() || there.server().isEmpty() || !there.isStandby()) {
+            return false;
+        }
+        SiteStatus.Server standby = there.server().get();
+        boolean shouldStream = StandbyCluster.ofSection(there.source().orElseThrow()).orElseThrow().host().isPresent();
+        return !standby.timeline().equals(here.server().get().timeline()) || (shouldStream && !standby.streaming());
     }
 
     long lag() {

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,7 @@ class TwoSitesIT {
     private static final Duration RETRIES = Duration.ofMinutes(1);
     private static final Pattern ADVICE = Pattern.compile("matriarch (promote-cluster --after \\S+ --timeline \\d+)");
 
+    private final List<Node> down = new ArrayList<>();
     private ChaosCluster cluster;
     /** The site that is to be primary. */
     private int active;
@@ -59,10 +61,13 @@ class TwoSitesIT {
                 awaitRoles();
                 long began = System.nanoTime();
                 thereAndBack();
+                List.of(0, 1).forEach(site -> configure(site, "synchronous_mode_strict", true));
                 killedAtEachStep();
+                withTheArchiveAsTheOnlyLink();
                 inTwoCommandsWhileTheRepositoryRefuses();
                 assertEquals(Optional.empty(), cluster.timeline().first(began,
                         event -> event.moment() == Moment.REWIND || event.moment() == Moment.CLONE));
+                bothLeadersAreLostMidway();
                 abortedWhileTheRepositoryHangs();
                 backupsHaveFollowed();
                 assertEquals(List.of(), new Inspection(cluster, PATIENCE).commits());
@@ -75,7 +80,15 @@ class TwoSitesIT {
     }
 
     private Node at(int site) {
-        return cluster.site(site).get(0);
+        return cluster.site(site).stream().filter(node -> !down.contains(node)).findFirst().orElseThrow();
+    }
+
+    private String hosts(int site) {
+        return cluster.site(site).stream().map(Node::host).collect(Collectors.joining(","));
+    }
+
+    private void configure(int site, String key, Object value) {
+        assertEquals(200, at(site).rest().send("PATCH", "/config", Collections.singletonMap(key, value)).status());
     }
 
     private String must(int site, String... words) {
@@ -121,6 +134,10 @@ class TwoSitesIT {
         return at(site).rest().send("GET", "/site", Map.of()).json();
     }
 
+    private Node leader(int site) {
+        return cluster.node(status(site).path("leader").asText());
+    }
+
     private String step() {
         return status(active).path("change").path("step").asText();
     }
@@ -152,6 +169,46 @@ class TwoSitesIT {
         must(active, "site-switchover", "--force");
         assertTrue(must(active, "site-switchover", "--force").contains("Nothing to do"));
         active = 1 - active;
+        awaitRoles();
+    }
+
+    /** Sets the keys by which the sites find each other; null removes one. */
+    private void link(int site, String host, String restoreCommand) {
+        Map<String, Object> section = new HashMap<>();
+        section.put("host", host);
+        section.put("port", host == null ? null : ChaosPlan.POSTGRES_PORT);
+        section.put("primary_slot_name", host == null ? null : Layout.SLOT);
+        section.put("restore_command", restoreCommand);
+        configure(site, "other_site", section);
+        if (site != active) {
+            configure(site, "standby_cluster", section);
+        }
+    }
+
+    private void withTheArchiveAsTheOnlyLink() {
+        String restore = "pgbackrest --config=\"$PWD.pgbackrest/pgbackrest.conf\" --stanza=main archive-get %f %p";
+        List.of(0, 1).forEach(site -> link(site, null, restore));
+        await("end of streaming", () -> leader(1 - active).sql().value("select count(*) from pg_stat_wal_receiver")
+                .equals(Optional.of("0")));
+        String url = status(1 - active).path("members").path(0).path("api_url").asText();
+        must(active, "site-switchover", "--force", "--to", url);
+        active = 1 - active;
+        awaitWrites();
+        List.of(0, 1).forEach(site -> link(site, hosts(1 - site), null));
+        awaitRoles();
+    }
+
+    private void bothLeadersAreLostMidway() throws IOException, InterruptedException {
+        killWhen(() -> step().equals("DEMOTING"));
+        await("stop", () -> step().equals("STOPPED"));
+        down.addAll(List.of(leader(0), leader(1)));
+        down.forEach(Node::keepDown);
+        down.forEach(Node::powerOff);
+        must(active, "site-switchover", "--force");
+        active = 1 - active;
+        awaitWrites();
+        down.forEach(Node::heal);
+        down.clear();
         awaitRoles();
     }
 
@@ -188,8 +245,7 @@ class TwoSitesIT {
 
     private void aLostSiteReturns() {
         int lost = active;
-        assertEquals(200, at(lost).rest().send("PATCH", "/config",
-                Collections.singletonMap("other_site", null)).status()); // only the other site can see the split brain
+        configure(lost, "other_site", null); // only the other site can see the split brain
         cluster.site(lost).forEach(Node::keepDown);
         cluster.site(lost).forEach(Node::powerOff);
         active = 1 - lost;
@@ -205,7 +261,7 @@ class TwoSitesIT {
         long began = System.nanoTime();
         String nobody = at(active).host().replaceFirst("\\d+$", "99"); // as if the first of those nodes were lost, too
         must(lost, "demote-cluster", "--force", "--primary-slot-name", Layout.SLOT, "--host",
-                nobody + "," + cluster.site(active).stream().map(Node::host).collect(Collectors.joining(",")));
+                nobody + "," + hosts(active));
         awaitRoles();
         assertEquals(Optional.empty(), cluster.timeline().first(began, event -> event.moment() == Moment.CLONE));
         await("end of the split brain", () -> !cluster.command(at(active), "doctor").contains("split-brain"));

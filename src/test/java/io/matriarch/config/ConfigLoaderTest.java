@@ -142,13 +142,14 @@ class ConfigLoaderTest {
             Map.entry("PATRONI_SCOPE", "other"), Map.entry("PATRONI_NAMESPACE", "db//prod/"), Map.entry("PATRONI_NAME", ""),
             Map.entry("PATRONI_RESTAPI_USERNAME", "u"), Map.entry("PATRONI_RESTAPI_PASSWORD", "p"),
             Map.entry("PATRONI_SUPERUSER_PASSWORD", "s"), Map.entry("PATRONI_SUPERUSER_SSLMODE", "require"),
-            Map.entry("PATRONI_REWIND_USERNAME", "r"),
+            Map.entry("PATRONI_REWIND_USERNAME", "r"), Map.entry("PATRONI_SITE", "east"),
             Map.entry("PATRONI_POSTGRESQL_LISTEN", "a,[::1]:6000"), Map.entry("PATRONI_POSTGRESQL_BIN_PG_CTL", "pgctl"),
             Map.entry("PATRONI_RAFT_PARTNER_ADDRS", "'b:1', 'c:2'"), Map.entry("MATRIARCH_RAFT_LEADER_LEASE", "1500ms"),
             Map.entry("PATRONI_RESTAPI_ALLOWLIST", "['10.0.0.0/8', h]"), Map.entry("PATRONI_RESTAPI_HTTP_EXTRA_HEADERS", "'X-A': b, C: 'd'"),
             Map.entry("PATRONI_POSTGRESQL_CONNECT_ADDRESS", "n1"), Map.entry("PATRONI_LOG_LEVEL", "warn"), Map.entry("MATRIARCH_GUARD", "off"),
             Map.entry("PATRONI_CTL_USERNAME", "cu"), Map.entry("PATRONI_CTL_PASSWORD", "cp"))).config();
         assertEquals("other", config.scope());
+        assertEquals(Optional.of("east"), config.site());
         assertEquals("node1", config.name(), "an empty variable counts as unset");
         assertEquals("/db/prod", config.namespace());
         assertEquals("/db/prod", config.raft().orElseThrow().group());

@@ -257,10 +257,19 @@ final class SimulatedRaft {
         if (leader == null || !leader.machine().isAgentRunning() || !hasMajority(leader)) {
             // It may sit in the log of a leader without a majority, and be committed long after its sender gave up.
             long patience = chance.happens(options.lateLanding()) ? 8_000 * MILLI : 0;
-            againUntil(proposal, proposal.deadline() + patience, () -> arrive(proposal));
+            againUntil(proposal, proposal.deadline() + patience, () -> arriveAgain(proposal));
             return;
         }
         loop.after(commitTime(), () -> land(proposal));
+    }
+
+    /** Without late landings, a proposal does not cross a partition to the leader that the other side has elected. */
+    private void arriveAgain(Proposal proposal) {
+        if (options.lateLanding() == 0 && leader != null && !reaches(proposal.from(), leader.machine())) {
+            send(proposal);
+        } else {
+            arrive(proposal);
+        }
     }
 
     private long commitTime() {

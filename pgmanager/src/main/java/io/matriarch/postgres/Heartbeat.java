@@ -298,7 +298,8 @@ final class Heartbeat implements AutoCloseable {
 
     /**
      * A receiver begins at the start of a segment. That of a standby which has passed its source's fork fetches the same WAL again and
-     * again, so it counts as streaming only once it has reached the replay position.
+     * again, so it counts as streaming only once it has reached the replay position. After a WAL switch, replay is at the next segment
+     * before the receiver.
      */
     private static Optional<PostgresStatus.Receiver> receiver(String text, Lsn replayed, int segmentBytes) {
         if (text == null || text.isEmpty()) {
@@ -306,7 +307,7 @@ final class Heartbeat implements AutoCloseable {
         }
         String[] f = text.split(SEPARATOR, -1);
         Lsn written = Lsn.parse(f[1]);
-        boolean repeats = written.isKnown() ? written.compareTo(replayed) < 0 : replayed.value() % segmentBytes != 0;
+        boolean repeats = written.compareTo(replayed) < 0 && replayed.value() % segmentBytes != 0;
         return Optional.of(new PostgresStatus.Receiver(repeats && f[0].equals("streaming") ? "starting" : f[0], written, Lsn.parse(f[2]),
                 new Timeline(Integer.parseInt(f[3])), f[4], Integer.parseInt(f[5]), isTrue(f[6])));
     }

@@ -2,6 +2,7 @@ package io.matriarch.ha;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.Internal;
@@ -40,7 +41,9 @@ public record ArchiveAdvice(boolean feeds, boolean mayHaveMore, Timeline timelin
     private static boolean mayHaveMore(Facts f, ClusterView view) {
         boolean switchover = view.failover().filter(r -> r.isSwitchover() && r.scheduledAt().isEmpty()).isPresent();
         boolean synchronous = Election.key(f).filter(key -> !key.standbys().isEmpty()).isPresent();
-        return f.memory().raced() && !switchover && (!synchronous || Election.isForced(f));
+        boolean replacesLostSite = SiteChange.openingIn(view).flatMap(SiteChange.Opening::reserved)
+                .filter(reserved -> f.postgres().timeline().compareTo(reserved) <= 0).isPresent();
+        return replacesLostSite || (f.memory().raced() && !switchover && (!synchronous || Election.isForced(f)));
     }
 
     /** The leader publishes its timeline in its member key, which may be ahead of the history key. */

@@ -216,6 +216,10 @@ final class ArchiveAccess implements AutoCloseable {
         if (command.isEmpty()) {
             return Optional.empty();
         }
+        if (now.archiveOfOtherSite().isPresent()) {
+            now.archiveOfOtherSite().get().write();
+            return advice.mayHaveMore() ? Optional.of(ofCluster(now).untilFirstMiss()) : Optional.empty();
+        }
         boolean managed = PgBackRestConfig.of(now).map(backups -> backups.restoreCommand(parts.data.path()))
                 .equals(command);
         boolean replays = now.standbyCluster().isPresent() || (advice.mayHaveMore() && (fed || !managed));
@@ -307,7 +311,8 @@ final class ArchiveAccess implements AutoCloseable {
         boolean triesSource = System.nanoTime() - closedUntil < 0;
         boolean withoutSource = !triesSource && (advice.feeds() || now.standbyCluster().isPresent());
         boolean runs = launching || parts.server.postmaster().isPresent();
-        if (!runs || !parts.data.isMarkedStandby() || now.restoreCommand().isEmpty()) {
+        boolean hasArchive = now.restoreCommand().isPresent() && now.archiveOfOtherSite().isEmpty();
+        if (!runs || !parts.data.isMarkedStandby() || !hasArchive) {
             return Optional.empty();
         }
         if (gap.isPresent()) {

@@ -184,6 +184,20 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
      * stand still or fall behind.
      */
     Map<String, String> recoveryConf() {
+        Map<String, String> result = usersRecoveryConf();
+        PgBackRestConfig.asPrimary(this).ifPresent(backups -> result.putIfAbsent("restore_command", backups.restoreCommand(backups.dataDirectory().path())));
+        return result;
+    }
+
+    /**
+     * Returns the managed repository if it is the only archive of a standby cluster. It is read only for a promotion, because this cluster
+     * cannot tell which of its timelines are the other site's.
+     */
+    Optional<PgBackRestConfig> archiveOfOtherSite() {
+        return PgBackRestConfig.asPrimary(this).filter(backups -> standbyCluster().isPresent() && !usersRecoveryConf().containsKey("restore_command"));
+    }
+
+    private Map<String, String> usersRecoveryConf() {
         Map<String, String> result = new java.util.TreeMap<>(givenRecoveryConf());
         result.keySet().removeIf(Parameters::endsRecovery);
         parameters().file().forEach((name, value) -> {
@@ -192,7 +206,6 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
             }
         });
         standbyCluster().ifPresent(cluster -> result.putAll(cluster.recovery()));
-        PgBackRestConfig.of(this).ifPresent(backups -> result.putIfAbsent("restore_command", backups.restoreCommand(backups.dataDirectory().path())));
         return result;
     }
 

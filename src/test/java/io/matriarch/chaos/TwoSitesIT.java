@@ -243,20 +243,37 @@ class TwoSitesIT {
         assertFalse(Pattern.compile("CRITICAL  (?!postgres-twice)|backup-").matcher(report).find(), report);
     }
 
+    private void commitWhatOnlyTheArchiveGets() {
+        String source = "{ " + hosts(active) + " }";
+        for (Node node : cluster.site(1 - active)) {
+            node.namespace().filter(List.of("input ip saddr " + source + " drop"));
+            node.onHealing(node.namespace()::clearFilter);
+        }
+        Node primary = leader(active);
+        assertEquals(Optional.empty(), primary.sql().execute("create table archived ()"));
+        String segment = primary.sql().value("select pg_walfile_name(pg_switch_wal())").orElseThrow();
+        await("archived segment", () -> primary.sql().value("select 1 from pg_stat_archiver"
+                + " where last_archived_wal >= '" + segment + "'").isPresent());
+        await("report of the link", () -> cluster.command(at(1 - active), "doctor").contains("CRITICAL  site-link"));
+    }
+
     private void aLostSiteReturns() {
         int lost = active;
         configure(lost, "other_site", null); // only the other site can see the split brain
+        commitWhatOnlyTheArchiveGets();
         cluster.site(lost).forEach(Node::keepDown);
         cluster.site(lost).forEach(Node::powerOff);
         active = 1 - lost;
         assertTrue(must(active, "promote-cluster", "--force").contains("it is unknown whether"));
         awaitWrites();
+        assertTrue(leader(active).sql().value("select to_regclass('archived')").isPresent());
 
-        cluster.site(lost).forEach(Node::heal);
+        cluster.nodes().forEach(Node::heal);
         for (int site : List.of(active, lost)) {
             await("split brain at site " + site,
                     () -> cluster.command(at(site), "doctor").contains("CRITICAL  split-brain"));
-            assertTrue(cluster.command(at(site), "explain").contains("Split brain"));
+            String explanation = cluster.command(at(site), "explain");
+            assertTrue(explanation.contains("Split brain") && !explanation.contains("a later timeline"), explanation);
         }
         long began = System.nanoTime();
         String nobody = at(active).host().replaceFirst("\\d+$", "99"); // as if the first of those nodes were lost, too

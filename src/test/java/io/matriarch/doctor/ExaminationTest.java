@@ -58,6 +58,12 @@ class ExaminationTest {
         }));
         all.put(Check.SPLIT_BRAIN, new Fault(CRITICAL, "(198.51.100.7:5432) both accept writes",
                 p -> p.publish("a", "", Map.of(), Map.of("split_brain", "198.51.100.7:5432"))));
+        all.put(Check.SITE_LINK, new Fault(WARNING, "its slot far is inactive", p -> {
+            p.config.put("other_site", Map.of("host", "other", "primary_slot_name", "far"));
+            p.plant("a", "server.settings.max_slot_wal_keep_size", "1024");
+            p.plant("a", "server.slots.0.name", "far");
+            p.plant("a", "server.slots.0.active", false);
+        }));
         all.put(Check.QUORUM_EVEN, new Fault(WARNING, "has 4 voters",
                 p -> p.plant("a", "peer.voters", List.of(voter("a", true), voter("b", true),
                 voter("c", true), voter("d", true)))));

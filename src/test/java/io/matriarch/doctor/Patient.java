@@ -72,7 +72,7 @@ final class Patient {
     final Map<MemberName, PeerReport> reports = new TreeMap<>();
     final Map<MemberName, MemberRecord> records = new TreeMap<>();
     private final Map<MemberName, Map<String, Object>> facts = new TreeMap<>();
-    private Operations operations = Operations.NONE;
+    Operations operations = Operations.NONE;
     Optional<SyncState> sync = Optional.empty();
     List<String> retainedSlots = List.of();
     Optional<BackupState> backup = Optional.empty();

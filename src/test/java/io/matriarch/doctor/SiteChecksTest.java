@@ -1,12 +1,19 @@
 package io.matriarch.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.Sites;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.cluster.Versioned;
+import io.matriarch.harness.SampleSiteChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +43,33 @@ class SiteChecksTest {
         patient.config.put("synchronous_mode", "quorum");
         patient.sync = Optional.of(new SyncState(Optional.of(new MemberName("a")), quorum,
                 Stream.of(standbys).map(MemberName::new).collect(Collectors.toSet()), new Revision(4)));
+    }
+
+    private void standbyLeader(Optional<String> replicationState, Lsn position) {
+        patient.config.put("standby_cluster", Map.of("host", "far,far2"));
+        patient.records.computeIfPresent(new MemberName("a"), (name, was) -> new Member.MemberRecord(was.connUrl(),
+                was.apiUrl(), was.state(), PostgresRole.STANDBY_LEADER, was.version(), Optional.of(position),
+                was.receiveLsn(), was.replayLsn(), replicationState, was.timeline(), false, was.tags(), was.extra()));
+    }
+
+    @Test
+    void aStandbySiteThatDoesNotStreamIsCritical() {
+        standbyLeader(Optional.of("streaming"), new Lsn(7));
+        assertFalse(patient.summary().toString().contains("site-link"));
+        standbyLeader(Optional.empty(), new Lsn(7));
+        assertTrue(patient.summary().contains("critical site-link"));
+        standbyLeader(Optional.of("in archive recovery"), new Lsn(7));
+        assertTrue(patient.summary().contains("warning site-link"));
+    }
+
+    @Test
+    void aDemotedSiteNamesThePromotionUntilItGetsWal() {
+        SiteChange demoted = SampleSiteChange.stopped().at(SiteChange.Step.FINISHED);
+        patient.operations = SampleSiteChange.stored(Versioned.text(demoted));
+        standbyLeader(Optional.of("streaming"), SampleSiteChange.END.position());
+        assertTrue(patient.commands().contains("promote-cluster --after 0/1771 --timeline 1"), patient::commands);
+        standbyLeader(Optional.of("streaming"), new Lsn(1 << 20));
+        assertFalse(patient.summary().toString().contains("site-link"));
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.DynamicCheck;
 import io.matriarch.doctor.BackupStatus.Coverage;
+import io.matriarch.site.SplitBrain;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -45,10 +46,14 @@ final class BackupChecks {
                 Remedy.run("matriarch edit-config"))));
     }
 
-    /** Returns why a member cannot use the repository. While a lost cluster is rebuilt, that of another cluster is expected. */
+    /**
+     * Returns why a member cannot use the repository. While a lost cluster is rebuilt, that of another cluster is expected, and in a
+     * split brain another timeline.
+     */
     static Optional<Fault> fault(ClusterFacts cluster, MemberName name) {
         return cluster.view().member(name).flatMap(BackupReport::of).flatMap(BackupReport::problem).map(BackupReport.Problem::fault)
-                .filter(fault -> BackupSettings.of(cluster.dynamic()).isPresent() && !(fault == Fault.OTHER_CLUSTER && isRestoring(cluster)));
+                .filter(fault -> BackupSettings.of(cluster.dynamic()).isPresent() && !(fault == Fault.OTHER_CLUSTER && isRestoring(cluster)))
+                .filter(fault -> fault != Fault.OTHER_TIMELINE || SplitBrain.in(cluster.view()).isEmpty());
     }
 
     private static void repository(ClusterFacts cluster, BackupSettings settings, MemberName name, Fault fault, Findings found) {

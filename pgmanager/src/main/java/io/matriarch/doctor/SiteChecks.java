@@ -1,21 +1,26 @@
 package io.matriarch.doctor;
 
 import io.matriarch.cluster.Member;
+import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.Sites;
 import io.matriarch.config.SyncPlacement;
 import io.matriarch.doctor.SiteLoss.Answer;
 import io.matriarch.ha.StandbyCluster;
 import io.matriarch.site.SplitBrain;
+import java.util.List;
 import java.util.Optional;
 
 /** Whether a cluster that spans sites survives the loss of each, and whether two clusters agree on their roles. */
 final class SiteChecks {
+    private static final int WAL_PAGE = 8192;
+
     private SiteChecks() {
     }
 
     static void look(ClusterFacts cluster, Findings found) {
         splitBrain(cluster, found);
+        cluster.leader().flatMap(cluster.view()::member).ifPresent(leader -> link(cluster, leader, found));
         SiteLoss.ofEachSite(cluster).forEach(loss -> loss(cluster, loss, found));
         SyncPlacement placement = SyncPlacement.in(cluster.dynamic());
         boolean hasSites = !Sites.members(cluster.view()).isEmpty();
@@ -31,7 +36,7 @@ final class SiteChecks {
     }
 
     private static void splitBrain(ClusterFacts cluster, Findings found) {
-        Optional<String> rival = cluster.leader().flatMap(cluster.view()::member).flatMap(SplitBrain::publishedBy);
+        Optional<String> rival = SplitBrain.in(cluster.view());
         if (rival.isEmpty()) {
             return;
         }
@@ -42,6 +47,55 @@ final class SiteChecks {
                 + " dynamic configuration of both. Otherwise send all clients to one site, and save the rows that you"
                 + " need from the other, which loses them. Then, on that other site",
                 "matriarch demote-cluster" + (knowsOther ? "" : " --help")));
+    }
+
+    private static void link(ClusterFacts cluster, Member leader, Findings found) {
+        Optional<SiteChange> change = SiteChange.in(cluster.view());
+        if (change.filter(SiteChange::isOpen).isPresent() || SplitBrain.in(cluster.view()).isPresent()) {
+            return;
+        }
+        Optional<StandbyCluster> source = StandbyCluster.of(cluster.dynamic());
+        if (source.isEmpty()) {
+            idleSlot(cluster, found);
+            return;
+        }
+        Member.MemberRecord standby = leader.record();
+        if (standby.role() != PostgresRole.STANDBY_LEADER || !standby.state().equals("running")) {
+            return;
+        }
+        Optional<SiteChange.End> end = change.filter(last -> last.step() == SiteChange.Step.FINISHED)
+                .flatMap(SiteChange::end).filter(last -> isAt(standby, last));
+        boolean streams = standby.replicationState().equals(Optional.of("streaming"));
+        if (end.isPresent()) {
+            found.add(Check.SITE_LINK, Severity.CRITICAL, "This cluster was demoted at " + end.get().text() + ", and"
+                    + " has received no WAL since. Perhaps no site accepts writes.", Remedy.run("Unless the other site"
+                    + " is primary already, run there", end.get().promotion()));
+        } else if (source.get().host().isPresent() && !streams) {
+            boolean hasArchive = standby.replicationState().isPresent();
+            found.add(Check.SITE_LINK, hasArchive ? Severity.WARNING : Severity.CRITICAL, "The standby leader "
+                    + leader.name() + " does not stream from " + source.get().host().get() + ", so this site lacks"
+                    + " the recent commits of the other.", Remedy.of("Run matriarch doctor at the other site. If that"
+                    + " has a primary, check the network, pg_hba and the passwords; the PostgreSQL log of "
+                    + leader.name() + " has the cause"));
+        }
+    }
+
+    /** The final position lies within the last record, which may cross into the next page. */
+    private static boolean isAt(Member.MemberRecord standby, SiteChange.End end) {
+        return standby.timeline().equals(Optional.of(end.timeline()))
+                && standby.xlogLocation().filter(at -> at.value() - end.position().value() < WAL_PAGE).isPresent();
+    }
+
+    /** Both sites use the same name for their slots, if {@code setup} has created them. */
+    private static void idleSlot(ClusterFacts cluster, Findings found) {
+        Optional<String> name = StandbyCluster.otherSite(cluster.dynamic()).flatMap(StandbyCluster::slot);
+        for (ServerFacts.Slot slot : cluster.primary().map(ServerFacts::slots).orElse(List.of())) {
+            if (name.equals(Optional.of(slot.name())) && !slot.active()) {
+                found.add(Check.SITE_LINK, Severity.WARNING, "The standby site does not stream from this cluster:"
+                        + " its slot " + slot.name() + " is inactive, and retains " + Words.bytes(slot.retained())
+                        + " of WAL.", Remedy.run("At the standby site", "matriarch doctor"));
+            }
+        }
     }
 
     static OpenOperation open(SiteChange change) {

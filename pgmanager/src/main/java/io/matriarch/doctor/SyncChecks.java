@@ -3,6 +3,7 @@ package io.matriarch.doctor;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.config.SyncPlacement;
 import io.matriarch.ha.StandbyCluster;
 import java.util.Locale;
 import java.util.Map;
@@ -63,10 +64,16 @@ final class SyncChecks {
             boolean strict = DynamicConfig.isOn(cluster.dynamic().get("synchronous_mode_strict"));
             found.add(Check.SYNC_MISSING, strict ? Severity.CRITICAL : Severity.WARNING, "Synchronous mode is on, but there is no synchronous standby: "
                     + (strict ? "commits wait indefinitely." : "acknowledged commits exist only on the primary."),
-                    Remedy.run("Find out why no replica is synchronous", "matriarch explain"));
+                    Remedy.run("Find out why no replica " + placed(cluster) + "is synchronous", "matriarch explain"));
         } else if (cluster.primary().filter(server -> server.isOn("commits_wait")).isPresent()) {
             found.add(Check.SYNC_MISSING, Severity.CRITICAL, "Commits wait for a synchronous standby, one of them in a statement that began over 10 s ago.",
                     "Check that the replicas are running, and that their data volumes and their network work");
         }
+    }
+
+    private static String placed(ClusterFacts cluster) {
+        SyncPlacement placement = SyncPlacement.in(cluster.dynamic());
+        boolean filters = placement == SyncPlacement.LOCAL_ONLY || placement == SyncPlacement.REMOTE_ONLY;
+        return filters ? "that synchronous_cross_site (" + placement.word() + ") allows " : "";
     }
 }

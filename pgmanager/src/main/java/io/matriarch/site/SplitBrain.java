@@ -1,6 +1,6 @@
 package io.matriarch.site;
 
-import io.matriarch.cluster.Member;
+import io.matriarch.cluster.ClusterView;
 import io.matriarch.config.Internal;
 import io.matriarch.ha.PostgresStatus;
 import java.util.Optional;
@@ -22,7 +22,9 @@ public final class SplitBrain {
                 .map(row -> row.clientAddress().orElse("this host"));
     }
 
-    public static Optional<String> publishedBy(Member member) {
-        return Optional.ofNullable(member.record().extra().get(FIELD)).map(String::valueOf);
+    /** Returns the address of the other primary, as the leader has published it. */
+    public static Optional<String> in(ClusterView view) {
+        return view.leader().flatMap(lock -> view.member(lock.holder()))
+                .map(leader -> leader.record().extra().get(FIELD)).map(String::valueOf);
     }
 }

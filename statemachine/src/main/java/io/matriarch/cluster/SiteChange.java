@@ -55,6 +55,11 @@ public record SiteChange(String kind, String id, String by, Instant begun, Step 
             return order > 0 || (order == 0 && otherPosition.compareTo(position) >= 0);
         }
 
+        /** Returns the command that promotes a standby cluster once it has this position. */
+        public String promotion() {
+            return "matriarch promote-cluster --after " + position + " --timeline " + timeline;
+        }
+
         public String text() {
             return position + " on timeline " + timeline;
         }

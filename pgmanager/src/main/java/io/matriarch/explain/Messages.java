@@ -47,7 +47,7 @@ public final class Messages {
         if (state.switchover().isPresent() && state.faults().stream().noneMatch(fault -> fault.finding().isPresent())) {
             return cluster + " is switching over" + state.switchover().get().candidate().map(name -> " to " + name).orElse("") + ".";
         }
-        String since = state.lastChange().filter(LeaderChange::isFailover).map(change -> " since " + time.apply(change.ended())
+        String since = state.lastChange().filter(change -> change.isFailover() && state.situation() != Situation.STANDBY_LEADER).map(change -> " since " + time.apply(change.ended())
                 + (durations ? "; the previous primary was " + change.from().map(MemberName::value).orElse("another member") : "")).orElse("");
         String verdict = cluster + (state.isHealthy() ? " works. " : state.situation() == Situation.PRIMARY ? " accepts writes, but needs attention. "
                 : " needs attention. ") + leader;

@@ -11,6 +11,7 @@ import io.matriarch.rest.PlanGround;
 import io.matriarch.rest.StandbyPlan;
 import io.matriarch.site.SiteOrders;
 import io.matriarch.site.SiteStatus;
+import io.matriarch.site.SplitBrain;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.Invocation;
@@ -28,7 +29,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Makes a cluster follow another one, or stand on its own: the dialogue, the request, the wait. One thread. */
 final class StandbyChange {
@@ -84,6 +84,8 @@ final class StandbyChange {
             session.terminal().warning("Warning: without --after, it is unknown whether the other site has stopped its writes, and whether " + leader.name()
                     + " has all of its commits. If that site is down, keep its clients away from it until it has been demoted.");
         }
+        Optional<String> rival = SplitBrain.in(view).filter(address -> source.isPresent());
+        rival.ifPresent(address -> session.terminal().warning("Warning: " + address + " is primary too. The commits that only this site has will be removed."));
         if (!force && !session.terminal().confirm("Are you sure you want to " + verb + " " + session.cluster() + " cluster?")) {
             throw new CtlError("Aborted cluster " + noun());
         }
@@ -91,7 +93,8 @@ final class StandbyChange {
         if (!takesOrders(view)) {
             request(leader, verb);
         } else if (source.isPresent()) {
-            session.terminal().line(finalPosition(new SiteOrdering(session).demote(source.get(), drain)));
+            SiteChange.End end = new SiteOrdering(session).demote(source.get(), drain);
+            session.terminal().line(rival.isPresent() ? "Final position: " + end.text() : finalPosition(end));
         } else {
             SiteOrdering orders = new SiteOrdering(session);
             orders.promote(after.map(wanted -> orders.awaitReplay(wanted.position(), wanted.timeline())));
@@ -107,8 +110,7 @@ final class StandbyChange {
     }
 
     private static String finalPosition(SiteChange.End end) {
-        return "Final position: " + end.text() + ". To promote the other site without losing a commit, run there: matriarch promote-cluster --after "
-                + end.position() + " --timeline " + end.timeline();
+        return "Final position: " + end.text() + ". To promote the other site without losing a commit, run there: " + end.promotion();
     }
 
     /** What {@link #run} would come to. */
@@ -121,8 +123,8 @@ final class StandbyChange {
         }
         List<String> steps = new ArrayList<>(plan.steps());
         steps.add(0, plan.outcome().leader().orElseThrow() + " replays the WAL up to " + after.get().position());
-        return new Plan(Optional.empty(), plan.summary(), new Plan.Outcome(plan.outcome().leader(), plan.outcome().withoutWrites(), OptionalLong.of(0)),
-                steps, List.of("This assumes that " + after.get().position() + " is the final position that demote-cluster has printed at the other site."));
+        return new Plan(Optional.empty(), plan.summary(), plan.outcome(), steps,
+                List.of("No commit is lost if " + after.get().position() + " is the final position that demote-cluster has just printed at the other site."));
     }
 
     /** @throws CtlError when nobody leads, or the cluster is what it is to become */
@@ -136,6 +138,11 @@ final class StandbyChange {
         }
         if (source.isEmpty() && SiteOrders.isDecided(view)) {
             throw new CtlError(SiteOrders.DECIDED);
+        }
+        Timeline reached = leader.record().timeline().orElse(Timeline.UNKNOWN);
+        if (after.flatMap(After::timeline).filter(named -> reached.compareTo(named) > 0).isPresent()) {
+            throw new CtlError("this cluster is on timeline " + reached + ", so the other site has been promoted since that position. To swap the roles,"
+                    + " run matriarch site-switchover or demote-cluster there");
         }
         if (after.isPresent() && !SiteStatus.unsupported(view).isEmpty()) {
             throw new CtlError("--after needs a later version of Matriarch on " + SiteStatus.unsupported(view) + ". Upgrade it, or compare the positions"

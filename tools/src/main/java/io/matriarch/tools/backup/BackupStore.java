@@ -4,6 +4,7 @@ import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.BackupState.Kind;
 import io.matriarch.cluster.BackupState.Outcome;
 import io.matriarch.cluster.RestoreOperation;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.tools.cli.CtlError;
@@ -65,7 +66,9 @@ final class BackupStore {
     /** Has the repository listed again, and waits a few seconds. Returns the reason if the stored catalog may be out of date. */
     Optional<String> refresh(BackupView cluster) {
         if (cluster.reports().isEmpty()) {
-            return Optional.of("no agent that manages backups is running");
+            boolean isStandby = cluster.view().config().document().get(SiteChange.SOURCE) != null;
+            return Optional.of(isStandby ? "this is a standby cluster; the site that is primary manages and lists the backups"
+                    : "no agent that manages backups is running");
         }
         String id = cluster.state().open(Kind.LIST).stream().findFirst().orElseGet(() -> send(Kind.LIST));
         Supplier<Optional<Outcome>> outcome = () -> read().state().request(id).flatMap(BackupState.Request::outcome);

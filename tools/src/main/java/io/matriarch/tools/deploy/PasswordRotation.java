@@ -58,8 +58,9 @@ final class PasswordRotation {
                 + config.postgresql().authentication().replication().username() + " with a password, such as backup tools and other standbys.");
         if (deployment.cluster().view().config().document().get(SiteChange.OTHER_SITE) != null) {
             procedure.note("The standby site keeps the old passwords in its files, and stops streaming at its next connection until it has the new ones.");
-            procedure.followUp("Give the standby site the new passwords now: repeat its matriarch setup --standby-of with --force --send, then run on each"
-                    + " of its nodes: systemctl reload matriarch");
+            procedure.followUp("Give the standby site the new passwords now. Run here, with the directory of that site and a --node for each of its nodes:"
+                    + " matriarch setup --standby-of " + directory.path() + " --dir DIRECTORY --force --send --node ... Then run on each of them:"
+                    + " systemctl reload matriarch");
         }
         procedure.followUp("Update the clients of the REST API: console logins, and ctl.authentication on other hosts.");
         procedure.followUp("The new passwords are in " + nodes.get(0).file() + ". Earlier backups contain the roles' old passwords.");

@@ -192,7 +192,9 @@ public final class SetupCommand implements Callable<Integer> {
                 site.furtherFiles().forEach(file -> terminal.line("  and copy " + file + " to each node"));
             }
             terminal.print(steps.toStart());
-            terminal.line("\nOnce the new site streams, check on this node that the two can swap their roles: matriarch site-switchover --plan");
+            terminal.line("\nIf its agents are running already, reload them instead: systemctl reload matriarch");
+            terminal.line("Copy " + directory + " and " + standbyOf.orElseThrow() + " to a node of that site: node and rotate need them there.");
+            terminal.line("Once the new site streams, check on this node that the two can swap their roles: matriarch site-switchover --plan");
         }
     }
 

@@ -73,8 +73,8 @@ public final class SiteSwitchoverCommand implements Callable<Integer> {
             throw new UsageError("--abort cannot be combined with --plan, --to or --drain.");
         }
         if (to.filter(url -> !url.matches("https?://[^/@\\s]+(/\\S*)?")).isPresent()) {
-            throw new UsageError("Invalid value for option '--to': it is not a URL without credentials, such as"
-                    + " https://198.51.100.11:8008");
+            throw new UsageError("Invalid value for option '--to': write a URL such as https://198.51.100.11:8008,"
+                    + " without credentials");
         }
         try (CtlSession session = CtlSession.open(root, cluster.name());
                 OperationGate gate = new OperationGate(session, LongCommand.SITE_SWITCHOVER)) {
@@ -138,6 +138,9 @@ public final class SiteSwitchoverCommand implements Callable<Integer> {
     private String alreadyStandby(CtlSession session, SiteStatus status) {
         Optional<SiteChange> last = status.change().filter(SiteChange::isSwitchover);
         SiteStatus other = (last.isPresent() ? recorded(session, last.get()) : named(session, status)).status();
+        if (other.change().filter(SiteChange::isOpen).isPresent()) {
+            throw new CtlError("a site switchover is open at the other site. Resume or abort it there");
+        }
         if (other.isStandby() || !other.systemIdentifier().equals(status.systemIdentifier())) {
             throw new CtlError("this site is a standby cluster, and the other site is not its primary cluster."
                     + " See: matriarch promote-cluster --help");
@@ -209,7 +212,8 @@ public final class SiteSwitchoverCommand implements Callable<Integer> {
         try {
             return there.status();
         } catch (CtlError e) {
-            throw new CtlError("nothing was changed: the other site cannot be asked: " + e.getMessage());
+            throw new CtlError("nothing was changed: the other site cannot be asked: " + e.getMessage()
+                    + ". Check the address, and whether it needs http or https");
         }
     }
 

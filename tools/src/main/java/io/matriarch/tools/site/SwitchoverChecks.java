@@ -39,7 +39,9 @@ record SwitchoverChecks(SiteStatus here, SiteStatus there) {
             return Optional.of(name + " is paused; run there: matriarch resume");
         }
         if (site.server().isEmpty() || site.leaderNode().isEmpty()) {
-            return Optional.of(name + " has no running leader; run there: matriarch explain");
+            String lack = site.leader().map(leader -> "'s leader " + leader + " is unreachable or not running")
+                    .orElse(" has no leader");
+            return Optional.of(name + lack + "; run there: matriarch explain");
         }
         return site.change().filter(SiteChange::isOpen)
                 .map(open -> "a site switchover is open at " + name + "; run there: matriarch doctor");

@@ -1,6 +1,5 @@
 package io.matriarch.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.matriarch.ha.Closed;
@@ -67,8 +66,8 @@ class ClosedStandbyStoriesTest {
             Host third = story.world().databases().stream().filter(host -> host != first && host != second).findFirst().orElseThrow();
             story.isPrimary(third);
             story.until("an open standby", 30, () -> server(first).isConnectable());
+            story.until("the new timeline", 1, () -> server(first).branch() == server(third).branch()); // it opens before the fork
             assertFalse(server(first).acceptsWrites());
-            assertEquals(server(third).branch(), server(first).branch());
         }
     }
 

@@ -45,7 +45,6 @@ public record RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dc
         this(board, ticker, wall, dcs, control, peers, scope, name, version, measurements, program, facts, journal, console, hba, other -> List.of());
     }
 
-
     /** Without figures of its own. */
     public RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dcs dcs, AgentControl control, PeerProbe peers,
                      String scope, String name, String version) {

@@ -101,11 +101,7 @@ final class UpstreamServer {
                 timeline = row.getInt("timeline");
                 position = Lsn.parse(row.getString("xlogpos"));
             }
-            boolean inRecovery; // pg_is_in_recovery() cannot be called here; our sessions are read-only for no other reason
-            try (ResultSet row = statement.executeQuery("SHOW transaction_read_only")) {
-                row.next();
-                inRecovery = row.getString(1).equals("on");
-            }
+            boolean inRecovery = !Connections.isWritable(connection); // pg_is_in_recovery() cannot be called here
             TimelineHistory history = TimelineHistory.ABSENT;
             if (timeline > 1) {
                 try (ResultSet row = statement.executeQuery("TIMELINE_HISTORY " + timeline)) {

@@ -4,9 +4,9 @@ import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.BackupState.Kind;
 import io.matriarch.cluster.BackupState.Outcome;
 import io.matriarch.cluster.RestoreOperation;
-import io.matriarch.cluster.SiteChange;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
+import io.matriarch.rest.ClusterMode;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.Pause;
@@ -66,7 +66,7 @@ final class BackupStore {
     /** Has the repository listed again, and waits a few seconds. Returns the reason if the stored catalog may be out of date. */
     Optional<String> refresh(BackupView cluster) {
         if (cluster.reports().isEmpty()) {
-            boolean isStandby = cluster.view().config().document().get(SiteChange.SOURCE) != null;
+            boolean isStandby = ClusterMode.of(cluster.view()).standby();
             return Optional.of(isStandby ? "this is a standby cluster; the site that is primary manages and lists the backups"
                     : "no agent that manages backups is running");
         }

@@ -1,9 +1,9 @@
 package io.matriarch.tools.deploy;
 
-import io.matriarch.cluster.SiteChange;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.HostPort;
+import io.matriarch.rest.ClusterMode;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.setup.ClusterPlan;
@@ -34,7 +34,7 @@ final class StandbySiteSetup {
         members = first.members(first.cluster().group());
         primary = first.primary();
         model = first.directory().config(primary);
-        if (first.cluster().view().config().document().get(SiteChange.SOURCE) != null) {
+        if (ClusterMode.of(first.cluster().view()).standby()) {
             throw new CtlError("this is a standby cluster. Run the command at the site that is primary");
         }
         first.requireLogin(primary);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.ha.Operation;
 import io.matriarch.postgres.ArchiveBacklog.State;
 import io.matriarch.postgres.ArchiveCommands.Presence;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +63,24 @@ class ArchiveBacklogTest {
         backlog.remove(first);
         assertTrue(backlog.add(third));
         assertEquals(List.of(), backlog.names(State.MISSING));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"on, true", "always, false"})
+    void theSegmentOfTheShutdownCheckpointIsKeptInEitherArchiveMode(String mode, boolean keepsOthers) throws Exception {
+        String full = segment(1, 1);
+        String last = segment(2, 2);
+        Files.delete(data.path().resolve("pg_wal/archive_status/" + last + ".ready"));
+        Path postgres = Files.writeString(directory.resolve("postgres"), "#!/bin/sh\necho " + mode + "\n");
+        assertTrue(postgres.toFile().setExecutable(true));
+        Programs programs = new Programs(new PostgresBinaries(directory, Map.of(), 15, "15.1"), CommandPrefix.NONE);
+        Operation start = new Operation.StartReplica(Optional.empty(), Duration.ofSeconds(30));
+
+        new ReadyWal(data.path(), new ConfigurationFiles(data, data.path(), p -> p), programs)
+                .keep(new Work(start, TestMember.now(), () -> true), backlog, Optional.of(last), false);
+
+        assertEquals(keepsOthers ? List.of(full, last) : List.of(last), backlog.names(State.WAITING));
+        assertEquals(!keepsOthers, backlog.isMarkedReady(full));
     }
 
     @Test

@@ -58,7 +58,11 @@ final class ReadyWal {
      */
     void keep(Work work, ArchiveBacklog backlog, Optional<String> last, boolean discarded) throws OperationFailedException {
         List<Path> ready = ready(last);
-        if (ready.isEmpty() || (discarded ? List.of("off") : List.of("off", "always")).contains(setting("archive_mode"))) {
+        String mode = ready.isEmpty() ? "off" : setting("archive_mode");
+        if (mode.equals("always") && !discarded) {
+            ready.removeIf(Files::exists); // the replica archives what has a mark, which the last segment lacks
+        }
+        if (ready.isEmpty() || mode.equals("off")) {
             return;
         }
         try {

@@ -30,12 +30,14 @@ public enum ClientDriver {
         @Override
         public String text(ClientTargets targets, String database) {
             // what it knows of a host it believes for ten seconds, unless told otherwise
+            // A silent host uses up the connectTimeout of all later ones, so the order must differ between attempts.
             return "jdbc:postgresql://" + joined(targets, HostPort::toString) + "/" + inUrl(database) + "?targetServerType="
                     + switch (targets.server()) {
                         case PRIMARY -> "primary";
-                        case PREFER_REPLICA -> "preferSecondary&loadBalanceHosts=true";
-                        case ANY -> "any&loadBalanceHosts=true";
-                    } + "&hostRecheckSeconds=1&connectTimeout=" + targets.timeout() + "&tcpKeepAlive=true"
+                        case PREFER_REPLICA -> "preferSecondary";
+                        case ANY -> "any";
+                    } + "&loadBalanceHosts=true&hostRecheckSeconds=1&connectTimeout=" + targets.timeout()
+                    + "&tcpKeepAlive=true"
                     // The first answer of the server has a timeout of its own, 5000 ms by default, and a hold delays just that answer.
                     + (targets.hold() > 0 ? "&sslResponseTimeout=" + targets.totalTimeout() * 1000 : "");
         }

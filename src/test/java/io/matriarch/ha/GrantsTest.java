@@ -29,6 +29,7 @@ import io.matriarch.cluster.TimelineGrants.Grant;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.cluster.Versioned;
 import io.matriarch.ha.LongTaskStatus.Outcome;
+import io.matriarch.harness.SampleSiteChange;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,20 @@ class GrantsTest {
         Situation withHistory = promoting(FOUNDED_BY_B);
         withHistory.history = new TimelineHistory(true, List.of(fork(1, 100), fork(2, 200)));
         assertEquals(4, promotedTo(withHistory));
+    }
+
+    @Test
+    void aMemberReplacesALostSiteUntilAPrimaryHasRunAboveTheReservedNumbers() {
+        TimelineGrants granted = FOUNDED_BY_B.with(grant(12, C));
+        assertFalse(ArchiveAdvice.of(promoting(granted).seen()).orElseThrow().replacesLostSite());
+        assertTrue(replacesLostSite(promoting(granted)), "the standby leader failed after its grant");
+        assertFalse(replacesLostSite(promoting(granted.runningOn(timeline(12)))), "a replica that lags");
+        assertFalse(replacesLostSite(leadingOn(12, granted)));
+    }
+
+    private static boolean replacesLostSite(Situation situation) {
+        situation.operations = SampleSiteChange.stored(SampleSiteChange.promotedBlindly(SYSTEM));
+        return ArchiveAdvice.of(situation.seen()).orElseThrow().replacesLostSite();
     }
 
     @Test

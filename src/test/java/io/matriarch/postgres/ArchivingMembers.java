@@ -23,8 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 /** Two members with a common WAL archive, whose {@code restore_command} records its calls and can be made to fail. */
 abstract class ArchivingMembers extends TwoMembers {
 
-    static final ArchiveAdvice FAILOVER = new ArchiveAdvice(false, true, new Timeline(1), TimelineHistory.ABSENT);
-    static final ArchiveAdvice FEEDS = new ArchiveAdvice(true, false, new Timeline(1), TimelineHistory.ABSENT);
+    static final ArchiveAdvice FAILOVER =
+            new ArchiveAdvice(false, true, false, new Timeline(1), TimelineHistory.ABSENT);
+    static final ArchiveAdvice FEEDS = new ArchiveAdvice(true, false, false, new Timeline(1), TimelineHistory.ABSENT);
 
     Path archive;
 

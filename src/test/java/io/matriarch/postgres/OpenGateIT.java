@@ -126,7 +126,8 @@ class OpenGateIT extends ArchivingMembers {
             archiveRow(a, 7);
             b.mustRun(new Operation.Promote());
             b.look();
-            c.postgres.advise(new ArchiveAdvice(true, false, new Timeline(2), b.postgres.timelineHistory().get()));
+            c.postgres.advise(
+                    new ArchiveAdvice(true, false, false, new Timeline(2), b.postgres.timelineHistory().get()));
 
             beforeEachFetch("until [ -e " + archive + "/back ]; do sleep 0.1; done");
             c.mustRun(new Operation.StartReplica(Optional.empty(), START));

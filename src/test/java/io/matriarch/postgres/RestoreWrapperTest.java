@@ -75,7 +75,8 @@ class RestoreWrapperTest {
                 false, DataDirectory.parseHistory(HISTORY)), segments)));
         assertEquals(bySource, delivers(name));
         gate.set(Optional.of(Passage.within(
-                new ArchiveAdvice(true, false, new Timeline(5), DataDirectory.parseHistory(HISTORY)), segments)));
+                new ArchiveAdvice(true, false, false, new Timeline(5), DataDirectory.parseHistory(HISTORY)),
+                segments)));
         assertEquals(byStore, delivers(name));
     }
 

@@ -13,20 +13,23 @@ import java.util.Optional;
  *
  * @param feeds       the replica has no other source of the WAL that it needs
  * @param mayHaveMore a promotion now follows a failover in which the archive may have commits that this member lacks
+ * @param replacesLostSite a promotion now is the first since {@code promote-cluster} without a final position
  * @param timeline    the cluster's timeline, or unknown; a later history file in the archive is not the cluster's
  * @param history     where the cluster left its earlier timelines
  */
 @Internal
-public record ArchiveAdvice(boolean feeds, boolean mayHaveMore, Timeline timeline, TimelineHistory history) {
+public record ArchiveAdvice(boolean feeds, boolean mayHaveMore, boolean replacesLostSite, Timeline timeline,
+                            TimelineHistory history) {
 
     /** The advice for a streaming replica of a cluster of which nothing is known. */
-    public static final ArchiveAdvice NONE = new ArchiveAdvice(false, false, Timeline.UNKNOWN, TimelineHistory.ABSENT);
+    public static final ArchiveAdvice NONE =
+            new ArchiveAdvice(false, false, false, Timeline.UNKNOWN, TimelineHistory.ABSENT);
 
     /** Returns empty while the store cannot be read. The last advice holds then. */
     public static Optional<ArchiveAdvice> of(Observation seen) {
         Facts f = new Facts(seen, seen.memory());
         return seen.cluster().map(view -> new ArchiveAdvice(f.settings().nostream() || needsWalToLead(f, view),
-                mayHaveMore(f, view), timeline(view), view.history()));
+                mayHaveMore(f, view), replacesLostSite(f, view), timeline(view), view.history()));
     }
 
     private static boolean needsWalToLead(Facts f, ClusterView view) {
@@ -41,9 +44,13 @@ public record ArchiveAdvice(boolean feeds, boolean mayHaveMore, Timeline timelin
     private static boolean mayHaveMore(Facts f, ClusterView view) {
         boolean switchover = view.failover().filter(r -> r.isSwitchover() && r.scheduledAt().isEmpty()).isPresent();
         boolean synchronous = Election.key(f).filter(key -> !key.standbys().isEmpty()).isPresent();
-        boolean replacesLostSite = SiteChange.openingIn(view).flatMap(SiteChange.Opening::reserved)
-                .filter(reserved -> f.postgres().timeline().compareTo(reserved) <= 0).isPresent();
-        return replacesLostSite || (f.memory().raced() && !switchover && (!synchronous || Election.isForced(f)));
+        return f.memory().raced() && !switchover && (!synchronous || Election.isForced(f));
+    }
+
+    private static boolean replacesLostSite(Facts f, ClusterView view) {
+        Optional<Timeline> reserved = SiteChange.openingIn(view).flatMap(SiteChange.Opening::reserved);
+        return reserved.isPresent() && f.postgres().timeline().compareTo(reserved.get()) <= 0
+                && Grants.clusterTimeline(view).compareTo(reserved.get()) <= 0;
     }
 
     /** The leader publishes its timeline in its member key, which may be ahead of the history key. */

@@ -194,7 +194,8 @@ final class ArchiveAccess implements AutoCloseable {
     private String promote(Work work, OperationRunner.Steps steps) throws OperationFailedException {
         ServerSettings now = settings.get();
         Duration longest = RestoreGate.patience(now);
-        boolean patient = now.standbyCluster().isPresent() || longest.compareTo(FAILOVER_LIMIT) < 0;
+        boolean patient = now.standbyCluster().isPresent() || advice.replacesLostSite()
+                || longest.compareTo(FAILOVER_LIMIT) < 0;
         RestoreGate.Loan loan;
         try {
             wrapAdopted(now);
@@ -216,13 +217,13 @@ final class ArchiveAccess implements AutoCloseable {
         if (command.isEmpty()) {
             return Optional.empty();
         }
-        if (now.archiveOfOtherSite().isPresent()) {
-            now.archiveOfOtherSite().get().write();
-            return advice.mayHaveMore() ? Optional.of(ofCluster(now).untilFirstMiss()) : Optional.empty();
+        Optional<PgBackRestConfig> backups = PgBackRestConfig.asPrimary(now);
+        boolean managed = backups.map(config -> config.restoreCommand(parts.data.path())).equals(command);
+        if (managed && advice.replacesLostSite()) {
+            backups.orElseThrow().write(); // a standby cluster has not used it yet
         }
-        boolean managed = PgBackRestConfig.of(now).map(backups -> backups.restoreCommand(parts.data.path()))
-                .equals(command);
-        boolean replays = now.standbyCluster().isPresent() || (advice.mayHaveMore() && (fed || !managed));
+        boolean readsOwnArchive = now.standbyCluster().isPresent() && !managed;
+        boolean replays = advice.replacesLostSite() || readsOwnArchive || (advice.mayHaveMore() && (fed || !managed));
         return replays ? Optional.of(ofCluster(now).untilFirstMiss()) : Optional.empty();
     }
 

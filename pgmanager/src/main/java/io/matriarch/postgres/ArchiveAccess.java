@@ -312,7 +312,7 @@ final class ArchiveAccess implements AutoCloseable {
         boolean triesSource = System.nanoTime() - closedUntil < 0;
         boolean withoutSource = !triesSource && (advice.feeds() || now.standbyCluster().isPresent());
         boolean runs = launching || parts.server.postmaster().isPresent();
-        boolean hasArchive = now.restoreCommand().isPresent() && now.archiveOfOtherSite().isEmpty();
+        boolean hasArchive = now.restoreCommand().isPresent() && !now.hasOnlyArchiveOfOtherSite();
         if (!runs || !parts.data.isMarkedStandby() || !hasArchive) {
             return Optional.empty();
         }

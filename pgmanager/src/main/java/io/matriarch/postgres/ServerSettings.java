@@ -190,11 +190,12 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
     }
 
     /**
-     * Returns the managed repository if it is the only archive of a standby cluster. It is read only for a promotion, because this cluster
+     * Checks whether the managed repository is the only archive of a standby cluster. It is read only for a promotion, because this cluster
      * cannot tell which of its timelines are the other site's.
      */
-    Optional<PgBackRestConfig> archiveOfOtherSite() {
-        return PgBackRestConfig.asPrimary(this).filter(backups -> standbyCluster().isPresent() && !usersRecoveryConf().containsKey("restore_command"));
+    boolean hasOnlyArchiveOfOtherSite() {
+        return standbyCluster().isPresent() && PgBackRestConfig.asPrimary(this).isPresent()
+                && !usersRecoveryConf().containsKey("restore_command");
     }
 
     private Map<String, String> usersRecoveryConf() {

@@ -35,6 +35,7 @@ import io.matriarch.postgres.LocalPostgres;
 import io.matriarch.postgres.PostgresSetupException;
 import io.matriarch.postgres.StopProgress;
 import io.matriarch.postgres.UnledStart;
+import io.matriarch.removal.DataEvents;
 import io.matriarch.rest.Measurement;
 import io.matriarch.rest.RestPorts;
 import io.matriarch.rest.RestServer;
@@ -138,6 +139,7 @@ final class Agent {
         HostEvents host = new HostEvents(events, new MemberName(config.name()));
         host.started(Instant.now(), firstRenewal.uptime());
         postgres.onGuardKill(host::killed);
+        DataEvents.sendTo(host::touchedData);
         if (postgres.server().filter(LocalPostgres::isLeftInPause).isPresent()) {
             LOG.info("PostgreSQL runs, and its cluster was paused when an agent last checked: it is not managed until the store is read");
             loop.foundPaused();

@@ -1,9 +1,11 @@
 package io.matriarch.agent;
 
 import io.matriarch.cluster.GuardKill;
+import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Reboot;
 import io.matriarch.loop.EventJournal;
+import io.matriarch.removal.DataEvents;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -21,6 +23,10 @@ final class HostEvents {
     /** Records a reboot since the last event. Must be called before this agent adds any other event. */
     void started(Instant now, Duration uptime) {
         Reboot.after(journal.events(), now, uptime).ifPresent(reboot -> journal.add(reboot.event(me)));
+    }
+
+    void touchedData(DataEvents.Event act) {
+        journal.add(new JournalEvent(act.at(), me, act.name(), act.text(), act.facts()));
     }
 
     /** Records a kill, unless this agent or an earlier one has done so. */

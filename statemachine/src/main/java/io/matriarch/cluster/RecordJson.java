@@ -45,6 +45,11 @@ public final class RecordJson {
         return (Map<String, Object>) MAPPER.convertValue(value, Object.class);
     }
 
+    /** Returns empty if the text is not the JSON of such a record. */
+    public static <T extends Record> Optional<T> parse(String text, Class<T> type) {
+        return Json.read(text).flatMap(value -> read(value, type));
+    }
+
     /** Returns empty if the value is not such a record. */
     public static <T extends Record> Optional<T> read(Object value, Class<T> type) {
         return read(value, type, Revision.ABSENT).value();

@@ -1,0 +1,100 @@
+package io.matriarch.lost;
+
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.RecordJson;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.Versioned;
+import io.matriarch.config.AtomicFile;
+import io.matriarch.config.Internal;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The WAL that a member had beyond a fork, in {@code DATA_DIR.lost/ID}: {@code manifest.json}, and {@code pg_wal} with
+ * whole segments and history files. It must never reach an archive, where it would mislead restores.
+ */
+@Internal
+public record KeptWal(Path directory, Manifest manifest) {
+
+    private static final String MANIFEST = "manifest.json";
+
+    /** Why WAL after the fork is missing. */
+    public enum Gap { RECYCLED, SIZE_LIMIT, TIME_LIMIT, ERROR }
+
+    /**
+     * The stored description. It is written after the WAL is durable.
+     *
+     * @param forkTimeline the last timeline that the member shared with the cluster
+     * @param fork         where the two histories part
+     * @param timeline     the member's last timeline; later than {@code forkTimeline} if the cluster abandoned it whole
+     * @param end          the end of the member's last complete record
+     * @param keptTo       the segments are complete from the fork up to here; {@code end} unless there is a gap
+     * @param wasPrimary   false for a standby that had received more than the new primary
+     */
+    public record Manifest(String systemIdentifier, Instant keptAt, Timeline forkTimeline, Lsn fork, Timeline timeline,
+            Lsn end, Lsn keptTo, int segmentBytes, boolean wasPrimary, Optional<Gap> gap) {
+    }
+
+    /** Returns the parent of all kept WAL, for the real path of a data directory. */
+    public static Path home(Path dataDirectory) {
+        return dataDirectory.resolveSibling(dataDirectory.getFileName() + ".lost");
+    }
+
+    /** Lists what is kept for the real path of a data directory, newest first. */
+    public static List<KeptWal> list(Path dataDirectory) throws IOException {
+        List<KeptWal> all = new ArrayList<>();
+        for (Path directory : entries(home(dataDirectory))) {
+            if (Files.isDirectory(directory)) {
+                read(directory.resolve(MANIFEST), Manifest.class)
+                        .ifPresent(manifest -> all.add(new KeptWal(directory, manifest)));
+            }
+        }
+        all.sort(Comparator.comparing((KeptWal kept) -> kept.manifest().keptAt()).reversed());
+        return all;
+    }
+
+    public String id() {
+        return directory.getFileName().toString();
+    }
+
+    /** Returns the directory of the segments and history files, which have PostgreSQL's names. */
+    public Path wal() {
+        return directory.resolve("pg_wal");
+    }
+
+    /** Writes the manifest, after which {@link #list} finds the directory. */
+    public void publish() throws IOException {
+        write(directory.resolve(MANIFEST), manifest);
+    }
+
+    static List<Path> entries(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.sorted().toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
+    }
+
+    static <T extends Record> Optional<T> read(Path file, Class<T> type) throws IOException {
+        try {
+            String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+            return RecordJson.parse(text, type);
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    static void write(Path file, Record value) throws IOException {
+        byte[] line = (Versioned.text(value) + "\n").getBytes(StandardCharsets.UTF_8);
+        AtomicFile.replace(file, out -> out.write(line));
+    }
+}

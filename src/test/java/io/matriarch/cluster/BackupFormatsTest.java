@@ -3,6 +3,8 @@ package io.matriarch.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.AmcheckState.Flaw;
+import io.matriarch.cluster.AmcheckState.RelationId;
 import io.matriarch.cluster.BackupState.Kind;
 import io.matriarch.cluster.BackupState.Outcome;
 import io.matriarch.cluster.RestoreOperation.Step;
@@ -81,6 +83,16 @@ class BackupFormatsTest {
         });
         assertWritten("backup-inventory", List.of(Versioned.text(state)));
         assertEquals(Optional.of(state), view(KEYS.backup(), golden("backup-inventory").get(0)).backup().value());
+    }
+
+    @Test
+    void theResultsOfAmcheck() throws IOException {
+        RelationId id = new RelationId(5, 4_000_000_000L);
+        BackupState state = BackupState.EMPTY.with(next -> next.amcheck = Optional.of(new AmcheckState(
+                Duration.ofSeconds(2), 7, Optional.of(id), List.of(new Flaw(id, "a.b.c", true, "block 0")),
+                Optional.of("off"))));
+        assertWritten("backup-amcheck", List.of(Versioned.text(state)));
+        assertEquals(Optional.of(state), view(KEYS.backup(), golden("backup-amcheck").get(0)).backup().value());
     }
 
     @Test

@@ -39,9 +39,16 @@ class BackupSettingsTest {
     }
 
     @Test
+    void amcheckHasALimitOrIsOff() {
+        assertEquals(Duration.ofHours(2), settings("repository: {path: /b}, amcheck: 2h").amcheck());
+        assertEquals(Duration.ofMinutes(5), settings("repository: {path: /b}, amcheck: 5min").amcheck());
+        assertEquals(Duration.ZERO, settings("repository: {path: /b}, amcheck: off").amcheck());
+    }
+
+    @Test
     void onlyTheRepositoryIsRequired() {
         assertEquals(new BackupSettings(new BackupStorage("", "/mnt/b", Map.of()), schedule("sun 02:00"), Optional.of(schedule("daily 02:00")), 14, false,
-                Optional.of(Duration.ofDays(7)), Map.of()), settings("repository: {path: /mnt//b/}"));
+                Optional.of(Duration.ofDays(7)), Map.of(), Duration.ofMinutes(30)), settings("repository: {path: /mnt//b/}"));
         assertEquals(Optional.empty(), BackupSettings.of(Map.of("ttl", 30)));
     }
 

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.AmcheckState;
+import io.matriarch.cluster.AmcheckState.Flaw;
+import io.matriarch.cluster.AmcheckState.RelationId;
 import io.matriarch.cluster.BackupCatalog.Backup;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.BackupSamples;
@@ -62,6 +65,18 @@ class BackupChecksTest {
         patient.publish("a", "", Map.of(), Map.of());
         backups(backup(1, 2, Patient.NOW));
         assertEquals(List.of(), found());
+    }
+
+    @Test
+    void amcheckReportsDamageAndWhatItCouldNotCheck() {
+        change(state -> state.amcheck = Optional.of(AmcheckState.NONE.prevented(BackupSamples.QUOTED)));
+        assertEquals(List.of("hint amcheck"), found());
+        for (boolean damaged : List.of(false, true)) {
+            Flaw flaw = new Flaw(new RelationId(5, 7), BackupSamples.QUOTED, damaged, BackupSamples.QUOTED);
+            change(state -> state.amcheck = Optional.of(
+                    new AmcheckState(Duration.ZERO, 1, Optional.empty(), List.of(flaw), Optional.empty())));
+            assertEquals(List.of(damaged ? "critical amcheck" : "warning amcheck"), found());
+        }
     }
 
     @ParameterizedTest

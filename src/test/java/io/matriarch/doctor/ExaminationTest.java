@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.AmcheckState;
 import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.BackupSamples;
 import io.matriarch.cluster.Lsn;
@@ -99,6 +100,8 @@ class ExaminationTest {
         all.put(Check.BACKUP_ENCRYPTION, new Fault(Severity.HINT, "is not encrypted", Patient::withNeglectedRepository));
         all.put(Check.RESTORE_TEST, new Fault(WARNING, "The restore test failed on b", p -> p.backup = p.withBackups().backup
                 .map(known -> known.with(state -> state.lastTest = BackupSamples.failed("b", Patient.NOW)))));
+        all.put(Check.AMCHECK, new Fault(Severity.HINT, "could not run pg_amcheck", p -> p.backup = p.withBackups().backup
+                .map(known -> known.with(state -> state.amcheck = Optional.of(AmcheckState.NONE.prevented("missing"))))));
         all.put(Check.RESTORE_OPEN, new Fault(WARNING, "is ready on b, and waits for a confirmation",
                 p -> p.operation = Optional.of(BackupSamples.restore("b", RestoreOperation.Step.READY, false, Patient.NOW))));
         all.put(Check.TTL_RULE, new Fault(WARNING, "at least loop_wait + 2 * retry_timeout, which is 50", p -> p.config.put("retry_timeout", 20)));

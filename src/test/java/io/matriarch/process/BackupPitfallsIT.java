@@ -33,13 +33,13 @@ class BackupPitfallsIT {
     }
 
     @Test
-    void aCopyThatCannotOpenIsTestedWithoutAPromotionAndRestoredWithOne() throws Exception {
+    void aCopyThatCannotOpenIsTestedAndRestored() throws Exception {
         try (BackedUpCluster backedUp = start(1); Connection job = backedUp.connect(backedUp.primary())) {
             backedUp.sql("CREATE TABLE orders AS SELECT generate_series(1, 1000) n");
             BackedUpCluster.run(job, "BEGIN",
                     "DO $$ BEGIN FOR k IN 1..100 LOOP BEGIN INSERT INTO orders VALUES (k); EXCEPTION WHEN others THEN NULL; END; END LOOP; END $$");
             backedUp.succeed("backup", "now", "--full");
-            backedUp.succeed("backup", "test");
+            assertTrue(backedUp.succeed("backup", "test").contains("tables and indexes passed"));
             assertTrue(backedUp.logs().contains("the copy cannot open"), "it was shut down at the restore point");
             assertEquals("1000", backedUp.onCopy(backedUp.succeed("restore", "--to", "latest", "--beside"), ROWS));
         }

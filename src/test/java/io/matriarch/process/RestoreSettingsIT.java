@@ -64,7 +64,7 @@ class RestoreSettingsIT {
             String beforeDrop = cluster.now();
             cluster.sql("DROP TABLE orders", TABLE, INSERT);
 
-            cluster.succeed("backup", "test");
+            assertTrue(cluster.succeed("backup", "test").contains("tables and indexes passed"));
             assertEquals("1000", cluster.onCopy(cluster.succeed("restore", "--to", beforeDrop, "--beside"), ROWS));
             assertEquals("1000", cluster.onCopy(cluster.attempt("restore", "--to", beforeDrop).output(), ROWS));
             cluster.succeed("restore", "confirm");
@@ -121,7 +121,7 @@ class RestoreSettingsIT {
             lost.succeed("backup", "now"); // so that a clone meets the higher limit before the new passwords
             restartWith(lost, Map.of("max_prepared_transactions", "20"));
             lost.sql(TABLE, "BEGIN", INSERT, "PREPARE TRANSACTION 'open'");
-            lost.succeed("backup", "test");
+            assertTrue(lost.succeed("backup", "test").contains("tables and indexes passed"));
         }
         try (BackedUpCluster rebuilt = start("b", 2)) {
             set(rebuilt, Map.of("min_wal_size", "80MB"));

@@ -17,14 +17,17 @@ import java.util.regex.Pattern;
  * @param keepIsSet   false if {@code keepDays} is the default
  * @param test        the time between restore tests; empty if it is {@code off}
  * @param options     further options of pgBackRest
+ * @param amcheck     how long {@code pg_amcheck} may run in a restore test; zero if it is {@code off}
  */
 @Internal
 public record BackupSettings(BackupStorage storage, BackupSchedule full, Optional<BackupSchedule> incremental, long keepDays,
-                             boolean keepIsSet, Optional<Duration> test, Map<String, String> options) {
+                             boolean keepIsSet, Optional<Duration> test, Map<String, String> options,
+                             Duration amcheck) {
 
     public static final String KEY = "backup";
     private static final String OPTIONS = "a mapping of pgBackRest's option names to values of one line";
-    private static final List<String> KEYS = List.of("repository", "full", "incremental", "keep", "test", "options");
+    private static final List<String> KEYS = List.of("repository", "full", "incremental", "keep", "test", "options",
+            "amcheck");
     private static final long DAY = Duration.ofDays(1).toSeconds();
     private static final Map<String, Optional<Duration>> TESTS = new TreeMap<>(Map.of("daily", Optional.of(Duration.ofDays(1)),
             "weekly", Optional.of(Duration.ofDays(7)), "monthly", Optional.of(Duration.ofDays(30)), "off", Optional.empty()));
@@ -62,11 +65,14 @@ public record BackupSettings(BackupStorage storage, BackupSchedule full, Optiona
             backup.bad("keep", "a whole number of days or weeks from 1d, such as 14d or 4w");
         }
         Optional<Duration> test = backup.choice("test", TESTS, "weekly");
+        boolean noAmcheck = backup.text("amcheck").filter(List.of("off", "false")::contains).isPresent();
+        Duration amcheck = noAmcheck ? Duration.ZERO
+                : backup.duration("amcheck", Duration.ofMinutes(30), Duration.ofSeconds(1), Duration.ofDays(1));
         Map<String, String> options = options(backup, false);
         backup.block().ifPresent(block -> refuseSecrets(block, dynamic.full(KEY), dynamic.findings()));
         return dynamic.findings().problems().size() > faults ? Optional.empty() : Optional.of(new BackupSettings(
                 storage, full.orElseThrow(), incremental, keep.getAsLong() / DAY,
-                backup.text("keep").isPresent(), test, options));
+                backup.text("keep").isPresent(), test, options, amcheck));
     }
 
     /** Reports the keys that {@link #read} has not asked for. With a mistyped {@code keep} or {@code path}, the default would apply. */

@@ -1,5 +1,6 @@
 package io.matriarch.doctor;
 
+import io.matriarch.cluster.AmcheckState;
 import io.matriarch.cluster.BackupCatalog.Backup;
 import io.matriarch.cluster.BackupCatalog.Window;
 import io.matriarch.cluster.BackupReport;
@@ -41,6 +42,8 @@ final class BackupChecks {
             }
             InventoryChecks.look(cluster, settings, status, found);
             tests(cluster, settings, status, found);
+            cluster.view().backup().value().flatMap(BackupState::amcheck)
+                    .ifPresent(state -> amcheck(settings, state, found));
         }, () -> found.add(Check.BACKUP_CONFIG, Severity.CRITICAL, "No backups are taken, because the section backup of the dynamic configuration is invalid: "
                 + String.join("; ", DynamicCheck.broken(Map.of(), Map.of(BackupSettings.KEY, cluster.dynamic().get(BackupSettings.KEY)))) + ".",
                 Remedy.run("matriarch edit-config"))));
@@ -163,6 +166,21 @@ final class BackupChecks {
                     .flatMap(since -> settings.test().map(since::plus)).filter(due -> due.plus(GRACE).isBefore(cluster.now()) && !isRestoring(cluster))
                     .ifPresent(due -> found.add(Check.RESTORE_TEST, Severity.WARNING, "A restore test was due " + ago(cluster, due) + "." + proven,
                             Remedy.run("It needs a replica with free space for a copy of the data", "matriarch backup test")));
+        }
+    }
+
+    private static void amcheck(BackupSettings settings, AmcheckState state, Findings found) {
+        boolean wanted = !settings.amcheck().isZero();
+        if (!state.damaged().isEmpty()) {
+            found.add(Check.AMCHECK, Severity.CRITICAL, "pg_amcheck has found damage in " + state.damaged().size()
+                    + " of the tables and indexes of a restored backup. The primary probably has it too.",
+                    Remedy.run("Repair them as backup.md describes, and repeat the restore test. To list them", LIST));
+        } else if (wanted && !state.flaws().isEmpty()) {
+            found.add(Check.AMCHECK, Severity.WARNING, "pg_amcheck has failed or run out of time on some tables or"
+                    + " indexes, so it is unknown whether they are damaged.", Remedy.run("To list them", LIST));
+        } else if (wanted && state.obstacle().isPresent()) {
+            found.add(Check.AMCHECK, Severity.HINT, "The last restore test could not run pg_amcheck, so it is unknown"
+                    + " whether tables or indexes are damaged.", Remedy.run("To see why", LIST));
         }
     }
 

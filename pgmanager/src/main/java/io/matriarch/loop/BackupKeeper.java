@@ -1,6 +1,7 @@
 package io.matriarch.loop;
 
 import io.matriarch.backup.Retention;
+import io.matriarch.cluster.AmcheckState;
 import io.matriarch.cluster.Archiving;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupReport;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -320,23 +322,35 @@ public final class BackupKeeper implements AutoCloseable {
             return;
         }
         start(Optional.empty(), () -> {
+            AtomicReference<AmcheckState> checked = new AtomicReference<>();
             Outcome result = perform(round, () -> {
-                round.backups.test(order, now -> activity = Optional.of(now));
+                checked.set(round.backups.test(order, round.state().amcheck().orElse(AmcheckState.NONE),
+                        round.settings.amcheck(), now -> activity = Optional.of(now)));
                 return Optional.empty();
             });
             if (Thread.currentThread().isInterrupted()) {
                 LOG.info("the restore test is cancelled");
                 return;
             }
-            Outcome outcome = new Outcome(result.member(), result.ended(), result.took(), Optional.of(order.backup()), result.error());
+            Optional<AmcheckState> amcheck = Optional.ofNullable(checked.get());
+            amcheck.ifPresent(BackupKeeper::log);
+            // plans predict the duration of a restore from it
+            Duration took = result.took().minus(amcheck.orElse(AmcheckState.NONE).took());
+            Outcome outcome = new Outcome(result.member(), result.ended(), took, Optional.of(order.backup()), result.error());
             outcome.error().ifPresentOrElse(error -> LOG.error("the restore test of backup {} failed: {}", order.backup(), error),
                     () -> LOG.info("the restore test of backup {} passed after {}", order.backup(), HumanUnits.duration(outcome.took())));
             key.update(Optional.empty(), state -> state.test().filter(order::equals).isEmpty() ? state : state.answering(order.requests(), outcome).with(next -> {
                 next.test = Optional.empty();
                 next.lastTest = Optional.of(outcome);
                 next.proof = outcome.error().isEmpty() ? next.lastTest : state.proof();
+                next.amcheck = amcheck.or(state::amcheck);
             }));
         });
+    }
+
+    private static void log(AmcheckState amcheck) {
+        amcheck.obstacle().ifPresent(reason -> LOG.info("pg_amcheck was not run: {}", reason));
+        amcheck.damaged().forEach(flaw -> LOG.error("{} is damaged: {}", flaw.name(), flaw.detail()));
     }
 
     private Outcome perform(Round round, Work work) {

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.cluster.AmcheckState;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupReport.Activity;
@@ -8,6 +9,7 @@ import io.matriarch.cluster.BackupReport.Problem;
 import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.config.Internal;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,8 +94,9 @@ public interface Backups {
     /** Makes a restore point and a commit on the running primary, and returns the name of the point once both are in the archive. */
     String archivePoint(String id) throws Failure;
 
-    /** Restores a scratch copy to the restore point, checks it, and removes it. */
-    void test(BackupState.TestOrder order, Consumer<Activity> progress) throws Failure;
+    /** Restores a scratch copy to the restore point, checks it, and removes it. The limit is for pg_amcheck. */
+    AmcheckState test(BackupState.TestOrder order, AmcheckState before, Duration limit, Consumer<Activity> progress)
+            throws Failure;
 
     /** Removes the scratch copy that a killed agent has left. */
     void clearTest() throws Failure;

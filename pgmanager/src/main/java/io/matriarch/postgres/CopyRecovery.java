@@ -114,10 +114,21 @@ final class CopyRecovery {
     void seal() throws OperationFailedException, IOException {
         if (server.mayRunJobs() && !sealed) {
             server.stop();
-            sealed = true;
-            if (!recover(new Route(taken.target(), taken.timeline(), "exit 1", taken.from(), taken.end()))) {
-                throw new OperationFailedException("the copy did not reach its target again: " + server.errors());
-            }
+            startSealed();
+        }
+    }
+
+    /** Starts a copy that was shut down at its target, and returns once it has left recovery. */
+    void startSealed() throws OperationFailedException, IOException {
+        Route local = new Route(taken.target(), taken.timeline(), "exit 1", taken.from(), taken.end());
+        boolean promoted = sealed;
+        sealed = true;
+        if (promoted) {
+            server.start(options(local));
+        }
+        boolean reached = promoted ? await(local) : recover(local);
+        if (!reached) {
+            throw new OperationFailedException("the copy did not reach its target again: " + server.errors());
         }
     }
 
@@ -150,6 +161,9 @@ final class CopyRecovery {
                 "primary_conninfo", "", "recovery_min_apply_delay", "0", "archive_cleanup_command", "", "recovery_end_command", ""));
         if (sealed) {
             options.putAll(Map.of("hot_standby", "off", "max_worker_processes", "0", "recovery_target_action", "promote"));
+        }
+        if (purpose != Purpose.LEAD && server.binaries().majorVersion() >= PrivateSettings.HAS_LOGIN_TRIGGERS) {
+            options.put("event_triggers", "off");
         }
         String value = route.target().value();
         options.putAll(switch (route.target().kind()) {

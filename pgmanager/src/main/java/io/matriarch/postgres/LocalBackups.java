@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.cluster.AmcheckState;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupReport.Activity;
@@ -247,15 +248,17 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
     }
 
     @Override
-    public void test(BackupState.TestOrder order, Consumer<Activity> progress) throws Failure {
+    public AmcheckState test(BackupState.TestOrder order, AmcheckState before, Duration limit,
+                             Consumer<Activity> progress) throws Failure {
         clearTest();
         RestoredCopy copy = new RestoredCopy(scratch(), scratch().data(), programs, settings);
-        attempt(() -> {
+        return attempt(() -> {
             try {
                 copy.test(new RestoreOperation.Order(new RestoreOperation.Target(RestoreOperation.TargetKind.NAME, order.point()), order.timeline(),
                         order.backup(), order.member(), true, false, false), repository, (phase, percent) -> progress.accept(new Activity(phase, true, percent)));
                 verifyChecksums(copy.server());
-                return null;
+                progress.accept(new Activity(Phase.CHECKING, true, Optional.empty()));
+                return copy.amcheck(before, limit);
             } finally {
                 copy.server().kill();
                 scratch().remove();

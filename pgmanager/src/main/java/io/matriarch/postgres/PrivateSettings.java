@@ -12,7 +12,7 @@ import java.util.TreeMap;
  */
 final class PrivateSettings {
     private static final int HAS_ARCHIVE_LIBRARY = 15;
-    private static final int HAS_LOGIN_TRIGGERS = 17;
+    static final int HAS_LOGIN_TRIGGERS = 17;
 
     private PrivateSettings() {
     }

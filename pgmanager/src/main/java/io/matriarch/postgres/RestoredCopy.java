@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.cluster.AmcheckState;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupCatalog.Backup;
 import io.matriarch.cluster.BackupReport.Phase;
@@ -11,6 +12,7 @@ import io.matriarch.cluster.RestoreOperation.Target;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.loop.Ticker;
 import io.matriarch.postgres.CopyRecovery.Purpose;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -113,6 +115,23 @@ final class RestoredCopy {
             server.stop();
         } else {
             server.awaitShutdown(); // only the exit status tells a shutdown at the target from a crash
+        }
+    }
+
+    /** Promotes the copy after {@link #test}, without an archive or any worker, and checks its relations. */
+    AmcheckState amcheck(AmcheckState before, Duration limit) throws InterruptedException {
+        if (limit.isZero()) {
+            return before.prevented("backup.amcheck is off");
+        }
+        if (!programs.binaries().has(Amcheck.PROGRAM)) {
+            return before.prevented(programs.binaries().program(Amcheck.PROGRAM)
+                    + " is missing; it is part of PostgreSQL 14 and later");
+        }
+        try {
+            recovery.startSealed();
+            return new Amcheck(server, programs, Ticker.system()).run(before, limit);
+        } catch (OperationFailedException | IOException | SQLException e) {
+            return before.prevented("the copy cannot be prepared: " + e.getMessage());
         }
     }
 

@@ -74,6 +74,7 @@ class BackupCommandTest {
                 Gap: the archive breaks off at 0/4000000. Earlier backups cannot be recovered past it.
                 Last restore test: failed at 2026-11-20 03:10:00+00 on a after 3 s, backup F: a segment is missing
                 Last successful test: passed at 2026-11-20 02:10:00+00 on a after 20 s, backup F
+                pg_amcheck: no result; it needs a restore test with 0.3.0 or later on every member
                 Next: full backup 2026-11-22 02:00:00+00, incremental backup 2026-11-21 02:00:00+00, restore test 2026-11-27 03:10:00+00
                 Problem on c: pgBackRest cannot be run (detail)
                 """, world.out());

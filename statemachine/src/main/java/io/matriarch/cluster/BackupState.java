@@ -19,14 +19,22 @@ import java.util.function.Consumer;
  * @param lastBackup  the last attempt
  * @param lastTest    the last attempt
  * @param proof       the last restore test that passed
+ * @param amcheck     empty if no test has passed since a release before 0.3.0 wrote the key
  */
 @Internal
 public record BackupState(Optional<Stanza> stanza, Optional<BackupCatalog> catalog, List<Long> tablespaces, List<Request> requests,
-                          Optional<TestOrder> test, Optional<Outcome> lastBackup, Optional<Outcome> lastTest, Optional<Outcome> proof) {
+                          Optional<TestOrder> test, Optional<Outcome> lastBackup, Optional<Outcome> lastTest, Optional<Outcome> proof,
+                          Optional<AmcheckState> amcheck) {
 
     public static final BackupState EMPTY = new BackupState(Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.empty(),
             Optional.empty(), Optional.empty(), Optional.empty());
     private static final int ANSWERED_KEPT = 8;
+
+    public BackupState(Optional<Stanza> stanza, Optional<BackupCatalog> catalog, List<Long> tablespaces,
+                       List<Request> requests, Optional<TestOrder> test, Optional<Outcome> lastBackup,
+                       Optional<Outcome> lastTest, Optional<Outcome> proof) {
+        this(stanza, catalog, tablespaces, requests, test, lastBackup, lastTest, proof, Optional.empty());
+    }
 
     /**
      * The stanza in a repository, whose location is given as {@code BackupSettings.location()}.
@@ -81,7 +89,7 @@ public record BackupState(Optional<Stanza> stanza, Optional<BackupCatalog> catal
         Draft draft = new Draft(this);
         change.accept(draft);
         return new BackupState(draft.stanza, draft.catalog, List.copyOf(draft.tablespaces), List.copyOf(draft.requests), draft.test, draft.lastBackup,
-                draft.lastTest, draft.proof);
+                draft.lastTest, draft.proof, draft.amcheck);
     }
 
     /** Adds a request unless it is there, and forgets the oldest answers. */
@@ -117,6 +125,7 @@ public record BackupState(Optional<Stanza> stanza, Optional<BackupCatalog> catal
         public Optional<Outcome> lastBackup;
         public Optional<Outcome> lastTest;
         public Optional<Outcome> proof;
+        public Optional<AmcheckState> amcheck;
         private final List<Request> requests;
 
         private Draft(BackupState from) {
@@ -128,6 +137,7 @@ public record BackupState(Optional<Stanza> stanza, Optional<BackupCatalog> catal
             lastBackup = from.lastBackup;
             lastTest = from.lastTest;
             proof = from.proof;
+            amcheck = from.amcheck;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.tools.backup;
 
+import io.matriarch.cluster.AmcheckState;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupState.Kind;
 import io.matriarch.cluster.BackupState.Outcome;
@@ -93,6 +94,12 @@ public final class BackupCommand implements Runnable {
     int test(@Mixin ClusterArgument cluster) {
         try (CtlSession session = CtlSession.open(root, cluster.name())) {
             Outcome outcome = request(session, needingPrimary(session), Kind.TEST, "a restore test");
+            Optional<AmcheckState> amcheck = new BackupStore(session).read().state().amcheck();
+            BackupText.amcheck(amcheck).forEach(session.terminal()::line);
+            if (amcheck.isPresent() && !amcheck.get().damaged().isEmpty()) {
+                throw new CtlError(outcome.member() + " restored the backup, but it has damaged tables or indexes."
+                        + " See 'Find and repair damage' in backup.md");
+            }
             session.terminal().line("Success: " + outcome.member() + " restored, recovered and checked backup " + outcome.backup().orElse("(label unknown)")
                     + " in " + HumanUnits.duration(outcome.took()));
             return 0;

@@ -1,6 +1,7 @@
 package io.matriarch.tools.backup;
 
 import io.matriarch.backup.Retention;
+import io.matriarch.cluster.AmcheckState;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupCatalog.Backup;
 import io.matriarch.cluster.BackupCatalog.WalRun;
@@ -68,6 +69,9 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
         if (!state.proof().equals(state.lastTest())) {
             lines.add("Last successful test: " + state.proof().map(BackupListing::text).orElse("none"));
         }
+        if (state.proof().isPresent() || state.amcheck().isPresent()) {
+            lines.addAll(BackupText.amcheck(state.amcheck()));
+        }
         lines.add("Next: full backup " + BackupText.second(cluster.settings().full().next(now)) + ", incremental backup "
                 + nextIncremental().map(BackupText::second).orElse("off") + ", restore test "
                 + nextTest().map(due -> due.isAfter(now) ? BackupText.second(due) : entries().isEmpty() ? "after the first backup" : "due now").orElse("off"));
@@ -102,6 +106,7 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
                 "restorable", window().map(window -> object("from", earliest(window), "to", latest(window), "end_lsn", window.end(), "gap", window.gap())),
                 "gaps", gaps().stream().map(Lsn::toString).toList(), "last_backup", state.lastBackup().map(BackupListing::document),
                 "last_test", state.lastTest().map(BackupListing::document), "last_passed_test", state.proof().map(BackupListing::document),
+                "amcheck", state.amcheck().map(BackupListing::amcheck),
                 "next", object("full", cluster.settings().full().next(now), "incremental", nextIncremental(), "test", nextTest()),
                 "problems", cluster.reports().entrySet().stream().flatMap(entry -> entry.getValue().problem()
                         .map(problem -> object("member", entry.getKey(), "fault", problem.fault(), "detail", problem.detail())).stream()).toList());
@@ -129,6 +134,13 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
 
     private static Map<String, Object> document(Outcome outcome) {
         return object("member", outcome.member(), "ended", outcome.ended(), "seconds", outcome.took().toMillis() / 1000.0, "backup", outcome.backup(), "error", outcome.error());
+    }
+
+    private static Map<String, Object> amcheck(AmcheckState state) {
+        return object("not_run", state.obstacle(), "passed", state.checked(),
+                "seconds", state.took().toMillis() / 1000.0, "continues", state.resumeAfter().isPresent(),
+                "flaws", state.flaws().stream().map(flaw ->
+                        object("name", flaw.name(), "damaged", flaw.damaged(), "detail", flaw.detail())).toList());
     }
 
     /** Returns a JSON object of names and values. An empty {@code Optional} becomes null. */

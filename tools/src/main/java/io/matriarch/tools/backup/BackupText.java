@@ -1,5 +1,7 @@
 package io.matriarch.tools.backup;
 
+import io.matriarch.cluster.AmcheckState;
+import io.matriarch.cluster.AmcheckState.Flaw;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupReport.Activity;
@@ -8,6 +10,7 @@ import io.matriarch.cluster.BackupReport.Problem;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -15,6 +18,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -59,6 +63,22 @@ public final class BackupText {
 
     static String damage(String label, List<String> files) {
         return "backup " + label + " has pages with a wrong checksum, at least in " + String.join(", ", files) + ". See: matriarch doctor";
+    }
+
+    /** Returns a line on the last run of pg_amcheck, and one for each flaw. */
+    static List<String> amcheck(Optional<AmcheckState> known) {
+        if (known.isEmpty()) {
+            return List.of("pg_amcheck: no result; it needs a restore test with 0.3.0 or later on every member");
+        }
+        AmcheckState state = known.get();
+        String run = state.checked() + " tables and indexes passed in " + HumanUnits.duration(state.took())
+                + (state.resumeAfter().isPresent() ? "; the next test continues with the others" : "");
+        List<String> lines = new ArrayList<>();
+        lines.add("pg_amcheck: " + state.obstacle().map("not run, because "::concat).orElse(run));
+        for (Flaw flaw : state.flaws()) {
+            lines.add((flaw.damaged() ? "  Damaged: " : "  Not checked: ") + flaw.name() + ": " + flaw.detail());
+        }
+        return lines;
     }
 
     static String problem(Problem problem) {

@@ -132,6 +132,24 @@ class TidyTest {
                         library + " is known only to " + new TreeSet<>(rooms))));
     }
 
+    /** A recursive removal needs a walk, a method that calls itself, a library or a program. */
+    @Test
+    void oneClassRemovesDirectories() {
+        Pattern deletes = Pattern.compile("Files(\\.|::)delete|File::delete|File\\(\\)\\.delete");
+        Pattern walks = Pattern.compile("Files\\.(walk|find)|DataDirectory\\.below");
+        Pattern foreign = Pattern.compile("FileUtils|deleteRecursively|deleteFully|\"rm\"");
+        Pattern method = Pattern.compile("(?ms)^    \\w[^\n(=]* ([a-z]\\w*)\\((.*?)^    }");
+        each(Sources.main().stream().filter(file -> !file.path().endsWith("/Removals.java")).toList(), file -> {
+            assertFalse(foreign.matcher(file.text()).find(), "use Removals");
+            if (deletes.matcher(file.text()).find()) {
+                method.matcher(file.code()).results().filter(m -> deletes.matcher(m.group(2)).find()).forEach(m -> {
+                    boolean callsItself = m.group(2).contains(" " + m.group(1) + "(");
+                    assertFalse(callsItself || walks.matcher(m.group(2)).find(), m.group(1) + ": use Removals");
+                });
+            }
+        });
+    }
+
     @Test
     void namesSaySomething() {
         each(Sources.all(), file -> {

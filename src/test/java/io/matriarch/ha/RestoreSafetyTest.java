@@ -130,6 +130,19 @@ class RestoreSafetyTest {
         assertEquals(Optional.of(rule), given.rule());
     }
 
+    @Test
+    void aReinitializationInAPauseLeavesKeptDataAlone() {
+        Situation paused = Situation.following().pausedCluster()
+                .postgres(Situation.directory(PostgresStatus.DataDirectory.EMPTY));
+        paused.intent = new OperatorIntent(false, Optional.empty(),
+                Optional.of(new OperatorIntent.Reinitialize(1, false, false)), false);
+        Case restore = new Case(paused, B, Step.COMMITTED);
+
+        assertEquals(Rule.REINITIALIZE, Decider.decide(restore.kept(ID, false).seen()).rule());
+        assertFalse(Decider.decide(restore.kept(ID, true).seen()).rule() == Rule.REINITIALIZE);
+        assertTrue(OperatorRequests.reinitializeRefusal(restore.seen()).orElseThrow().contains("restore show"));
+    }
+
     /** The lock is free, and a has its copy ready. */
     private static Case halted(Situation situation) {
         return new Case(situation, A, Step.STOPPING).copy(Copy.of(ID, false, State.READY)).haltedFor(0);

@@ -106,6 +106,16 @@ class UpgradeLayoutRulesTest {
         assertEquals(Set.of(B), standbys(afterTheConversion(B, C)));
     }
 
+    @Test
+    void convertedDataThatCannotBeReadIsGivenUpOnlyBeforeTheCommit() {
+        cluster.nobodyLeads().noHold().postgres(Situation.directory(PostgresStatus.DataDirectory.EMPTY));
+        UpgradeOperation aborted = SampleUpgrade.begun().with(next -> next.step = Step.REVERTING);
+        for (String id : List.of(COMMITTED.id(), "")) {
+            assertEquals(Rule.UPGRADE_REVERTS, decide(during(aborted).seen(), UpgradeFiles.unreadable(id)).rule());
+            assertEquals(List.of(), decide(during(COMMITTED).seen(), UpgradeFiles.unreadable(id)).effects());
+        }
+    }
+
     static Stream<Arguments> changesOfTheFollower() {
         return Stream.of(Arguments.of(Map.of(), Map.of("site", "east"), "synchronous_cross_site"),
                 Arguments.of(Map.of("nosync", true), Map.of(), "nosync"),

@@ -51,7 +51,7 @@ final class CachedInitdb {
 
     private static void delete(Path directory) {
         try {
-            DataDirectory.removeTree(directory);
+            TestMember.removeTree(directory);
         } catch (IOException e) {
             System.err.println("cannot remove " + directory + ": " + e);
         }

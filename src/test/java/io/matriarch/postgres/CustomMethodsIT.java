@@ -159,7 +159,7 @@ class CustomMethodsIT {
         assertFalse(Files.exists(b.config.dataDir().resolve("half")));
 
         b.mustRun(new Operation.Stop(Operation.StopMode.FAST, true, TestMember.PATIENCE));
-        DataDirectory.removeTree(b.config.dataDir());
+        TestMember.removeTree(b.config.dataDir());
         b.mustRun(new Operation.CloneWithoutLeader());
         assertTrue(arguments("copy").endsWith(" --connstring="), arguments("copy"));
         b.awaitStatus("a replica that follows nobody", s -> s.isRunningReplica() && s.following().isEmpty());
@@ -243,7 +243,7 @@ class CustomMethodsIT {
     @Test
     void theAgentIsLetInWhateverFileTheServerReadsLater() throws Exception {
         a.sql("ALTER ROLE boss PASSWORD 'forgotten'");
-        DataDirectory.removeTree(a.home.resolve("backup"));
+        TestMember.removeTree(a.home.resolve("backup"));
         backup();
         Path hba = Files.writeString(directory.resolve("hba"), "local all all scram-sha-256\nhost all all 127.0.0.1/32 scram-sha-256\n");
         CustomMethod restore = copying("restore");

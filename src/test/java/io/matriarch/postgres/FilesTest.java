@@ -314,11 +314,13 @@ class FilesTest {
     void onlyOlderDirectoriesMovedAsideAreRemoved() throws IOException {
         DataDirectory d = new DataDirectory(directory.resolve("d"));
         for (int i = 1; i <= 12; i++) {
-            Files.createDirectories(directory.resolve("d/x"));
+            Files.createDirectories(FakeData.write(d.path(), 1, i, "").resolve("x"));
             assertEquals(directory.resolve("d.aside-" + i), d.moveAside());
         }
         Files.createDirectories(directory.resolve("d.aside-mine"));
-        assertEquals(11, d.pruneAsides().size());
+        FakeData.write(d.path(), 1, 13, "");
+        d.pruneAsides();
+        assertEquals(1, d.asides().size());
         assertTrue(Files.exists(directory.resolve("d.aside-12/x")));
         assertTrue(Files.exists(directory.resolve("d.aside-mine")));
     }

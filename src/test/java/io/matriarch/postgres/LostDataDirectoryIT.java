@@ -36,7 +36,7 @@ class LostDataDirectoryIT extends TwoMembers {
 
     private static void loseDataDirectory(TestMember member) throws IOException {
         assertTrue(member.postgres.fence(START));
-        DataDirectory.removeTree(member.config.dataDir());
+        TestMember.removeTree(member.config.dataDir());
     }
 
     @Test

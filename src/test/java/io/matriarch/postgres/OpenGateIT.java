@@ -97,7 +97,7 @@ class OpenGateIT extends ArchivingMembers {
         pair();
         stop(b);
         Path data = b.config.dataDir();
-        DataDirectory.removeTree(data);
+        TestMember.removeTree(data);
         ServerSettings settings = new ServerSettings(b.config, "test", b.asUpstream().name(), Map.of());
         UpstreamServer source = new UpstreamServer(a.asUpstream(), settings, new PgPass(b.home.resolve("pgpass")));
         Programs programs = new Programs(PostgresBinaries.find(b.config.tools().binDir(), b.config.tools().binNames()),

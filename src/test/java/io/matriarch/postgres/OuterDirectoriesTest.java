@@ -32,11 +32,7 @@ class OuterDirectoriesTest {
 
     /** A data directory whose links lead to the places {@code ts} and {@code wal}, which hold a file of this name. */
     private void make(String name, String content) throws IOException {
-        Path made = Files.createDirectories(directory.resolve(name));
-        Files.createDirectories(made.resolve("pg_tblspc"));
-        Files.createDirectories(made.resolve("global"));
-        Files.writeString(made.resolve("PG_VERSION"), "15\n");
-        Files.writeString(made.resolve("global/pg_control"), content);
+        Path made = FakeData.write(directory.resolve(name), 1, 1, content);
         Files.createSymbolicLink(made.resolve("pg_tblspc/16384"), fill("ts", content));
         Files.createSymbolicLink(made.resolve("pg_wal"), fill("wal", content));
     }
@@ -61,14 +57,16 @@ class OuterDirectoriesTest {
         assertEquals(List.of("first"), in("data.aside-1/pg_tblspc/16384"));
         assertEquals(List.of("first"), in("data.aside-1/pg_wal"));
         make("data", "second");
+        data.markFounding();
         data.moveToFailed();
         make("data", "third");
+        data.markFounding();
         data.moveToFailed();
         assertEquals(List.of("third"), in("data.failed/pg_wal"));
         make("data", "fourth");
         data.moveAside();
         make("data", "fifth");
-        assertEquals(List.of(directory.toRealPath().resolve("data.aside-1")), data.pruneAsides());
+        data.pruneAsides();
         assertEquals(List.of("data", "data.aside-2", "data.failed", "ts", "ts.aside-2", "ts.failed", "wal", "wal.aside-2", "wal.failed"), in("."));
         assertEquals(List.of("fifth"), in("data/pg_tblspc/16384"));
     }
@@ -84,7 +82,7 @@ class OuterDirectoriesTest {
             Files.createDirectory(directory.resolve("ts"));
         }
         data.prepareStaging();
-        assertEquals(List.of("data.aside-3", "ts", "ts.aside-3", "wal", "wal.aside-3"), in("."));
+        assertEquals(List.of("data.aside-3", "data.copying-mounts", "ts", "ts.aside-3", "wal", "wal.aside-3"), in("."));
         assertEquals(List.of(), in("ts"));
         assertEquals(List.of("first"), in("data.aside-3/pg_tblspc/16384"));
         assertEquals(List.of("first"), in("data.aside-3/pg_wal"));
@@ -111,10 +109,11 @@ class OuterDirectoriesTest {
     void onlyWhatACopyHasFilledIsEmptied() throws IOException {
         data.moveAside();
         fill("mine", "precious");
+        data.prepareStaging();
         data.outer().expect(List.of(directory.resolve("ts"), directory.resolve("mine"), directory.resolve("new")));
         fill("ts", "half");
         fill("new", "half");
-        data.prepareStaging();
+        data.clearStaging();
         assertEquals(List.of("data.aside-1", "mine", "new", "ts", "ts.aside-1", "wal", "wal.aside-1"), in("."));
         assertEquals(List.of("precious"), in("mine"));
         assertEquals(List.of(), in("ts"));
@@ -145,7 +144,7 @@ class OuterDirectoriesTest {
         linked.prepareStaging();
         make("data.staging", "second");
         linked.adoptStaging();
-        assertEquals("second", Files.readString(directory.resolve("link/global/pg_control")));
+        assertEquals("second", Files.readString(directory.resolve("link/" + FakeData.TABLE)));
     }
 
     @Test

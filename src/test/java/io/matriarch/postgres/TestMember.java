@@ -158,6 +158,14 @@ final class TestMember implements AutoCloseable {
         }
     }
 
+    /** Removes files as an operator or a fault would, without any check. */
+    static void removeTree(Path root) throws IOException {
+        for (Path entry : Files.isSymbolicLink(root) ? List.<Path>of() : DataDirectory.entries(root)) {
+            removeTree(entry);
+        }
+        Files.deleteIfExists(root);
+    }
+
     static CommandPrefix prefix() {
         return ROOT ? new CommandPrefix(List.of("/usr/bin/setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups",
                 "--", "/usr/bin/env", "HOME=/nonexistent")) : CommandPrefix.NONE;

@@ -117,7 +117,7 @@ final class SimulatedUpgradeSite implements UpgradeSite {
                     () -> mark(volume.changed ? Phase.CHANGED : Phase.JOINED));
             case RETIRE -> List.<Runnable>of(() -> retire(step));
             case REMOVE -> List.of(this::giveUp, () -> volume.old = Optional.empty());
-            case SET_ASIDE -> List.<Runnable>of(server::moveOut);
+            case SET_ASIDE, REPLACE -> List.<Runnable>of(server::moveOut);
         });
         perform(step, run, 0, parts);
     }

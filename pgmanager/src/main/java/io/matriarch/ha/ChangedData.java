@@ -7,7 +7,6 @@ import io.matriarch.cluster.UpgradeOperation.Shutdown;
 import io.matriarch.cluster.UpgradeOperation.Step;
 import io.matriarch.cluster.UpgradeOperation.Suspect;
 import io.matriarch.ha.Effect.UpgradeChore.Chore;
-import io.matriarch.ha.Operation.UpgradeStep;
 import io.matriarch.ha.UpgradeFiles.Phase;
 import java.time.Duration;
 import java.util.List;
@@ -50,8 +49,7 @@ final class ChangedData {
             return hasCandidate(f, upgrade.get()) ? leaveLock(f, upgrade.get()) : accept(f, upgrade.get(), mine);
         }
         if (f.otherLeader().flatMap(f::member).filter(RestoreRules::isRunningPrimary).isPresent()) {
-            return UpgradeRules.begin(f, Rule.UPGRADE_REPLACES, "moving the changed data aside",
-                    new UpgradeStep(UpgradeStep.Kind.SET_ASIDE, mine.upgrade()));
+            return SupersededData.setAside(f, "moving the changed data aside");
         }
         boolean nobodyLeads =
                 f.memory().unlockedSince().filter(since -> f.now().since(since).compareTo(ELECTION) >= 0).isPresent();

@@ -265,7 +265,7 @@ public sealed interface Operation {
     /**
      * A step of the major upgrade with this id. Each leaves no server running in the data directory.
      *
-     * @param primary for {@code LINK}, the server that has the new catalogs
+     * @param primary for {@code LINK}, the server that has the new catalogs; for a removal, the one that must answer
      */
     @Internal
     record UpgradeStep(Kind kind, String id, Optional<Upstream> primary) implements Operation {
@@ -283,8 +283,10 @@ public sealed interface Operation {
             RETIRE,
             /** Removes superseded data. Its configuration files are kept for the clone. */
             REMOVE,
-            /** Keeps superseded data as a reinitialization does, or removes it if a clone would then be impossible. */
-            SET_ASIDE
+            /** Keeps superseded data as a reinitialization does, or fails if a clone would then be impossible. */
+            SET_ASIDE,
+            /** Does the same on an operator's order, but removes the data instead of failing. */
+            REPLACE
         }
 
         public UpgradeStep(Kind kind, String id) {

@@ -22,8 +22,12 @@ public final class OperatorRequests {
         if (f.otherLeader().isEmpty()) {
             return Optional.of("I am the leader, can not reinitialize");
         }
-        if (SupersededData.isPresent(f) || f.seen().upgrade().isSetAside()) {
+        if (SupersededData.forbidsReinitialization(f)) {
             return Optional.of("this member has the data of another major version, can not reinitialize; see 'matriarch upgrade show'");
+        }
+        if (RestoreRules.occupiesClone(f)) {
+            return Optional.of("a restore keeps data in the place of a clone, can not reinitialize;"
+                    + " see 'matriarch restore show'");
         }
         boolean forced = seen.intent().reinitialize().filter(OperatorIntent.Reinitialize::force).isPresent();
         if (!forced && f.running().isPresent()) {
@@ -37,10 +41,14 @@ public final class OperatorRequests {
         return reinitialize(f, leader).or(() -> restart(f));
     }
 
+    /** Returns the operator's order, unless it has been begun. */
+    static Optional<OperatorIntent.Reinitialize> reinitialization(Facts f) {
+        return f.seen().intent().reinitialize().filter(r -> r.id() != f.memory().upkeep().reinitializeTried());
+    }
+
     static Optional<Decision> reinitialize(Facts f, MemberName leader) {
-        Optional<OperatorIntent.Reinitialize> wish = f.seen().intent().reinitialize()
-                .filter(r -> r.id() != f.memory().upkeep().reinitializeTried());
-        if (wish.isPresent()) {
+        Optional<OperatorIntent.Reinitialize> wish = reinitialization(f);
+        if (wish.isPresent() && !RestoreRules.occupiesClone(f)) {
             Optional<Member> source = Upstreams.cloneSource(f, leader, wish.get().fromLeader());
             if (source.isPresent()) {
                 HaMemory memory = f.memory().with(m -> m.upkeep.reinitializeTried = wish.get().id());

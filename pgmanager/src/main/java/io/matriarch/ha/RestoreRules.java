@@ -114,6 +114,14 @@ final class RestoreRules {
         return early ? Optional.of(f.decide(Rule.RESTORE_WAITS, "restore: waiting for the new primary before the clone", Facts.CALM)) : Optional.empty();
     }
 
+    /** Checks whether a copy or kept data has the tablespaces or the space that a member without data would fill. */
+    static boolean occupiesClone(Facts f) {
+        boolean isOccupied = f.seen().restore().copy().filter(Copy::overOwnData).isPresent()
+                || f.seen().restore().kept().stream().anyMatch(KeptData::blocksClone);
+        return isOccupied && operation(f).isPresent()
+                && f.postgres().dataDirectory() == PostgresStatus.DataDirectory.EMPTY;
+    }
+
     /** A member that was away at the finish may find a later restore in the key. */
     static boolean mayRemoveKept(Facts f, RestoreOperation restore) {
         return !restore.isOpen() && RestoreFloor.isServed(f);

@@ -38,7 +38,12 @@ final class SupersededData {
             return Optional.of(step(f, Rule.UPGRADE_INSTALLS, "moving the upgraded data into place", Kind.INSTALL));
         }
         Optional<UpgradeOperation> upgrade = UpgradeOperation.in(f.view().get())
-                .filter(found -> found.id().equals(files.id()));
+                .filter(found -> found.id().equals(files.id()) || files.id().isEmpty());
+        boolean mayBeCommitted = upgrade.isEmpty() || upgrade.get().commit().isPresent();
+        if (files.isUnreadable() && mayBeCommitted) {
+            return Optional.of(withoutLock(f)
+                    .orElseGet(() -> UpgradeRules.waits(f, "the upgraded data cannot be read; see the agent's log")));
+        }
         if (upgrade.filter(found -> found.step() == Step.STOPPING).isPresent()) {
             return Optional.empty();
         }
@@ -115,9 +120,29 @@ final class SupersededData {
                     + source.get().name(), new UpgradeStep(Kind.LINK, id, source));
         }
         if (isOfThisRecord && !upgrade.isUndone()) {
-            return step(f, Rule.UPGRADE_REPLACES, "removing the old data", Kind.REMOVE);
+            return UpgradeRules.begin(f, Rule.UPGRADE_REPLACES, "removing the old data",
+                    new UpgradeStep(Kind.REMOVE, f.seen().upgrade().id(), source));
         }
-        return step(f, Rule.UPGRADE_REPLACES, "moving the data of the other version aside", Kind.SET_ASIDE);
+        return setAside(f, "moving the data of the other version aside");
+    }
+
+    /** Keeps data that no other member may have. If it then blocks the clone, only an operator's order removes it. */
+    static Decision setAside(Facts f, String reason) {
+        Optional<OperatorIntent.Reinitialize> order = OperatorRequests.reinitialization(f);
+        Optional<Upstream> source = primary(f);
+        if (order.isPresent() && source.isPresent()) {
+            return f.decide(Rule.REINITIALIZE, "reinitialize in progress", Facts.CALM,
+                    f.memory().with(memory -> memory.upkeep.reinitializeTried = order.get().id()),
+                    new Effect.Begin(new UpgradeStep(Kind.REPLACE, f.seen().upgrade().id(), source)));
+        }
+        boolean isRetry = f.memory().backoff().failures() > 0; // which is no new event
+        return step(f, isRetry ? Rule.UPGRADE_WAITS : Rule.UPGRADE_REPLACES, reason, Kind.SET_ASIDE);
+    }
+
+    /** Checks whether an upgrade still decides what happens to the local data. */
+    static boolean forbidsReinitialization(Facts f) {
+        boolean isOpen = f.view().flatMap(UpgradeOperation::in).filter(UpgradeOperation::isOpen).isPresent();
+        return f.seen().upgrade().isSetAside() || (isPresent(f) && (isOpen || f.paused()));
     }
 
     /** Returns the primary, once it is known to run with the data of the last commit. */

@@ -146,6 +146,9 @@ record UpgradeCutover(UpgradeOperation upgrade) implements CutoverKind {
         if (isOfThisUpgrade && files.converted().isPresent()) {
             return awaitProofs(f, end).orElseGet(() -> commit(f, files.converted().get()));
         }
+        if (files.isUnreadable()) {
+            return UpgradeRules.abort(f, upgrade, "the result of pg_upgrade cannot be read on " + f.me());
+        }
         boolean isUntouched = isOfThisUpgrade && files.phase() == Phase.JOINED && !f.postgres().alive()
                 && f.shutdownPosition().equals(Optional.of(end.checkpoint()));
         if (!isUntouched) {

@@ -12,7 +12,7 @@ import java.util.Optional;
  * the disk, so it survives the agent.
  *
  * @param id        of the upgrade; empty in the phase {@code NONE}
- * @param converted present in the phase {@code CONVERTED}
+ * @param converted present in the phase {@code CONVERTED}, unless the files cannot be read
  * @param spent     whether an old data directory is still to be removed. It can never be started
  * @param report    the result of this member's check
  * @param recheck   the obstacles that the primary has found after the confirmation
@@ -43,6 +43,20 @@ public record UpgradeFiles(String id, Phase phase, Optional<Converted> converted
 
     /** The new data, with its shutdown checkpoint. */
     public record Converted(String systemIdentifier, Timeline timeline, Lsn checkpoint) {
+    }
+
+    /**
+     * Returns the state of a conversion whose marker or new data cannot be read.
+     *
+     * @param id empty if it is unknown
+     */
+    public static UpgradeFiles unreadable(String id) {
+        return new UpgradeFiles(id, Phase.CONVERTED, Optional.empty(), false, Optional.empty(), Optional.empty(),
+                Optional.empty());
+    }
+
+    boolean isUnreadable() {
+        return phase == Phase.CONVERTED && converted.isEmpty();
     }
 
     /** Checks whether the data directory must be neither started nor filled. */

@@ -13,6 +13,7 @@ import io.matriarch.ha.Observation;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.OperatorRequests;
+import io.matriarch.ha.Rule;
 import io.matriarch.ha.ScheduledRestart;
 import java.time.Duration;
 import java.util.Map;
@@ -260,7 +261,7 @@ final class OperatorDesk implements AgentControl {
 
     private void settleReinitialize(Observation seen, Decision decision, int performed) {
         if (has(decision, performed, e -> e instanceof Effect.Begin b
-                && b.operation() instanceof Operation.Reinitialize)) {
+                && (b.operation() instanceof Operation.Reinitialize || decision.rule() == Rule.REINITIALIZE))) {
             reinitialize.reply.complete(new Reply(true, "reinitialize started"));
         } else {
             OperatorRequests.reinitializeRefusal(seen)

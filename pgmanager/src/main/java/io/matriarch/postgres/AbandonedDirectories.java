@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.removal.DataEvents;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +72,11 @@ final class AbandonedDirectories {
             }
         }
         if (!places.isEmpty()) {
-            LOG.warn("{} belonged to a data directory that no longer exists; renamed with the suffix of {}", places, dataDirectory.setAside(places));
+            Path aside = dataDirectory.setAside(places);
+            String text = places + " belonged to a data directory that no longer exists; renamed with the suffix of "
+                    + aside;
+            LOG.warn("{}", text);
+            DataEvents.record("DATA_SET_ASIDE", text, Map.of("path", aside.toString()));
         }
     }
 
@@ -81,6 +87,8 @@ final class AbandonedDirectories {
         String obstacle;
         if (user.isPresent()) {
             obstacle = "is in use by process " + user.get();
+        } else if (isLinked(place)) {
+            obstacle = "is used by " + dataDirectory.path() + " or by data that is kept next to it";
         } else if (recorded != null && !recorded.strip().equals(owner)) {
             obstacle = "belongs to " + recorded.strip();
         } else if (recorded == null && !walOfCluster) {
@@ -94,6 +102,10 @@ final class AbandonedDirectories {
         }
         throw new OperationFailedException(place + " is not empty and " + obstacle + ". A base backup needs it empty: move its content away if no"
                 + " server needs it, or choose another directory with waldir or tablespace-mapping in postgresql.basebackup");
+    }
+
+    private boolean isLinked(Path place) throws IOException {
+        return OuterDirectories.isUsed(place, dataDirectory.withCopies());
     }
 
     private static Path ownerFile(Path place) {

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -154,7 +155,7 @@ final class ArchiveBacklog {
     /** Returns the path, not yet in use, under which a command gets or delivers a file. Archive tools need its original name. */
     Path scratch(String name) throws IOException {
         Path scratch = directory.resolve("scratch");
-        DataDirectory.removeTree(scratch);
+        Removals.scratch(scratch);
         return create(scratch).resolve(name);
     }
 

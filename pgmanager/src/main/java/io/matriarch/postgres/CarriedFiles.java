@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -59,7 +60,7 @@ record CarriedFiles(DataDirectory live) {
             }
             return;
         }
-        DataDirectory.removeTree(to);
+        Removals.scratch(to);
         if (Files.isSymbolicLink(from)) {
             Files.createSymbolicLink(to, Files.readSymbolicLink(from));
         } else if (Files.isRegularFile(from) && Files.getOwner(from).equals(Files.getOwner(to.getParent()))) {
@@ -83,10 +84,10 @@ record CarriedFiles(DataDirectory live) {
 
     void discard() throws IOException {
         Path building = live.sibling("carrying");
-        DataDirectory.removeTree(building);
+        Removals.scratch(building);
         if (areWaiting()) {
             DurableFiles.move(place(), building);
-            DataDirectory.removeTree(building);
+            Removals.scratch(building);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.ControlData;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +94,7 @@ final class ControlFile {
         toldOf = data.get().checkpoint();
         Path copy = new DataDirectory(dataDir).sibling("crashed");
         try {
-            DataDirectory.removeTree(copy);
+            Removals.scratch(copy);
             Files.copy(dataDir, copy, StandardCopyOption.COPY_ATTRIBUTES); // the directories alone
             Files.copy(file.getParent(), copy.resolve("global"), StandardCopyOption.COPY_ATTRIBUTES);
             Files.copy(file, copy.resolve("global/pg_control"), StandardCopyOption.COPY_ATTRIBUTES);
@@ -104,7 +105,7 @@ final class ControlFile {
         Thread thread = new Thread(() -> {
             ask(copy).ifPresent(text -> LOG.info("pg_controldata:\n{}", text.strip()));
             try {
-                DataDirectory.removeTree(copy);
+                Removals.scratch(copy);
             } catch (IOException e) {
                 LOG.info("cannot remove {}: {}", copy, e.toString());
             }

@@ -1,11 +1,15 @@
 package io.matriarch.postgres;
 
+import io.matriarch.removal.MountTable;
+import io.matriarch.removal.Proof;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -25,45 +29,58 @@ record CopyDirectory(DataDirectory live, Path home) {
     /** Clears what an earlier attempt has left and pgBackRest would not: replay reuses the files of a tablespace that it creates. */
     Repository.Place place(List<Long> tablespaces, boolean realLocations) throws IOException {
         create();
-        clearTablespaces(data(), oid -> !tablespaces.contains(oid));
+        Removals.remove(data().resolve("pg_tblspc"), tablespaceFiles(data(), oid -> !tablespaces.contains(oid)),
+                ownCopy(), Map.of());
         if (Stream.of("PG_VERSION", "backup.manifest").noneMatch(name -> Files.exists(data().resolve(name)))) {
-            removeData(data());
+            removeData(data(), ownCopy());
         }
         return new Repository.Place(data(), Optional.of(home.resolve("tablespaces")).filter(mapped -> !realLocations));
     }
 
-    /** The marker of a copy goes last, so that a removal that is cut off is repeated. */
+    private static Proof ownCopy() throws IOException {
+        return Proof.ownCopy("it is a private copy of a backup", MountTable.read());
+    }
+
+    /** Removes a copy that can never become the cluster's data. */
     void remove() throws IOException {
-        removeData(data());
-        DataDirectory.removeTree(home);
+        remove(ownCopy());
+    }
+
+    /** The marker of a copy goes last, so that a removal that is cut off is repeated. */
+    void remove(Proof proof) throws IOException {
+        removeData(data(), proof);
+        if (Files.exists(home)) {
+            Proof.require(proof.mounts().stillHoldsFor(home), "a volume was mounted above " + home + " meanwhile");
+            Proof.require(OuterDirectories.ends(List.of(live.realPath())).stream()
+                    .noneMatch(end -> end.startsWith(home)), live.path() + " has a link into " + home);
+            Removals.scratch(home);
+        }
     }
 
     /** Removes a data directory that is not the live one, with what only its links lead to. */
-    void removeData(Path directory) throws IOException {
-        clearTablespaces(directory, oid -> true);
+    void removeData(Path directory, Proof proof) throws IOException {
+        List<Path> outside = tablespaceFiles(directory, oid -> true);
         Path wal = directory.resolve("pg_wal");
         if (Files.isSymbolicLink(wal) && !usedByOthers(directory).contains(OuterDirectories.end(wal))) {
-            for (Path file : entries(OuterDirectories.end(wal), "(?!lost\\+found).*")) {
-                DataDirectory.removeTree(file);
-            }
+            outside.addAll(entries(OuterDirectories.end(wal), "(?!lost\\+found).*"));
         }
-        DataDirectory.removeTree(directory);
+        new OldData(live, directory).remove(outside, proof);
     }
 
-    private void clearTablespaces(Path directory, Predicate<Long> which) throws IOException {
-        List<Path> used = usedByOthers(directory);
+    private List<Path> tablespaceFiles(Path directory, Predicate<Long> which) throws IOException {
+        List<Path> files = new ArrayList<>();
         String ofThisVersion = "PG_" + new DataDirectory(directory).majorVersion().orElse(0) + "_\\d+";
         for (long oid : tablespaces(directory)) {
             Path location = OuterDirectories.end(directory.resolve("pg_tblspc").resolve(Long.toString(oid)));
-            for (Path files : which.test(oid) && !used.contains(location) ? entries(location, ofThisVersion) : List.<Path>of()) {
-                DataDirectory.removeTree(files);
+            if (which.test(oid) && !usedByOthers(directory).contains(location)) {
+                files.addAll(entries(location, ofThisVersion));
             }
         }
+        return files;
     }
 
     private List<Path> usedByOthers(Path directory) throws IOException {
-        List<Path> others = new ArrayList<>(live.withSiblings());
-        live.withSiblings().forEach(sibling -> others.add(sibling.resolve("data")));
+        List<Path> others = live.withCopies();
         others.remove(directory);
         return OuterDirectories.ends(others);
     }
@@ -80,11 +97,7 @@ record CopyDirectory(DataDirectory live, Path home) {
 
     /** Returns the entries whose names match, in order; none if there is no such directory. */
     static List<Path> entries(Path directory, String name) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> all = Files.list(directory)) {
-            return all.filter(entry -> entry.getFileName().toString().matches(name)).sorted().toList();
-        }
+        return DataDirectory.entries(directory).stream().filter(entry -> entry.getFileName().toString().matches(name))
+                .sorted().toList();
     }
 }

@@ -1,35 +1,57 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.HumanUnits;
+import io.matriarch.removal.MountTable;
+import io.matriarch.removal.Proof;
+import io.matriarch.removal.Removals;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Whether the disk of a data directory has room for its successor beside it. A full one would stop everything else that writes there. */
 final class CopyRoom {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CopyRoom.class);
-
     private CopyRoom() {
     }
 
-    /** Removes former data until there is room: what earlier copies have replaced, and at last what this one replaces. */
-    static void make(DataDirectory dataDirectory, Path replaced) throws IOException {
-        long needed = size(replaced.resolve("base"));
-        if (Files.getFileStore(replaced).getUsableSpace() > needed) {
-            return;
+    /**
+     * Moves the data aside, and removes former data until there is room: the oldest first, and at last this.
+     *
+     * @param contained fails unless the source of the copy supersedes the data in a directory
+     */
+    static Path make(DataDirectory dataDirectory, Function<Path, Proof.Premise> contained) throws IOException {
+        MountTable mounts = MountTable.read();
+        Function<Path, Proof> ordered = data -> new Proof(Proof.Kind.ORDERED,
+                "a reinitialization was ordered, and its base backup needs the space", mounts, contained.apply(data));
+        for (Path aside : dispensable(dataDirectory)) {
+            if (obstacle(dataDirectory).isPresent()) {
+                dataDirectory.outer().remove(aside, ordered.apply(aside));
+            }
         }
-        dataDirectory.pruneAsides().forEach(removed -> LOG.warn("removed {}: the disk has no space for another base backup", removed));
-        if (Files.getFileStore(replaced).getUsableSpace() <= needed) {
-            dataDirectory.outer().remove(replaced);
-            LOG.warn("removed {}: the disk has no space for two data directories, and the source has all of it", replaced);
+        if (obstacle(dataDirectory).isEmpty()) {
+            return dataDirectory.moveAside();
         }
+        Removals.requireRemovable(dataDirectory.realPath()); // once it is renamed, a clone would begin without room
+        contained.apply(dataDirectory.realPath()).verify();
+        Path replaced = dataDirectory.moveAside();
+        dataDirectory.outer().remove(replaced, ordered.apply(replaced));
+        return replaced;
+    }
+
+    /** Returns the directories moved aside that the present data supersedes, the oldest first. */
+    static List<Path> dispensable(DataDirectory dataDirectory) throws IOException {
+        List<Path> older = new ArrayList<>(dataDirectory.asides());
+        older.removeIf(aside -> !new OldData(dataDirectory, aside).isSuperseded());
+        Collections.reverse(older);
+        return older;
     }
 
     /** What is in the way, with the way out. The tables of the present data stand for those of the copy. */

@@ -5,13 +5,14 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.AtomicFile;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.removal.DataEvents;
+import io.matriarch.removal.MountTable;
+import io.matriarch.removal.Proof;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
@@ -119,11 +120,26 @@ final class DataDirectory {
 
     /** Whether a rewind was begun and has not ended well: the files may be of two histories, and no server may use them. */
     boolean isHalfRewound() {
-        return Files.exists(rewindMark());
+        try {
+            String mark = DurableFiles.read(rewindMark());
+            if (mark == null) {
+                return false;
+            }
+            Optional<String> rewound = mark.lines().skip(1).findFirst();
+            Optional<String> present = systemIdentifier();
+            return rewound.isEmpty() || present.isEmpty() || rewound.equals(present);
+        } catch (IOException e) {
+            return Files.exists(rewindMark()); // unreadable, so it may well be about this data
+        }
+    }
+
+    private Optional<String> systemIdentifier() {
+        return OldData.control(path).map(control -> control.data().systemIdentifier());
     }
 
     void markRewind() throws IOException {
-        DurableFiles.write(rewindMark(), "a rewind of this data directory was begun\n", false);
+        DurableFiles.write(rewindMark(), "a rewind of this data directory was begun\n" + systemIdentifier().orElse(""),
+                false);
     }
 
     void unmarkRewind() throws IOException {
@@ -141,6 +157,20 @@ final class DataDirectory {
 
     void unmarkFounding() throws IOException {
         DurableFiles.delete(foundingMark());
+    }
+
+    /** The mark lies next to the directory, so a volume that has arrived since then hides it or is mounted there. */
+    void requireUnfinished() throws IOException {
+        Proof.require(isHalfFounded() && !MountTable.read().isMountPoint(realPath()),
+                path + " is not the directory that was being filled; a volume may have been mounted meanwhile");
+    }
+
+    /** Takes what a command of the user has put here for new data, to which no earlier mark applies. */
+    void acceptFilled() throws IOException {
+        requireUnfinished();
+        unmarkRewind();
+        outer.accept();
+        clearStaging();
     }
 
     private Path foundingMark() {
@@ -282,12 +312,13 @@ final class DataDirectory {
         outer.follow(sibling("failed"));
         clearStaging();
         unmarkFounding();
+        outer.noteMounts();
     }
 
     /** Removes a half-made cluster. */
     void clearStaging() throws IOException {
         outer.emptyAfter(staging());
-        removeTree(staging());
+        new OldData(this, staging()).remove(List.of(), Proof.ownCopy("it is an unfinished copy", MountTable.read()));
     }
 
     /** Makes the prepared cluster the data directory, which must be absent or empty. */
@@ -297,6 +328,7 @@ final class DataDirectory {
             removeDotFilesRefused(target);
         }
         Files.move(staging(), target, StandardCopyOption.ATOMIC_MOVE);
+        unmarkRewind(); // it was about data that an operator has removed
         AtomicFile.sync(target.getParent());
     }
 
@@ -321,6 +353,7 @@ final class DataDirectory {
         AtomicFile.sync(aside.getParent());
         outer.follow(aside);
         unmarkRewind();
+        DataEvents.record("DATA_SET_ASIDE", "renamed the data directory to " + aside, Map.of("path", aside.toString()));
         return aside;
     }
 
@@ -346,8 +379,10 @@ final class DataDirectory {
     /** Moves a cluster that failed to be founded away; an earlier failed one is replaced. */
     Path moveToFailed() throws IOException {
         Path failed = sibling("failed");
-        outer.remove(failed);
-        outer.clear("failed");
+        requireUnfinished();
+        Proof proof = Proof.of(Proof.Kind.OWN_COPY, "it is left from an attempt that failed", this::requireUnfinished);
+        outer.remove(failed, proof);
+        outer.clear("failed", proof);
         Files.move(realPath(), failed, StandardCopyOption.ATOMIC_MOVE);
         AtomicFile.sync(failed.getParent());
         outer.follow(failed);
@@ -355,18 +390,19 @@ final class DataDirectory {
         return failed;
     }
 
-    /** Keeps the newest directory moved aside and removes the older ones. Only while this directory is known good. */
-    List<Path> pruneAsides() throws IOException {
-        List<Path> old = new ArrayList<>(asides());
-        old.sort(Comparator.comparingInt(this::numberOf));
-        List<Path> removed = old.subList(0, Math.max(0, old.size() - 1));
-        for (Path aside : removed) {
-            outer.remove(aside);
+    /** Removes the directories moved aside that the present data supersedes, except for the newest. */
+    void pruneAsides() throws IOException {
+        for (Path aside : asides().stream().skip(1).toList()) {
+            OldData old = new OldData(this, aside);
+            if (old.isSuperseded()) {
+                outer.remove(aside, Proof.of(Proof.Kind.SUPERSEDED, "the data directory has newer data of the same"
+                        + " cluster", () -> Proof.require(old.isSuperseded(), "the data directory has changed")));
+            }
         }
-        return List.copyOf(removed);
     }
 
-    private List<Path> asides() throws IOException {
+    /** Returns the directories moved aside, the newest first. */
+    List<Path> asides() throws IOException {
         Pattern name = Pattern.compile("aside-\\d{1,9}");
         return withSiblings().stream().filter(p -> !p.equals(realPath()) && name.matcher(endingOf(p)).matches())
                 .sorted(Comparator.comparingInt(this::numberOf).reversed()).toList();
@@ -381,6 +417,14 @@ final class DataDirectory {
             entries.forEach(found::add);
         }
         return found;
+    }
+
+    /** Returns the same, and the places in them where a restore or an upgrade keeps data. */
+    List<Path> withCopies() throws IOException {
+        List<Path> all = new ArrayList<>(withSiblings());
+        withSiblings().stream().map(sibling -> sibling.resolve("data")).filter(Files::isDirectory).forEach(all::add);
+        all.add(new UpgradeHome(this).oldData());
+        return all;
     }
 
     /** What the name of a sibling has after the point. */
@@ -401,7 +445,8 @@ final class DataDirectory {
     /** Lists a directory; empty if there is none. */
     static List<Path> entries(Path directory) throws IOException {
         List<Path> entries = new ArrayList<>();
-        if (Files.isDirectory(directory)) {
+        // Files.isDirectory would take a read error for "none"
+        if (!Files.notExists(directory) && Files.readAttributes(directory, BasicFileAttributes.class).isDirectory()) {
             try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
                 all.forEach(entries::add);
             }
@@ -417,29 +462,6 @@ final class DataDirectory {
             all.addAll(Files.isSymbolicLink(entry) ? List.of() : below(entry));
         }
         return all;
-    }
-
-    /** Removes a directory with everything below it; symbolic links are removed, not followed. */
-    static void removeTree(Path root) throws IOException {
-        if (!Files.exists(root, java.nio.file.LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-        Files.walkFileTree(root, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.delete(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path directory, IOException failure) throws IOException {
-                if (failure != null) {
-                    throw failure;
-                }
-                Files.delete(directory);
-                return FileVisitResult.CONTINUE;
-            }
-        });
     }
 
     /** Returns the limits without which a primary has no room for its prepared transactions. After a crash, some may be only in the WAL. */

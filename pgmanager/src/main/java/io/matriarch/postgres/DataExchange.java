@@ -4,10 +4,13 @@ import io.matriarch.config.AtomicFile;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.UpgradeFiles.Phase;
 import io.matriarch.postgres.UpgradeHome.Marker;
+import io.matriarch.removal.Proof;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +26,7 @@ record DataExchange(UpgradeHome home) {
     private static final String OLD_WAL = "pgsql_tmp.upgrade";
     /** The same, while its files are moved in or out. */
     private static final String OLD_WAL_MOVING = OLD_WAL + "_moving";
+    private static final String REVERTED = "it has never served, and the data of the old version is put back";
     private static final String WAL_FILES = "(?!lost\\+found|pgsql_tmp).*";
 
     private DataDirectory live() {
@@ -67,7 +71,7 @@ record DataExchange(UpgradeHome home) {
             AtomicFile.sync(place.resolve(inner.relativize(file)));
         }
         AtomicFile.sync(place);
-        DataDirectory.removeTree(inner);
+        Removals.scratch(inner);
         Files.createSymbolicLink(inner, place);
         AtomicFile.sync(home.newData());
     }
@@ -94,26 +98,28 @@ record DataExchange(UpgradeHome home) {
         home.mark(marker.in(Phase.CONVERTING));
         Path old = home.oldData();
         if (Files.exists(old)) {
-            removeTablespaceFiles(old, new DataDirectory(home.newData()).majorVersion());
-            Optional<Path> wal = outerWal(old);
-            if (wal.isPresent()) {
-                putWalBack(wal.get());
-            }
             Path control = old.resolve("global/pg_control");
             if (!Files.exists(control)) {
                 DurableFiles.move(control.resolveSibling("pg_control.old"), control);
             }
+            Proof proof = OldData.replacedBy(old, REVERTED);
+            Removals.remove(home.newData().resolve("pg_tblspc"),
+                    tablespaceFiles(old, new DataDirectory(home.newData()).majorVersion()), proof, Map.of());
+            Optional<Path> wal = outerWal(old);
+            if (wal.isPresent()) {
+                putWalBack(wal.get(), proof);
+            }
             DurableFiles.move(old, live().realPath());
         }
+        new OldData(live(), home.newData()).remove(List.of(), OldData.replacedBy(live().realPath(), REVERTED));
         new CarriedFiles(live()).discard();
-        DataDirectory.removeTree(home.newData());
         home.mark(marker.in(phase));
     }
 
-    private static void putWalBack(Path place) throws IOException {
+    private static void putWalBack(Path place, Proof proof) throws IOException {
         Path moving = place.resolve(OLD_WAL_MOVING);
         if (Files.exists(place.resolve(OLD_WAL))) {
-            removeEntries(place, WAL_FILES);
+            Removals.remove(place, CopyDirectory.entries(place, WAL_FILES), proof, Map.of());
             DurableFiles.move(place.resolve(OLD_WAL), moving);
         }
         if (Files.exists(moving)) {
@@ -124,23 +130,42 @@ record DataExchange(UpgradeHome home) {
 
     /** Removes the old data directory. Files that the new data has taken over live on under their other names. */
     void removeSpent() throws IOException {
+        Proof proof = spent();
         Path old = home.oldData();
-        removeTablespaceFiles(old, new DataDirectory(old).majorVersion());
+        Optional<Integer> version = new DataDirectory(old).majorVersion();
+        boolean isTakenOver = live().kind() != PostgresStatus.DataDirectory.EMPTY;
+        boolean sharesNames = isTakenOver && (live().majorVersion().isEmpty() || live().majorVersion().equals(version));
+        List<Path> outside = sharesNames ? new ArrayList<>() : tablespaceFiles(old, version);
         Optional<Path> wal = outerWal(old);
         if (wal.isPresent()) {
-            boolean isTakenOver = live().kind() != PostgresStatus.DataDirectory.EMPTY;
-            removeEntries(wal.get(), isTakenOver ? Pattern.quote(OLD_WAL) : "(?!lost\\+found).*");
+            String names = isTakenOver ? Pattern.quote(OLD_WAL) : "(?!lost\\+found).*";
+            outside.addAll(CopyDirectory.entries(wal.get(), names));
         }
-        DataDirectory.removeTree(old);
+        new OldData(live(), old).remove(outside, proof);
+    }
+
+    /** Goes by the marker on the disk, not by the phase that the rules have seen. */
+    private Proof spent() throws IOException {
+        Proof replaced = OldData.replacedBy(live().realPath(), "the cluster has given it up in a major upgrade");
+        return new Proof(replaced.kind(), replaced.reason(), replaced.mounts(), () -> {
+            Phase phase = home.marker().map(home::phase).orElse(Phase.NONE);
+            if (phase == Phase.INSTALLED) {
+                replaced.premise().verify();
+            } else {
+                Proof.require(phase == Phase.RETIRED || phase == Phase.CHANGED, "no other data has replaced it");
+            }
+        });
     }
 
     /** Each major version has a directory of its own in the location of a tablespace. */
-    private static void removeTablespaceFiles(Path data, Optional<Integer> version) throws IOException {
+    private static List<Path> tablespaceFiles(Path data, Optional<Integer> version) throws IOException {
+        List<Path> files = new ArrayList<>();
         if (version.isPresent()) {
             for (Path location : locations(data).values()) {
-                removeEntries(location, ofVersion(version.get()));
+                files.addAll(CopyDirectory.entries(location, ofVersion(version.get())));
             }
         }
+        return files;
     }
 
     static String ofVersion(int major) {
@@ -154,11 +179,5 @@ record DataExchange(UpgradeHome home) {
             locations.put(oid, OuterDirectories.end(data.resolve("pg_tblspc").resolve(Long.toString(oid))));
         }
         return locations;
-    }
-
-    private static void removeEntries(Path directory, String names) throws IOException {
-        for (Path entry : CopyDirectory.entries(directory, names)) {
-            DataDirectory.removeTree(entry);
-        }
     }
 }

@@ -108,6 +108,7 @@ final class Founding {
             work.show(PostgresState.CUSTOM_BOOTSTRAP_FAILED);
             throw new OperationFailedException("custom bootstrap failed: " + result.complaint());
         }
+        dataDirectory.acceptFilled();
         work.show(PostgresState.BOOTSTRAP_STARTING);
         files.restoreMissing(settings());
         String hba = files.replaceHba(lettingIn("trust"));

@@ -12,6 +12,8 @@ import io.matriarch.ha.RestoreFiles;
 import io.matriarch.ha.RestoreFiles.Copy;
 import io.matriarch.ha.RestoreFiles.KeptData;
 import io.matriarch.ha.RestoreFiles.State;
+import io.matriarch.removal.MountTable;
+import io.matriarch.removal.Proof;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +45,9 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
     private final Supplier<ServerSettings> settings;
     private final SideWorker worker;
     private volatile RestoreFiles files;
+    /** The mounts at the last scan, on which the rules have decided. */
+    private volatile MountTable scanned = new MountTable("");
+    private volatile boolean isUnread;
     private volatile Optional<RestoredCopy> copy = Optional.empty();
     private volatile Optional<Activity> activity = Optional.empty();
 
@@ -60,12 +65,24 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
             if (!files.kept().isEmpty()) {
                 worker.start(Optional.empty(), this::scan);
             }
+        } else if (isUnread && copy.isEmpty() && !worker.isBusy() && isReadable()) {
+            worker.start(Optional.empty(), this::scan);
         }
         if (files.copy().filter(found -> found.state() == State.READY).isPresent()
                 && copy.filter(made -> !made.server().isAlive() || made.isOutdated(settings.get())).isPresent()) {
             show(Copy.of(files.copy().get().id(), files.copy().get().overOwnData(), State.IDLE));
         }
         return files;
+    }
+
+    private boolean isReadable() {
+        try {
+            marker();
+            keptDirectories();
+            return true;
+        } catch (IOException e) {
+            return false; // the scan has logged it
+        }
     }
 
     Optional<Activity> activity() {
@@ -102,25 +119,58 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
     /** @param sizes whether to measure kept data, which takes too long for the HA loop. Until then it blocks a clone */
     private void scan(boolean sizes) {
         try {
+            MountTable mounts = MountTable.read();
             Optional<Marker> marker = marker();
-            if (marker.isPresent() && Files.exists(promotedFile()) && !Files.exists(data(marker.get()))) {
-                directory().remove(); // it has been installed
+            if (marker.isPresent() && Files.exists(promotedFile()) && Files.notExists(data(marker.get()))) {
+                clearInstalled(mounts);
                 marker = Optional.empty();
             }
             List<KeptData> kept = new ArrayList<>();
             for (Path data : keptDirectories()) {
                 kept.add(new KeptData(live.endingOf(data).substring(KEPT.length()),
-                        !sizes || CopyDirectory.isLinked(data) || CopyRoom.obstacle(new DataDirectory(data)).isPresent(), sizes));
+                        !sizes || blocksClone(data), sizes));
             }
             files = new RestoreFiles(marker.map(this::describe), kept);
+            scanned = mounts;
+            isUnread = false;
         } catch (IOException e) {
             LOG.warn("cannot read the directories of a restore next to {}: {}", live.path(), e.toString());
-            files = files == null ? RestoreFiles.NONE : files;
+            files = new RestoreFiles(files == null ? Optional.empty() : files.copy(), List.of(KeptData.UNKNOWN));
+            isUnread = true;
         }
     }
 
+    private void clearInstalled(MountTable mounts) {
+        try {
+            directory().remove(Proof.ownCopy("its data has been installed", mounts));
+        } catch (IOException e) {
+            LOG.warn("cannot remove {}: {}", directory().home(), e.toString());
+        }
+    }
+
+    private static boolean blocksClone(Path kept) {
+        try {
+            return CopyDirectory.isLinked(kept) || CopyRoom.obstacle(new DataDirectory(kept)).isPresent();
+        } catch (IOException e) {
+            LOG.warn("cannot read {}; assuming that it occupies the place of a clone: {}", kept, e.toString());
+            return true;
+        }
+    }
+
+    /** Removes what the last scan has seen. After a mount, the rules must decide again. */
+    private void discard(SideWorker.Job removal) {
+        worker.start(Optional.empty(), () -> {
+            try {
+                Proof.require(!isUnread, "the last scan has failed");
+                removal.run();
+            } finally {
+                scan();
+            }
+        });
+    }
+
     private List<Path> keptDirectories() throws IOException {
-        return Files.isDirectory(live.realPath().getParent())
+        return !Files.notExists(live.realPath().getParent())
                 ? live.withSiblings().stream().filter(path -> !path.equals(live.realPath()) && live.endingOf(path).startsWith(KEPT)).sorted().toList() : List.of();
     }
 
@@ -184,16 +234,13 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
     @Override
     public void discardCopy() {
         if (worker.isFree(Optional.empty())) {
-            worker.start(Optional.empty(), () -> {
-                remove();
-                scan();
-            });
+            discard(this::remove);
         }
     }
 
     private void remove() throws IOException {
         stopCopy();
-        directory().remove();
+        directory().remove(Proof.ownCopy("it is the copy of a restore that was not committed", scanned));
     }
 
     private void stopCopy() throws IOException {
@@ -208,14 +255,14 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
 
     @Override
     public void discardKept() {
-        if (!worker.isBusy()) {
-            worker.start(Optional.empty(), () -> {
-                for (Path kept : keptDirectories()) {
-                    Files.deleteIfExists(kept.resolve("global/pg_control")); // what is half removed cannot be started
-                    directory().removeData(kept);
-                    LOG.info("removed {}, the data from before a finished restore", kept);
+        if (!worker.isBusy() && !isUnread) {
+            List<KeptData> seen = files().kept();
+            Proof finished = new Proof(Proof.Kind.ORDERED, "it is from before a restore that is finished", scanned,
+                    () -> { });
+            discard(() -> {
+                for (KeptData kept : seen) {
+                    directory().removeData(live.sibling(KEPT + kept.id()), finished);
                 }
-                scan();
             });
         }
     }

@@ -6,6 +6,7 @@ import io.matriarch.ha.ControlData;
 import io.matriarch.ha.Effect;
 import io.matriarch.ha.Effect.UpgradeChore.Chore;
 import io.matriarch.ha.Operation;
+import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.UpgradeFiles;
 import io.matriarch.ha.UpgradeFiles.Phase;
 import io.matriarch.postgres.UpgradeHome.Marker;
@@ -34,6 +35,7 @@ final class LocalUpgradeSite implements UpgradeSite, AutoCloseable {
     private final PgPass pgpass;
     private final SideWorker worker;
     private volatile UpgradeFiles onDisk;
+    private volatile boolean isUnread;
     private volatile Optional<Report> report = Optional.empty();
     private volatile Optional<UpgradeCheck> check = Optional.empty();
     private volatile Optional<List<String>> recheck = Optional.empty();
@@ -53,7 +55,7 @@ final class LocalUpgradeSite implements UpgradeSite, AutoCloseable {
 
     @Override
     public UpgradeFiles files() {
-        if (onDisk == null) {
+        if (onDisk == null || isUnread) {
             scan();
         }
         Optional<Report> checked = report; // read first: the marker is complete before the report appears
@@ -63,13 +65,20 @@ final class LocalUpgradeSite implements UpgradeSite, AutoCloseable {
         return new UpgradeFiles(now.id(), now.phase(), now.converted(), now.spent(), checked, recent, aftercare);
     }
 
-    private void scan() {
+    private synchronized void scan() {
         try {
             Optional<Marker> marker = home.marker();
             onDisk = marker.isPresent() ? describe(marker.get()) : UpgradeFiles.NONE;
+            isUnread = false;
         } catch (IOException e) {
-            LOG.warn("cannot read the marker in {}: {}", home.path(), e.toString());
-            onDisk = onDisk == null ? UpgradeFiles.NONE : onDisk;
+            if (!isUnread) {
+                LOG.warn("cannot read the state of the upgrade in {}: {}", home.path(), e.toString());
+            }
+            isUnread = true;
+            UpgradeFiles last = onDisk == null ? UpgradeFiles.NONE : onDisk;
+            boolean mayHoldData = Files.exists(home.path()) && !Files.notExists(home.oldData())
+                    && home.live().kind() == PostgresStatus.DataDirectory.EMPTY;
+            onDisk = mayHoldData ? UpgradeFiles.unreadable(last.id()) : last;
         }
     }
 
@@ -119,13 +128,18 @@ final class LocalUpgradeSite implements UpgradeSite, AutoCloseable {
         Optional<String> cancellable = chore == Chore.RECHECK ? Optional.of(files().id()) : Optional.empty();
         if (worker.isFree(cancellable)) {
             worker.start(cancellable, () -> {
-                switch (chore) {
-                    case RECHECK -> recheck();
-                    case CLEAR -> clear();
-                    case REMOVE_SPENT -> new DataExchange(home).removeSpent();
-                    default -> analyze(chore == Chore.ANALYZE_AND_UPDATE_EXTENSIONS);
+                try {
+                    switch (chore) {
+                        case RECHECK -> recheck();
+                        case CLEAR -> clear();
+                        case REMOVE_SPENT -> new DataExchange(home).removeSpent();
+                        default -> analyze(chore == Chore.ANALYZE_AND_UPDATE_EXTENSIONS);
+                    }
+                } finally {
+                    if (!Thread.currentThread().isInterrupted()) {
+                        scan(); // a refusal means that the last scan is outdated
+                    }
                 }
-                scan();
             });
         }
     }
@@ -144,9 +158,7 @@ final class LocalUpgradeSite implements UpgradeSite, AutoCloseable {
         recheck = Optional.empty();
         aftercare = Optional.empty();
         ScratchCluster.clear(home, programs, settings.get());
-        if (onDisk.spent()) {
-            new DataExchange(home).removeSpent();
-        }
+        new DataExchange(home).removeSpent();
         Files.deleteIfExists(home.live().path().resolve(CatalogPack.FILE));
         home.remove();
     }

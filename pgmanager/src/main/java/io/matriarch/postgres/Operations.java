@@ -13,7 +13,6 @@ import io.matriarch.ha.StandbyCluster;
 import io.matriarch.ha.Upstream;
 import io.matriarch.ha.VolumeState;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -428,8 +427,7 @@ final class Operations {
             return;
         }
         try {
-            List<Path> removed = parts.dataDirectory.pruneAsides();
-            removed.forEach(p -> LOG.info("removed the old data directory {}", p));
+            parts.dataDirectory.pruneAsides();
         } catch (IOException e) {
             LOG.warn("cannot remove old data directories: {}", e.getMessage());
         }

@@ -1,6 +1,9 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
+import io.matriarch.removal.MountTable;
+import io.matriarch.removal.Proof;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -9,6 +12,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,9 +77,12 @@ final class OuterDirectories {
     }
 
     /** Removes what has this ending beside them and belongs to no data directory. */
-    void clear(String ending) throws IOException {
+    void clear(String ending, Proof proof) throws IOException {
         for (Path link : links(dataDirectory.realPath())) {
-            removeUnused(renamed(end(link), ending), dataDirectory.withSiblings());
+            Path place = renamed(end(link), ending);
+            if (!isUsed(place, dataDirectory.withCopies())) {
+                Removals.remove(place, proof);
+            }
         }
     }
 
@@ -119,21 +127,25 @@ final class OuterDirectories {
     }
 
     /** Removes a renamed data directory, and those that were renamed for it. */
-    void remove(Path moved) throws IOException {
-        List<Path> others = new ArrayList<>(dataDirectory.withSiblings());
+    void remove(Path moved, Proof proof) throws IOException {
+        List<Path> others = dataDirectory.withCopies();
         others.remove(moved);
-        for (Path link : links(moved)) {
-            if (end(link).toString().endsWith("." + dataDirectory.endingOf(moved))) {
-                removeUnused(end(link), others);
+        List<Path> outside = new ArrayList<>();
+        for (Path place : ends(List.of(moved))) {
+            if (place.toString().endsWith("." + dataDirectory.endingOf(moved)) && !isUsed(place, others)) {
+                outside.add(place);
             }
         }
-        DataDirectory.removeTree(moved);
+        new OldData(dataDirectory, moved).remove(outside, proof);
     }
 
-    private static void removeUnused(Path place, Collection<Path> directories) throws IOException {
-        if (!isUsed(place, directories)) {
-            DataDirectory.removeTree(place);
-        }
+    /** Notes the mounts before a copy. What a later mount shows in one of its places is not part of it. */
+    void noteMounts() throws IOException {
+        DurableFiles.write(mountsNote(), MountTable.read().text(), false);
+    }
+
+    private Path mountsNote() {
+        return dataDirectory.sibling("copying-mounts");
     }
 
     /** Notes those that a copy is about to fill, so that they can be emptied when it is broken off. What has content is not ours. */
@@ -161,16 +173,23 @@ final class OuterDirectories {
         if (noted != null) {
             noted.lines().map(Path::of).forEach(places::add);
         }
-        List<Path> others = new ArrayList<>(dataDirectory.withSiblings());
+        List<Path> others = dataDirectory.withCopies();
         others.remove(halfMade);
-        for (Path place : places) {
-            if (!isUsed(place, others) && Files.isDirectory(place)) {
-                for (Path entry : DataDirectory.entries(place)) {
-                    DataDirectory.removeTree(entry);
-                }
+        MountTable before = new MountTable(Objects.requireNonNullElse(DurableFiles.read(mountsNote()), ""));
+        for (Path named : places) {
+            Path place = end(named);
+            if (isVacant(place) || isUsed(place, others)) {
+                continue;
+            }
+            if (before.stillHoldsFor(place)) {
+                Removals.remove(place, CopyDirectory.entries(place, "(?!lost\\+found).*"),
+                        Proof.ownCopy("it was empty before an unfinished copy", before), Map.of());
+            } else {
+                LOG.warn("{} is not emptied: a volume may have been mounted there since the copy began", place);
             }
         }
         accept();
+        Files.deleteIfExists(mountsNote());
     }
 
     private Path note() {
@@ -178,7 +197,7 @@ final class OuterDirectories {
     }
 
     /** Whether one of the data directories lies there or has a link to there. */
-    private static boolean isUsed(Path place, Collection<Path> directories) throws IOException {
+    static boolean isUsed(Path place, Collection<Path> directories) throws IOException {
         List<Path> used = new ArrayList<>(directories);
         used.removeIf(directory -> !Files.exists(directory.resolve("PG_VERSION")));
         used.addAll(ends(directories));
@@ -209,7 +228,7 @@ final class OuterDirectories {
     }
 
     static boolean isVacant(Path directory) throws IOException {
-        return !Files.exists(directory) || Files.isDirectory(directory) && DataDirectory.entries(directory).isEmpty();
+        return Files.notExists(directory) || Files.isDirectory(directory) && DataDirectory.entries(directory).isEmpty();
     }
 
     private static Path renamed(Path place, String ending) {

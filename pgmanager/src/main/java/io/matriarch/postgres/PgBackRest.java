@@ -9,6 +9,8 @@ import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.postgres.Backups.Failure;
+import io.matriarch.removal.DataEvents;
+import io.matriarch.removal.Proof;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -240,6 +242,8 @@ final class PgBackRest implements Repository {
         for (BackupSet set : sets) {
             call(List.of("--set=" + set.full(), "expire"), DESPITE_DAMAGE, Programs.UNLIMITED);
             LOG.info("expired backups: {}", String.join(", ", set.labels()));
+            DataEvents.record("BACKUPS_EXPIRED", "the retention has expired the backups of " + set.full(),
+                    Map.of("backups", set.labels(), "proof", Proof.Kind.SUPERSEDED.word()));
         }
         long fulls = wal ? labels().orElse(List.of()).stream().filter(label -> label.endsWith("F")).count() : 0;
         if (fulls > 0) { // the file may name another repository by now

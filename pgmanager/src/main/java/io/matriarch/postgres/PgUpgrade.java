@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.ControlData;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +69,7 @@ record PgUpgrade(Path work, Programs from, Programs to) {
         sinceShutdown(old, end).requireNone();
         sinceLinking(fresh, end.segmentBytes()).requireNone();
         List<String> warnings = PgUpgradeOutput.warnings(output, fresh);
-        DataDirectory.removeTree(fresh.resolve(PgUpgradeOutput.DIRECTORY)); // its dumps contain passwords
+        Removals.scratch(fresh.resolve(PgUpgradeOutput.DIRECTORY)); // its dumps contain passwords
         Files.delete(work.resolve(CHECKPOINT));
         return warnings;
     }
@@ -127,7 +128,7 @@ record PgUpgrade(Path work, Programs from, Programs to) {
             throw new OperationFailedException("cancelled while running pg_upgrade", e);
         } finally {
             if (!isUsable) {
-                DataDirectory.removeTree(sockets);
+                Removals.scratch(sockets);
             }
         }
     }

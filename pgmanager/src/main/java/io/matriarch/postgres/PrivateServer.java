@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.Credentials;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -218,7 +219,7 @@ final class PrivateServer {
         Files.deleteIfExists(data.resolve("postmaster.pid"));
         Files.deleteIfExists(home.resolve(".s.PGSQL." + settings.local().listenPort() + ".lock"));
         if (!sockets.equals(home)) {
-            DataDirectory.removeTree(sockets);
+            Removals.scratch(sockets);
             sockets = home;
         }
     }

@@ -4,7 +4,9 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.RewindAdvice;
+import io.matriarch.removal.Proof;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -167,7 +169,18 @@ final class Rejoin {
 
     /** Whether the present data is a copy of what that server has. */
     boolean isCopyOf(UpstreamServer.Identity other) {
-        return parts.control().read().filter(contents -> contents.data().systemIdentifier().equals(other.systemIdentifier())).isPresent();
+        return new OldData(parts.dataDirectory(), parts.dataDirectory().realPath()).isSupersededBy(other);
+    }
+
+    private Proof.Premise isContained(Path data, UpstreamServer source) {
+        return () -> {
+            try {
+                Proof.require(new OldData(parts.dataDirectory(), data).isSupersededBy(source.identify()),
+                        source + " has older data, or that of another cluster");
+            } catch (OperationFailedException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        };
     }
 
     /**
@@ -202,10 +215,10 @@ final class Rejoin {
         parts.creation().requirePort(copying);
         parts.rewind().saveUnarchivedWal(work);
         try {
-            Path aside = parts.dataDirectory().moveAside();
-            LOG.warn("moved the data directory to {}", aside);
-            if (mayRemove) {
-                CopyRoom.make(parts.dataDirectory(), aside);
+            Path aside = mayRemove ? CopyRoom.make(parts.dataDirectory(), data -> isContained(data, source))
+                    : parts.dataDirectory().moveAside();
+            if (Files.exists(aside)) {
+                LOG.warn("moved the data directory to {}", aside);
             }
         } catch (IOException e) {
             throw new OperationFailedException("cannot move the data directory aside: " + e, e);

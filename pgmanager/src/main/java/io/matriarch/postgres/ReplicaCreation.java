@@ -4,7 +4,10 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.config.CustomMethod;
 import io.matriarch.config.ReplicaMethods;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.removal.MountTable;
+import io.matriarch.removal.Proof;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,12 +38,16 @@ final class ReplicaCreation {
 
     /** @param source empty when there is none; then only ways that need none are tried */
     void run(Work work, Optional<UpstreamServer> source, ServerSettings settings) throws OperationFailedException {
-        if (dataDirectory.kind() != PostgresStatus.DataDirectory.EMPTY) {
-            throw new OperationFailedException("the data directory " + dataDirectory.path() + " is not empty");
-        }
+        requireEmpty();
         programs.refit(dataDirectory, settings.tools());
         fill(work, source, settings);
         programs.refit(dataDirectory, settings.tools());
+    }
+
+    private void requireEmpty() throws OperationFailedException {
+        if (dataDirectory.kind() != PostgresStatus.DataDirectory.EMPTY) {
+            throw new OperationFailedException("the data directory " + dataDirectory.path() + " is not empty");
+        }
     }
 
     private void fill(Work work, Optional<UpstreamServer> source, ServerSettings settings) throws OperationFailedException {
@@ -78,13 +85,9 @@ final class ReplicaCreation {
         List<String> arguments = method.replicaArguments(settings.scope(), dataDirectory.path().toString(),
                 source.map(UpstreamServer::backupConninfo).orElse(""));
         Map<String, String> environment = source.isPresent() ? source.get().environment() : Map.of();
+        Proof remains = prepare(method, source);
         boolean made = false;
         try {
-            dataDirectory.prepareStaging();
-            if (source.isPresent()) {
-                dataDirectory.outer().expect(source.get().tablespaces());
-            }
-            dataDirectory.markFounding(); // what a killed agent leaves half-made is never taken for a whole copy
             work.goOn();
             work.preparing(true); // until the start, which kills what the command has left running
             Programs.Result result = programs.runUsers(method.command(), arguments, environment, Programs.UNLIMITED);
@@ -95,21 +98,44 @@ final class ReplicaCreation {
                 throw new OperationFailedException(method.command() + " left no cluster in " + dataDirectory.path());
             }
             made = true;
-        } catch (IOException e) {
-            throw new OperationFailedException("cannot prepare " + dataDirectory.path() + ": " + e.getMessage(), e);
         } finally {
-            end(made);
+            end(made, remains);
         }
     }
 
-    /** The directory was empty before, so that what is removed here is nothing but the remains of a failed try. */
-    private void end(boolean made) throws OperationFailedException {
+    /** Returns the proof for the removal of what the method leaves if it fails. */
+    private Proof prepare(CustomMethod method, Optional<UpstreamServer> source) throws OperationFailedException {
+        try {
+            List<Path> tablespaces = source.isPresent() ? source.get().tablespaces() : List.of();
+            MountTable mounts = MountTable.read();
+            dataDirectory.prepareStaging();
+            dataDirectory.outer().expect(tablespaces);
+            requireEmpty(); // a volume may have arrived during an earlier method
+            dataDirectory.markFounding(); // what a killed agent leaves half-made is never taken for a whole copy
+            return Proof.ownCopy("it was empty before the method " + method.name() + ", which has failed", mounts)
+                    .and(dataDirectory::requireUnfinished);
+        } catch (IOException e) {
+            throw new OperationFailedException("cannot prepare " + dataDirectory.path() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Remains that cannot be removed are renamed, or they would be taken for a whole copy. */
+    private void clear(Proof remains) throws IOException {
+        try {
+            new OldData(dataDirectory, dataDirectory.realPath()).remove(List.of(), remains);
+        } catch (IOException e) {
+            LOG.warn("{}", e.getMessage());
+            LOG.warn("the unfinished copy is now in {}", dataDirectory.moveToFailed());
+        }
+        dataDirectory.clearStaging();
+    }
+
+    private void end(boolean made, Proof remains) throws OperationFailedException {
         try {
             if (made) {
-                dataDirectory.outer().accept();
+                dataDirectory.acceptFilled();
             } else {
-                DataDirectory.removeTree(dataDirectory.realPath());
-                dataDirectory.clearStaging();
+                clear(remains);
             }
             dataDirectory.unmarkFounding();
         } catch (IOException e) {

@@ -7,6 +7,7 @@ import io.matriarch.config.AgentConfig;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.Internal;
 import io.matriarch.ha.BackupPlanner;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +81,7 @@ public record RepositoryProbe(Optional<String> user, List<String> prefix, Map<St
             }
             return new PgBackRest(config, programs).labels();
         } finally {
-            DataDirectory.removeTree(home);
+            Removals.scratch(home);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.matriarch.cluster.BackupCatalog.Backup;
 import io.matriarch.cluster.BackupCatalog.WalRun;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,14 +86,14 @@ final class RestorePoints implements WalScan.Listener {
         try (WalScan scan = new WalScan(scratch, timeline, this)) {
             return scan.from(from.value() / scratch.bytes(), limit).isPresent();
         } finally {
-            DataDirectory.removeTree(scratch.wal());
+            Removals.scratch(scratch.wal());
         }
     }
 
     /** The segment of a fork is read from the later timeline. */
     @Override
     public void beforeSegment(Lsn start) throws IOException {
-        DataDirectory.removeTree(scratch.wal());
+        Removals.scratch(scratch.wal());
         if (start.compareTo(end) >= 0) {
             return;
         }

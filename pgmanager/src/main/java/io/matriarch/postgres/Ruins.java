@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.removal.MountTable;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -35,7 +36,8 @@ final class Ruins {
             if (!dataDirectory.isHalfFounded()) {
                 return;
             }
-            if (dataDirectory.kind() == PostgresStatus.DataDirectory.EMPTY) {
+            boolean wasMountedSince = MountTable.read().isMountPoint(dataDirectory.realPath());
+            if (dataDirectory.kind() == PostgresStatus.DataDirectory.EMPTY || wasMountedSince) {
                 dataDirectory.unmarkFounding();
                 return;
             }

@@ -1,5 +1,8 @@
 package io.matriarch.postgres;
 
+import io.matriarch.removal.MountTable;
+import io.matriarch.removal.Proof;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +33,7 @@ record ScratchCluster(UpgradeHome home, ServerSettings settings, UpgradeInventor
                 new PrivateServer(home.scratch(), data, programs, settings).kill();
             }
         }
-        DataDirectory.removeTree(home.scratch());
+        Removals.remove(home.scratch(), Proof.ownCopy("it is the rehearsal of an upgrade", MountTable.read()));
     }
 
     void initdb(Programs version, Path data) throws OperationFailedException, IOException {

@@ -2,9 +2,12 @@ package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
 import io.matriarch.ha.UpgradeFiles.Phase;
+import io.matriarch.removal.Proof;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -99,14 +102,17 @@ record UpgradeHome(DataDirectory live) {
         if (marker.phase() == Phase.JOINED && Files.exists(path().resolve(CHANGED))) {
             return Phase.CHANGED;
         }
-        return marker.phase() == Phase.CONVERTED && !Files.exists(newData()) ? Phase.INSTALLED : marker.phase();
+        return marker.phase() == Phase.CONVERTED && Files.notExists(newData()) ? Phase.INSTALLED : marker.phase();
     }
 
     /** Removes everything, the marker last, so that a removal that is cut off is repeated. */
     void remove() throws IOException {
-        for (Path entry : CopyDirectory.entries(path(), "(?!marker$).*")) {
-            DataDirectory.removeTree(entry);
+        for (Path data : List.of(oldData(), newData())) {
+            Proof.require(Files.notExists(data), path() + " is not removed: " + data + " may be the only copy");
         }
-        DataDirectory.removeTree(path());
+        for (Path entry : CopyDirectory.entries(path(), "(?!marker$).*")) {
+            Removals.scratch(entry);
+        }
+        Removals.scratch(path());
     }
 }

@@ -8,6 +8,8 @@ import io.matriarch.ha.Operation.UpgradeStep;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.UpgradeFiles.Phase;
 import io.matriarch.postgres.UpgradeHome.Marker;
+import io.matriarch.removal.Proof;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +35,7 @@ record UpgradeSteps(UpgradeHome home, Operations.Parts parts, Programs programs,
         parts.server().stop(Operation.StopMode.FAST, ServerProcess.after(patience), () -> { });
         parts.starter().killLeftovers();
         work.show(PostgresState.STOPPED);
-        Marker marker = home.marker().filter(found -> found.id().equals(step.id()))
+        Marker marker = home.marker().filter(found -> found.id().equals(step.id()) || step.id().isEmpty())
                 .orElse(Marker.of(step.id(), Phase.JOINED));
         return switch (step.kind()) {
             case CONVERT -> convert(work, marker);
@@ -41,8 +43,12 @@ record UpgradeSteps(UpgradeHome home, Operations.Parts parts, Programs programs,
             case INSTALL -> install();
             case REVERT -> revert(marker);
             case RETIRE -> retire(marker);
-            case REMOVE -> remove(marker);
-            case SET_ASIDE -> setAside(marker);
+            case REMOVE -> remove(marker, step);
+            case SET_ASIDE -> setAside();
+            case REPLACE -> {
+                work.show(PostgresState.CREATING_REPLICA);
+                yield obstacleToKeeping().isPresent() ? remove(marker, step) : setAside();
+            }
         };
     }
 
@@ -143,8 +149,9 @@ record UpgradeSteps(UpgradeHome home, Operations.Parts parts, Programs programs,
         return "stopped the server of the version that the cluster has left";
     }
 
-    private String remove(Marker marker) throws IOException {
+    private String remove(Marker marker, UpgradeStep step) throws IOException, OperationFailedException {
         if (home.live().kind() != PostgresStatus.DataDirectory.EMPTY) {
+            requireGivenUp(marker, step);
             exchange().setOldAside(marker);
         }
         new OwnTimelineFile(home.live()).delete();
@@ -152,14 +159,30 @@ record UpgradeSteps(UpgradeHome home, Operations.Parts parts, Programs programs,
         return "removed the data that the cluster has given up";
     }
 
-    private String setAside(Marker marker) throws IOException {
-        Optional<String> obstacle = home.live().asideObstacle(settings.tools().basebackupOptions());
-        if (obstacle.isEmpty()) {
-            obstacle = CopyRoom.obstacle(home.live());
-        }
+    /** The member key that the rules have seen may be that of a primary that is lost by now. */
+    private void requireGivenUp(Marker marker, UpgradeStep step) throws IOException, OperationFailedException {
+        Phase phase = home.phase(marker);
+        Proof.require(step.primary().isPresent() && (phase == Phase.RETIRED || phase == Phase.CHANGED),
+                home.live().path() + " is not the data that the cluster has given up");
+        UpstreamServer.Identity primary = new UpstreamServer(step.primary().get(), settings, pgpass).identify();
+        boolean isOtherData = parts.control().read()
+                .filter(own -> !own.data().systemIdentifier().equals(primary.systemIdentifier())).isPresent();
+        Proof.require(!primary.inRecovery() && (isOtherData || phase == Phase.CHANGED),
+                "no primary is known to run with the data that replaces " + home.live().path());
+        Removals.requireRemovable(home.live().realPath());
+    }
+
+    private Optional<String> obstacleToKeeping() throws IOException {
+        Optional<String> place = home.live().asideObstacle(settings.tools().basebackupOptions());
+        return place.isPresent() ? place : CopyRoom.obstacle(home.live());
+    }
+
+    private String setAside() throws IOException, OperationFailedException {
+        Optional<String> obstacle = obstacleToKeeping();
         if (obstacle.isPresent()) {
-            LOG.warn("the data that the cluster has given up cannot be kept: {}", obstacle.get());
-            return remove(marker);
+            throw new OperationFailedException("the data that the cluster has given up stays in place: "
+                    + obstacle.get() + ". To remove it instead: matriarch reinit " + settings.scope() + " "
+                    + settings.me());
         }
         new CarriedFiles(home.live()).save();
         new OwnTimelineFile(home.live()).delete();

@@ -43,7 +43,7 @@
  * {@link UnixSocketFactory}, {@link EncryptedKeyFactory}
  * <li>Configuration files: {@link ConfigurationFiles}, {@link SettingsFile}, {@link Parameters}, {@link KnownParameters},
  * {@link ServerSettings}, {@link ValueText}, {@link ConfigCache}
- * <li>Files: {@link DataDirectory}, {@link DurableFiles}
+ * <li>Files: {@link DataDirectory}, {@link OldData}, {@link DurableFiles}
  * <li>Managed backups and restore: {@link Backups}, {@link LocalBackups}, {@link Repository}, {@link PgBackRest}, {@link PgBackRestConfig},
  * {@link RepositoryProbe}, {@link PgBackRestOutput}, {@link RestoreMark}, {@link RestorePoints},
  * {@link CopyConfiguration}, {@link CopySettings}, {@link SettingsTree}, {@link CopyForks}, {@link Amcheck}, {@link AmcheckRun},

@@ -2,6 +2,9 @@ package io.matriarch.raft;
 
 import io.matriarch.config.AtomicFile;
 import io.matriarch.config.HumanUnits;
+import io.matriarch.removal.DataEvents;
+import io.matriarch.removal.Proof;
+import io.matriarch.removal.Removals;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -13,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
@@ -128,7 +132,9 @@ final class PeerDirectory implements AutoCloseable {
                     Files.move(root.resolve(name), target.resolve(name), StandardCopyOption.ATOMIC_MOVE);
                 }
             }
-            forgetOldest(aside);
+            DataEvents.record("DATA_SET_ASIDE", "moved the damaged Raft log to " + target,
+                    Map.of("path", target.toString()));
+            forgetOldest(aside, target);
             AtomicFile.sync(root);
             directory.save(Record.fresh().withReplaces(replaces));
             return target;
@@ -137,11 +143,12 @@ final class PeerDirectory implements AutoCloseable {
         }
     }
 
-    private static void forgetOldest(Path aside) throws IOException {
+    private static void forgetOldest(Path aside, Path newest) throws IOException {
         try (Stream<Path> all = Files.list(aside)) {
             List<Path> oldestFirst = all.sorted().toList();
             for (Path old : oldestFirst.subList(0, Math.max(0, oldestFirst.size() - KEPT_ASIDE))) {
-                deleteTree(old);
+                Removals.remove(old, Proof.of(Proof.Kind.SUPERSEDED, "newer damaged Raft logs are kept",
+                        () -> Proof.require(Files.isDirectory(newest), newest + " is missing")));
             }
         }
     }
@@ -312,18 +319,9 @@ final class PeerDirectory implements AutoCloseable {
         }
         try (Stream<Path> groups = Files.list(storage())) {
             for (Path group : groups.toList()) {
-                deleteTree(group.resolve("tmp"));
-            }
-        }
-    }
-
-    private static void deleteTree(Path tree) throws IOException {
-        if (!Files.exists(tree)) {
-            return;
-        }
-        try (Stream<Path> all = Files.walk(tree)) {
-            for (Path path : all.sorted(java.util.Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
+                if (Files.isDirectory(group)) {
+                    Removals.scratch(group.resolve("tmp"));
+                }
             }
         }
     }

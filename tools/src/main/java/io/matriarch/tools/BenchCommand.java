@@ -3,6 +3,9 @@ package io.matriarch.tools;
 import io.matriarch.config.HostPort;
 import io.matriarch.platform.Platform;
 import io.matriarch.platform.Software;
+import io.matriarch.removal.MountTable;
+import io.matriarch.removal.Proof;
+import io.matriarch.removal.Removals;
 import io.matriarch.tools.bench.BenchException;
 import io.matriarch.tools.bench.ClientsBench;
 import io.matriarch.tools.bench.ConsoleBench;
@@ -275,7 +278,7 @@ final class BenchCommand implements Callable<Integer> {
                 bench.run();
             } finally {
                 if (dir.isEmpty()) {
-                    delete(data);
+                    Removals.remove(data, Proof.ownCopy("the benchmark has ended", MountTable.read()));
                 }
             }
             return 0;
@@ -294,15 +297,5 @@ final class BenchCommand implements Callable<Integer> {
             throw new CtlError("this command must be started by the launcher, tools/matriarch");
         }
         return Path.of(home);
-    }
-
-    private static void delete(Path data) throws IOException {
-        List<Path> all;
-        try (Stream<Path> files = Files.walk(data)) {
-            all = files.sorted(java.util.Comparator.reverseOrder()).toList();
-        }
-        for (Path file : all) {
-            Files.deleteIfExists(file);
-        }
     }
 }

@@ -1,5 +1,8 @@
 package io.matriarch.tools;
 
+import io.matriarch.removal.MountTable;
+import io.matriarch.removal.Proof;
+import io.matriarch.removal.Removals;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.Closing;
 import io.matriarch.tools.drill.DrillException;
@@ -10,12 +13,11 @@ import io.matriarch.tools.drill.PostgresPrograms;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -168,11 +170,16 @@ final class DrillGround implements AutoCloseable {
     }
 
     private static void delete(Path dir) {
-        try (Stream<Path> all = Files.walk(dir)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(path);
+        try {
+            Proof proof = Proof.ownCopy("the drill has ended", MountTable.read());
+            if (proof.mounts().isMountPoint(dir)) {
+                try (Stream<Path> content = Files.list(dir)) {
+                    Removals.remove(dir, content.toList(), proof, Map.of());
+                }
+            } else {
+                Removals.remove(dir, proof);
             }
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException e) {
             throw new DrillException("cannot remove " + dir + ": " + e.getMessage(), e);
         }
     }

@@ -5,10 +5,11 @@ import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.RaftConfig;
+import io.matriarch.removal.Removals;
 import io.matriarch.tls.CertificateNames;
 import io.matriarch.tls.TlsException;
-import io.matriarch.tools.deploy.ClusterNode.Kind;
 import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.deploy.ClusterNode.Kind;
 import io.matriarch.tools.setup.ClusterFiles;
 import io.matriarch.tools.setup.ClusterPlan.Node;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -150,11 +150,7 @@ final class ClusterDirectory {
     void delete(ClusterNode node) {
         try {
             Files.deleteIfExists(file(node));
-            try (Stream<Path> files = Files.walk(path.resolve(node.name()))) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            Removals.scratch(path.resolve(node.name()));
         } catch (IOException e) {
             throw new CtlError("cannot delete " + path.resolve(node.name()) + ": " + e);
         }

@@ -1,0 +1,140 @@
+package io.matriarch.postgres;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.ha.RestoreFiles;
+import io.matriarch.ha.UpgradeFiles.Phase;
+import io.matriarch.postgres.UpgradeHome.Marker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What keeps old data from being removed. {@link RemovalFaultsIT} has the faults that need mounts. */
+class RemovalsTest {
+    @TempDir
+    Path volume;
+    private DataDirectory live;
+
+    @BeforeEach
+    void data() throws IOException {
+        live = new DataDirectory(FakeData.write(volume.resolve("main"), 1, 3, "live"));
+        FakeData.write(live.sibling("aside-2"), 1, 2, "newest");
+    }
+
+    private Path older() throws IOException {
+        return FakeData.write(live.sibling("aside-1"), 1, 1, "older");
+    }
+
+    private static void assertWhole(Path data) {
+        assertTrue(Files.exists(data.resolve(FakeData.TABLE)) && Files.exists(data.resolve("global/pg_control")));
+    }
+
+    /** Root reads a file of any mode, but not a link to itself. */
+    private static void makeUnreadable(Path file) throws IOException {
+        Files.deleteIfExists(file);
+        Files.createSymbolicLink(file, file);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2, false", "1, 3, false", "1, 4, true", "2, 1, true"})
+    void onlyOlderDataOfTheSameClusterIsPruned(long cluster, int timeline, boolean stays) throws IOException {
+        Path aside = FakeData.write(live.sibling("aside-1"), cluster, timeline, "older");
+
+        live.pruneAsides();
+
+        assertEquals(stays, Files.exists(aside));
+    }
+
+    @Test
+    void dataWithoutAReadableControlFileStays() throws IOException {
+        Path aside = older();
+        makeUnreadable(aside.resolve("global/pg_control"));
+
+        live.pruneAsides();
+
+        assertTrue(Files.exists(aside.resolve(FakeData.TABLE)));
+    }
+
+    @Test
+    void aRemovalThatWasCutOffIsFinished() throws IOException {
+        Path aside = older();
+        Files.move(aside.resolve("global/pg_control"), aside.resolve("global/pg_removed"));
+
+        live.pruneAsides();
+
+        assertFalse(Files.exists(aside));
+    }
+
+    @Test
+    void dataThatAnOperatorHasStartedStays() throws Exception {
+        Path aside = older();
+        Process server = new ProcessBuilder("cat").directory(aside.toFile()).start();
+        try {
+            Files.writeString(aside.resolve("postmaster.pid"), server.pid() + "\n");
+            assertTrue(assertThrows(IOException.class, live::pruneAsides).getMessage().contains("a server runs"));
+            assertWhole(aside);
+        } finally {
+            server.destroyForcibly().waitFor();
+        }
+        live.pruneAsides();
+        assertFalse(Files.exists(aside));
+    }
+
+    @Test
+    void dataIntoWhichTheLiveDataLinksStays() throws IOException {
+        Path aside = older();
+        Files.createSymbolicLink(live.path().resolve("pg_wal"), Files.createDirectory(aside.resolve("pg_wal")));
+
+        assertThrows(IOException.class, live::pruneAsides);
+
+        assertWhole(aside);
+    }
+
+    @Test
+    void theMarkOfARewindEndsWithItsData() throws IOException {
+        live.markRewind();
+        assertTrue(live.isHalfRewound());
+        TestMember.removeTree(live.path());
+        FakeData.write(live.staging(), 1, 3, "clone");
+        live.adoptStaging();
+        assertFalse(live.isHalfRewound(), "a clone");
+
+        live.markRewind();
+        FakeData.write(live.path(), 2, 1, "put there by hand");
+        assertFalse(live.isHalfRewound(), "another cluster");
+
+        Files.writeString(live.sibling("rewinding"), "a rewind of this data directory was begun\n");
+        assertTrue(live.isHalfRewound(), "the mark of 0.2.0 names no cluster");
+    }
+
+    @Test
+    void theDirectoryOfAnUpgradeStaysWhileItHoldsData() throws IOException {
+        UpgradeHome home = new UpgradeHome(live);
+        new DataExchange(home).setOldAside(Marker.of("u1", Phase.CONVERTED));
+        FakeData.write(home.newData(), 2, 1, "new");
+
+        assertThrows(IOException.class, home::remove);
+        assertThrows(IOException.class, new DataExchange(home)::removeSpent);
+
+        assertWhole(home.oldData());
+        assertWhole(home.newData());
+    }
+
+    @Test
+    void aFailedScanDoesNotMeanThatNothingIsKept() throws IOException {
+        FakeData.write(live.sibling("kept-r1"), 1, 1, "kept");
+        makeUnreadable(Files.createDirectory(live.sibling("restore")).resolve("marker"));
+
+        try (LocalRestoreSite site = new LocalRestoreSite(live, null, null, () -> { })) {
+            assertTrue(site.files().kept().stream().anyMatch(RestoreFiles.KeptData::blocksClone));
+        }
+    }
+}

@@ -92,4 +92,19 @@ class LeftBehindTest {
         assertTrue(after(0, REMOVED).notes().get(0).text().endsWith("this replica is reinitialized after the pause"));
         assertTrue(after(30, REMOVED).rule() != Rule.REPLACE_LEFT_BEHIND);
     }
+
+    @Test
+    void aDelayedReplicaFirstReplaysWhatItHas() {
+        s.postgres = s.postgres.with(facts -> facts.applyDelay = Duration.ofHours(1));
+        after(0, REMOVED);
+        assertTrue(after(3600, REMOVED).rule() != Rule.REPLACE_LEFT_BEHIND);
+        assertEquals(Rule.REPLACE_LEFT_BEHIND, after(3621, REMOVED).rule());
+    }
+
+    @Test
+    void aReplicaWhoseReplayAnOperatorHasPausedKeepsItsData() {
+        s.postgres = s.postgres.with(facts -> facts.replayPaused = true);
+        after(0, REMOVED);
+        assertTrue(after(3600, REMOVED).rule() != Rule.REPLACE_LEFT_BEHIND);
+    }
 }

@@ -41,7 +41,7 @@ final class LeftBehind {
     /** Makes it anew; empty while there is hope, and in a pause. */
     static Optional<Decision> decide(Facts f, MemberName leader) {
         boolean isDue = f.memory().upkeep().leftBehind().filter(gap -> f.now().since(gap.since()).compareTo(patience(f)) >= 0).isPresent();
-        Optional<String> sure = missing(f).filter(found -> isDue && !f.paused()).filter(found -> Following.wanted(f, leader)
+        Optional<String> sure = missing(f).filter(found -> isDue && !f.paused() && !isHeld(f)).filter(found -> Following.wanted(f, leader)
                 .filter(source -> f.ended().orElseThrow().operation() instanceof Operation.Follow follow
                         && follow.upstream().map(Upstream::name).equals(Optional.of(source.name()))).isPresent());
         Optional<Member> source = sure.flatMap(found -> Upstreams.cloneSource(f, leader, false));
@@ -49,8 +49,14 @@ final class LeftBehind {
                 Facts.CALM, new Effect.Begin(new Operation.Reinitialize(upstream, upstream.name().equals(leader)))));
     }
 
+    /** An operator who pauses the replay wants the data as it is, perhaps to save rows from it. */
+    private static boolean isHeld(Facts f) {
+        return f.postgres().replayPaused() && !f.postgres().wal().outgrown();
+    }
+
+    /** A delayed replica serves its purpose until it has replayed the WAL that it has. */
     private static Duration patience(Facts f) {
-        return f.postgres().restores() ? FOR_ARCHIVE : PATIENCE;
+        return (f.postgres().restores() ? FOR_ARCHIVE : PATIENCE).plus(f.postgres().applyDelay());
     }
 
     /** Says once why nothing arrives, and what becomes of it. */
@@ -58,6 +64,6 @@ final class LeftBehind {
         boolean isNew = f.seen().memory().upkeep().leftBehind().isEmpty();
         return missing(f).filter(found -> isNew).map(found -> Note.warning(found + ". Unless " + (f.postgres().restores()
                 ? "restore_command brings it" : "another leader has it") + " within " + patience(f).toSeconds()
-                + " s this replica is reinitialized" + (f.paused() ? " after the pause" : ""))).stream().toList();
+                + " s this replica is reinitialized" + (f.paused() || isHeld(f) ? " after the pause" : ""))).stream().toList();
     }
 }

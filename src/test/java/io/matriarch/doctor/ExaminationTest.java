@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.cluster.AmcheckState;
 import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.BackupSamples;
+import io.matriarch.cluster.LogicalSlotsTest;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
@@ -108,6 +109,8 @@ class ExaminationTest {
         all.put(Check.SLOT_RETAINS, new Fault(CRITICAL, "retains 70 GB of WAL; the disk has 56 GB of free space",
                 p -> p.plant("a", "server.slots.0.retained", 70 * GIB)));
         all.put(Check.SLOT_UNBOUNDED, new Fault(WARNING, "max_slot_wal_keep_size is -1", p -> p.plant("a", "server.slots.0.logical", true)));
+        all.put(Check.SLOT_RECREATED, new Fault(CRITICAL, "slot feed was created again on a",
+                p -> p.logicalSlots = LogicalSlotsTest.RECREATED));
         all.put(Check.DISK_DATA, new Fault(CRITICAL, "has 1.9 GB of 93 GB free", p -> p.plant("b", "disks.volumes.0.free", 2_000_000_000L)));
         all.put(Check.ARCHIVE_FAILS, new Fault(CRITICAL, "fails on 00000001000000000000002A, has archived nothing for 3 h 3 min", p -> {
             p.plant("a", "server.archiver.fails", true);

@@ -14,6 +14,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.Member.MemberRecord;
@@ -72,6 +73,7 @@ final class Patient {
     final Map<MemberName, PeerReport> reports = new TreeMap<>();
     final Map<MemberName, MemberRecord> records = new TreeMap<>();
     private final Map<MemberName, Map<String, Object>> facts = new TreeMap<>();
+    LogicalSlots logicalSlots = LogicalSlots.NONE;
     Operations operations = Operations.NONE;
     Optional<SyncState> sync = Optional.empty();
     List<String> retainedSlots = List.of();
@@ -219,7 +221,8 @@ final class Patient {
                 Optional.of(new LeaderLock(new MemberName("a"), new LeaseId(1), new Revision(2))),
                 members, new DynamicConfig(Map.copyOf(config), new Revision(5)), Optional.empty(), TimelineHistory.ABSENT,
                 new ClusterStatus(new Lsn(POSITION), Map.of(), retainedSlots), sync, Map.of(), Optional.empty(), BackupSamples.key(backup),
-                BackupSamples.key(operation), Versioned.absent(), operations);
+                BackupSamples.key(operation), Versioned.absent(), operations,
+                new Versioned<>(Optional.of(logicalSlots), new Revision(4)));
         Map<MemberName, MemberFacts> known = new TreeMap<>();
         facts.forEach((name, document) -> known.put(name, FactsDocument.read(MemberFacts.class, document)));
         return new ClusterFacts("main", view, reports, known, NOW);

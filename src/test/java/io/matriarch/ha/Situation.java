@@ -7,6 +7,7 @@ import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.Member.MemberRecord;
@@ -61,6 +62,8 @@ public final class Situation {
     Map<String, String> failsafe = Map.of();
     Versioned<BackupState> backup = Versioned.absent();
     Versioned<TimelineGrants> timelines = Versioned.absent();
+    Versioned<LogicalSlots> logicalSlots = Versioned.absent();
+    Map<String, Lsn> slotPositions = Map.of();
     Operations operations = Operations.NONE;
     LockHold lock = LockHold.NONE;
     PostgresStatus postgres;
@@ -318,8 +321,8 @@ public final class Situation {
     public Observation seen() {
         ClusterView view = new ClusterView(new Revision(10), initialize, leader, members,
                 new DynamicConfig(config, configRevision, configWritten.orElse(configRevision)), failover, history,
-                new ClusterStatus(optime, Map.of(), List.of(), currentSite), sync, failsafe, Optional.empty(), backup, Versioned.absent(), timelines,
-                operations);
+                new ClusterStatus(optime, slotPositions, List.of(), currentSite), sync, failsafe, Optional.empty(), backup, Versioned.absent(), timelines,
+                operations, logicalSlots);
         return new Observation(now, WALL, storeAnswers ? Optional.of(view) : Optional.empty(), lock, postgres, peers,
                 task, intent, settings, memory, cuts);
     }

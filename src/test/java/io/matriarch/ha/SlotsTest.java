@@ -370,4 +370,10 @@ class SlotsTest {
         on.postgres = s.postgres;
         assertTrue(on.decision().effects().contains(new Effect.SyncSlots(List.of(new SlotStep.Drop("x", true)))));
     }
+
+    @Test
+    void aRedefinedSlotIsKeptInAPause() {
+        Facts paused = facts(B, Map.of("slots", PERMANENT, "pause", true)).note(memory -> memory.paused = true);
+        assertEquals("", steps(paused, replacing(logical("l1", 650, "wal2json", false))));
+    }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
@@ -85,6 +86,7 @@ class EffectorTest {
                 new Effect.WriteOperation(RESTORE, new Revision(3)), COMMIT, new Effect.PrepareCopy(RESTORE.id(), RESTORE.order()),
                 new Effect.DiscardCopy(), new Effect.DiscardKept(), new Effect.WriteUpgrade(UPGRADE, new Revision(3)), COMMIT_UPGRADE,
                 new Effect.CheckUpgrade(UPGRADE.id(), UPGRADE.order(), Optional.empty()), new Effect.UpgradeChore(Effect.UpgradeChore.Chore.CLEAR),
+                new Effect.WriteLogicalSlots(LogicalSlots.NONE, Revision.ABSENT, List.of()),
                 SITE_CHANGE, new Effect.Exit(1, "bye"));
     }
 

@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
@@ -156,6 +157,12 @@ final class FakeDcs implements Dcs {
     @Override
     public WriteResult writeTimelines(LeaderLock mine, TimelineGrants grants, Revision expected, Duration timeout) {
         return write("writeTimelines");
+    }
+
+    @Override
+    public WriteResult writeLogicalSlots(LogicalSlots slots, Revision expected, Optional<LeaderLock> mine,
+            Duration timeout) {
+        return write("writeLogicalSlots");
     }
 
     @Override

@@ -30,7 +30,7 @@ class DoctorIT {
             Check.LB_ABSENT, Check.LB_SLOW);
     private static final int UNKNOWN = 3;
 
-    private record Output(int exitCode, String text) {
+    record Output(int exitCode, String text) {
     }
 
     @Test
@@ -79,7 +79,7 @@ class DoctorIT {
         }
     }
 
-    private static Output matriarch(LocalAgent node, String... arguments) {
+    static Output matriarch(LocalAgent node, String... arguments) {
         List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("matriarch.home"), "bin", "matriarch").toString(), "-c",
                 node.site().configFile().toString()));
         command.addAll(List.of(arguments));

@@ -5,6 +5,7 @@ import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
@@ -122,6 +123,12 @@ class SimulatedDcs implements Dcs {
     @Override
     public WriteResult writeTimelines(LeaderLock mine, TimelineGrants grants, Revision expected, Duration timeout) {
         return real.writeTimelines(mine, grants, expected, timeout);
+    }
+
+    @Override
+    public WriteResult writeLogicalSlots(LogicalSlots slots, Revision expected, Optional<LeaderLock> mine,
+            Duration timeout) {
+        return real.writeLogicalSlots(slots, expected, mine, timeout);
     }
 
     @Override

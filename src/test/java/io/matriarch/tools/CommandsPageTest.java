@@ -12,7 +12,7 @@ class CommandsPageTest {
 
     /** Verbs that Patroni does not have; other pages tell of them. */
     private static final Set<String> OWN = Set.of("explain", "events", "doctor", "raft", "setup", "tls", "demo", "gameday", "bench", "migrate", "roll", "top",
-            "node", "rotate", "backup", "restore", "operation", "upgrade", "site-switchover");
+            "node", "rotate", "backup", "restore", "operation", "slot", "upgrade", "site-switchover");
 
     @Test
     void everyVerbWithItsOptions() {

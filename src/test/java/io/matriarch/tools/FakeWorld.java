@@ -239,7 +239,7 @@ public final class FakeWorld {
                 leader.map(l -> new LeaderLock(new MemberName(l), new LeaseId(1), new Revision(2))), members,
                 new DynamicConfig(Map.copyOf(config), new Revision(5)), failover, history,
                 new ClusterStatus(new Lsn(POSITION), Map.of(), List.of()), sync, Map.of(), Optional.empty(), stored.backup(), stored.operation(),
-                Versioned.absent(), stored.operations());
+                Versioned.absent(), stored.operations(), stored.logicalSlots());
     }
 
     private Member member(String name) {

@@ -67,7 +67,7 @@ final class FailoverChecks {
         return new ClusterView(view.revision(), view.initialize(), view.leader(), members,
                 new DynamicConfig(document, view.config().modified()),
                 view.failover(), view.history(), view.status(), view.sync(), view.failsafe(), Optional.empty(), view.backup(), view.operation(), view.timelines(),
-                view.operations());
+                view.operations(), view.logicalSlots());
     }
 
     private static void nobody(ClusterFacts cluster, Map<MemberName, String> obstacles, Findings found) {

@@ -1,5 +1,6 @@
 package io.matriarch.doctor;
 
+import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.doctor.DiskFacts.Volume;
 import io.matriarch.doctor.ServerFacts.Archiver;
@@ -40,6 +41,11 @@ final class WalChecks {
             server.backlog().ifPresent(backlog -> gap(cluster, name, backlog, found));
         });
         cluster.leader().ifPresent(leader -> gone(cluster, leader, found));
+        LogicalSlots.in(cluster.view()).unacknowledged().forEach((name, recreation) ->
+                found.add(Check.SLOT_RECREATED, Severity.CRITICAL, "The " + recreation.describe(name) + ".",
+                        Remedy.run("Give the consumer a new copy of the data, unless it had read everything. Then",
+                                "matriarch slot acknowledge " + Words.shell(cluster.cluster()) + " --slot "
+                                        + Words.shell(name))));
     }
 
     private static void slot(ClusterFacts cluster, MemberName member, Slot slot, Optional<Volume> disk, Findings found) {

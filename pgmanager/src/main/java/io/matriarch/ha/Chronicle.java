@@ -114,7 +114,8 @@ public final class Chronicle {
                 || effect instanceof Effect.SyncSlots || effect instanceof Effect.ApplySettings || effect instanceof Effect.Nudge
                 || effect instanceof Effect.ResumeReplay || effect instanceof Effect.SetStandbyNames || effect instanceof Effect.ReleaseStandbyNames
                 || effect instanceof Effect.ArmGuard || effect instanceof Effect.DisarmGuard || effect instanceof Effect.RunCallback
-                || effect instanceof Effect.AskPeers || effect instanceof Effect.UnblockReplay);
+                || effect instanceof Effect.AskPeers || effect instanceof Effect.UnblockReplay
+                || effect instanceof Effect.WriteLogicalSlots);
     }
 
     private static Map<String, Object> facts(Observation seen, Decision decision, Optional<Effect> failed, Optional<Instant> renewed) {

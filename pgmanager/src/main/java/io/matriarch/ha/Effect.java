@@ -1,8 +1,10 @@
 package io.matriarch.ha;
 
 import io.matriarch.cluster.ClusterStatus;
+import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
@@ -15,6 +17,7 @@ import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.Internal;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,14 +36,14 @@ public sealed interface Effect {
                 || this instanceof ReleaseStandbyNames || this instanceof ArmGuard || this instanceof DisarmGuard
                 || this instanceof DropScheduledRestart || this instanceof RunCallback || this instanceof Exit
                 || this instanceof PrepareCopy || this instanceof DiscardCopy || this instanceof DiscardKept || this instanceof WriteTimelines
-                || this instanceof CheckUpgrade || this instanceof UpgradeChore);
+                || this instanceof CheckUpgrade || this instanceof UpgradeChore || this instanceof WriteLogicalSlots);
     }
 
     /** Whether something rests on it that comes after it. A lasting trouble with one of the others must not keep the rest from being done. */
     default boolean isAwaited() {
         return !(this instanceof SyncSlots || this instanceof ApplySettings || this instanceof ArmGuard arm && !arm.awaited()
                 || this instanceof DisarmGuard disarm && !disarm.awaited() || this instanceof UnblockReplay
-                || this instanceof WriteTimelines write && !write.awaited());
+                || this instanceof WriteTimelines write && !write.awaited() || this instanceof WriteLogicalSlots);
     }
 
     /**
@@ -166,6 +169,11 @@ public sealed interface Effect {
      */
     @Internal
     record WriteTimelines(TimelineGrants key, Revision expected, boolean awaited) implements Effect {
+    }
+
+    /** Writes the key of the logical slots as the lock holder. The events enter the journal if that succeeds. */
+    @Internal
+    record WriteLogicalSlots(LogicalSlots key, Revision expected, List<JournalEvent> events) implements Effect {
     }
 
     record ClearFailover(Revision expected) implements Effect {

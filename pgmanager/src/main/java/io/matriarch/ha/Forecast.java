@@ -48,7 +48,7 @@ public final class Forecast {
     public Move move(FailoverRequest request) {
         ClusterView asked = new ClusterView(view.revision(), view.initialize(), view.leader(), view.members(), view.config(),
                 Optional.of(request), view.history(), view.status(), view.sync(), view.failsafe(), Optional.empty(), view.backup(), view.operation(), view.timelines(),
-                view.operations());
+                view.operations(), view.logicalSlots());
         return view.leader().map(lock -> ofHolder(facts(asked, lock.holder(), PostgresRole.PRIMARY)))
                 .orElseGet(() -> ofCandidate(asked, request.candidate()));
     }

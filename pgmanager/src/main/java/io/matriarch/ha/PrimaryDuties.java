@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** What a healthy primary with the lock does besides serving. */
 final class PrimaryDuties {
@@ -40,6 +40,7 @@ final class PrimaryDuties {
         if (f.view().isPresent()) {
             ClusterView view = f.view().get();
             restore(f, view, effects);
+            SlotLedger.update(f).ifPresent(effects::add);
             memory = status(calm, f.postgres().flushed(), memory, effects);
             Grants.recordTimeline(f).ifPresent(effects::add);
             memory = history(calm, view, memory, effects);

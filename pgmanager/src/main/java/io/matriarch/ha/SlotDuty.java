@@ -56,9 +56,9 @@ final class SlotDuty {
             boolean stale = slot.failover() && !primary && f.otherLeader().isPresent();
             boolean gone = wish == null || slot.lost();
             boolean mayGo = !f.paused() && !f.settings().options().slots().isIgnored(slot) && !slot.failover();
-            boolean changed = wish != null && !wish.logical().equals(slot.logical());
+            boolean changed = wish != null && !f.paused() && !wish.logical().equals(slot.logical());
             if (!slot.active() && (stale || gone && mayGo || changed)) {
-                steps.add(new SlotStep.Drop(slot.name(), wish == null));
+                steps.add(new SlotStep.Drop(slot.name(), wish == null, reason(slot, stale, changed)));
             }
         }
         wanted.forEach((name, wish) -> {
@@ -76,6 +76,16 @@ final class SlotDuty {
         return steps;
     }
 
+    private static SlotStep.Reason reason(SlotState slot, boolean stale, boolean changed) {
+        if (slot.lost()) {
+            return SlotStep.Reason.INVALIDATED;
+        }
+        if (stale) {
+            return SlotStep.Reason.FORMER_PRIMARY;
+        }
+        return changed ? SlotStep.Reason.REDEFINED : SlotStep.Reason.UNLISTED;
+    }
+
     /** The first member after the leader in the chain through which this one gets its log: itself, unless that is a cascade. */
     private static MemberName nextTo(Facts f, MemberName leader) {
         MemberName at = f.me();
@@ -91,7 +101,8 @@ final class SlotDuty {
         if (wish.logical().isEmpty()) {
             return Optional.of(new SlotStep.CreatePhysical(name, !UpgradeRules.hasLostReader(f, name)));
         }
-        return Optional.<SlotStep>of(new SlotStep.CreateLogical(name, wish.logical().get())).filter(s -> primary && f.holds());
+        return Optional.<SlotStep>of(new SlotStep.CreateLogical(name, wish.logical().get()))
+                .filter(s -> primary && f.holds() && !SlotLedger.hasUnrecordedLoss(f, name));
     }
 
     /** One that nobody reads from here is moved along, so that it keeps no more WAL and no more rows than it must. */
@@ -99,7 +110,9 @@ final class SlotDuty {
         boolean settled = f.leader().isPresent() && (f.otherLeader().isPresent() || primary);
         boolean physical = slot.logical().isEmpty();
         if (physical && settled && slot.hasXmin() || physical && !slot.position().isKnown() && wish.target().isPresent()) {
-            return Optional.of(new SlotStep.Drop(slot.name(), false));
+            SlotStep.Reason reason = slot.hasXmin() ? SlotStep.Reason.HOLDS_XMIN : SlotStep.Reason.UNRESERVED;
+            return Optional.of(new SlotStep.Drop(slot.name(), false,
+                    slot.lost() ? SlotStep.Reason.INVALIDATED : reason));
         }
         return advance(f, slot, wish.target());
     }

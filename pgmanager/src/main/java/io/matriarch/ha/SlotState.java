@@ -14,9 +14,15 @@ import java.util.Optional;
  * @param lost     whether WAL that its reader needs is gone
  * @param failover whether PostgreSQL copies it to replicas by itself
  * @param proven   whether its reader can go on here after a failover: a logical slot of a replica may still lack what it needs
+ * @param mark     of a primary's logical slot: differs after the slot was dropped and created again; empty if unknown
  */
 public record SlotState(String name, Optional<LogicalSlot> logical, boolean active, boolean hasXmin, Lsn position,
-                        boolean lost, boolean failover, boolean proven) {
+                        boolean lost, boolean failover, boolean proven, Optional<String> mark) {
+
+    public SlotState(String name, Optional<LogicalSlot> logical, boolean active, boolean hasXmin, Lsn position,
+                     boolean lost, boolean failover, boolean proven) {
+        this(name, logical, active, hasXmin, position, lost, failover, proven, Optional.empty());
+    }
 
     public SlotState(String name, Optional<LogicalSlot> logical, boolean active, boolean hasXmin, Lsn position, boolean lost,
                      boolean failover) {
@@ -26,6 +32,10 @@ public record SlotState(String name, Optional<LogicalSlot> logical, boolean acti
     /** The same slot, which may be of no use after a failover. */
     public SlotState unproven() {
         return new SlotState(name, logical, active, hasXmin, position, lost, failover, false);
+    }
+
+    public SlotState withMark(Optional<String> found) {
+        return new SlotState(name, logical, active, hasXmin, position, lost, failover, proven, found);
     }
 
     /** A physical slot of which no more is known. */

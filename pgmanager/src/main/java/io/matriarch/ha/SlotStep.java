@@ -1,6 +1,7 @@
 package io.matriarch.ha;
 
 import io.matriarch.cluster.Lsn;
+import io.matriarch.config.Internal;
 import java.util.Optional;
 
 /** One change of the replication slots of the local server. Each may be repeated, and none depends on another. */
@@ -25,7 +26,33 @@ public sealed interface SlotStep {
     }
 
     /** @param unknown whether nobody wants a slot of this name, rather than another one */
-    record Drop(String name, boolean unknown) implements SlotStep {
+    record Drop(String name, boolean unknown, Reason reason) implements SlotStep {
+
+        public Drop(String name, boolean unknown) {
+            this(name, unknown, unknown ? Reason.UNLISTED : Reason.REDEFINED);
+        }
+    }
+
+    /** Why a slot is dropped. */
+    @Internal
+    enum Reason {
+        UNLISTED("no member needs it here, and neither slots nor ignore_slots keeps it here"),
+        INVALIDATED("PostgreSQL has invalidated it"),
+        REDEFINED("its type, database or plugin differs from the configuration"),
+        FORMER_PRIMARY("a former primary's failover slot blocks the copy from the new primary"),
+        HOLDS_XMIN("it is unused here, and holds back vacuum"),
+        UNRESERVED("it retains no WAL, so it cannot be advanced"),
+        WAL_MISSING("this copy needs WAL that is gone");
+
+        private final String text;
+
+        Reason(String text) {
+            this.text = text;
+        }
+
+        public String text() {
+            return text;
+        }
     }
 
     /**

@@ -215,7 +215,7 @@ public final class Succession {
     private Observation seenBy(Member member, PeerReport answer) {
         ClusterView unlocked = new ClusterView(view.revision(), view.initialize(), Optional.empty(), view.members(), view.config(),
                 Optional.empty(), view.history(), view.status(), view.sync(), view.failsafe(), Optional.empty(), view.backup(), view.operation(), view.timelines(),
-                view.operations());
+                view.operations(), view.logicalSlots());
         Map<MemberName, PeerReport> others = new TreeMap<>(answers);
         others.remove(member.name());
         HaMemory memory = HaMemory.EMPTY.with(m -> {

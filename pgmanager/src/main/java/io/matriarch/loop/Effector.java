@@ -273,6 +273,10 @@ final class Effector {
         if (effect instanceof Effect.WriteTimelines e) {
             return Optional.of(mine.map(lock -> changed(ports.dcs().writeTimelines(lock, e.key(), e.expected(), timeout))).orElse(NO_LOCK));
         }
+        if (effect instanceof Effect.WriteLogicalSlots e) {
+            return Optional.of(mine.isEmpty() ? NO_LOCK
+                    : changed(ports.dcs().writeLogicalSlots(e.key(), e.expected(), mine, timeout)));
+        }
         if (effect instanceof Effect.DeleteSync e) {
             return Optional.of(mine.map(lock -> changed(ports.dcs().deleteSync(lock, e.expected(), timeout)))
                     .orElse(NO_LOCK));

@@ -251,6 +251,8 @@ public final class HaLoop {
             failure.ifPresent(why -> log.failed(effect, why));
             if (over || failure.isPresent()) {
                 undone.add(effect);
+            } else if (effect instanceof Effect.WriteLogicalSlots written) {
+                written.events().forEach(journal.events()::add);
             }
             over |= failure.isPresent() && effect.isAwaited();
         }

@@ -6,6 +6,7 @@ import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.OwnThread;
 import io.matriarch.ha.Closed;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.Operation;
@@ -32,6 +33,8 @@ final class Monitor {
     private final Heartbeat heartbeat;
     private final PendingRestart pendingRestart;
     private final SlotProofs slotProofs;
+    private final SlotMarks slotMarks;
+    private final SlotInvalidations invalidations = new SlotInvalidations();
     private final HandoverProbe handover;
     private ProcessTable.Identity current;
     private Heartbeat.Facts known;
@@ -48,6 +51,7 @@ final class Monitor {
         this.heartbeat = heartbeat;
         this.pendingRestart = pendingRestart;
         this.slotProofs = slotProofs;
+        this.slotMarks = new SlotMarks(dataDirectory.path(), new OwnThread("slot-marks"));
         this.handover = handover;
     }
 
@@ -162,7 +166,9 @@ final class Monitor {
             facts.applicationName = Optional.ofNullable(Conninfo.parse(f.primaryConninfo()).get("application_name"));
             facts.replicas = f.replicas();
             facts.slots = f.slots();
-            facts.slotStates = slotProofs.judged(f.slotStates(), f.inRecovery(), f.startTime());
+            invalidations.report(f.slotStates());
+            facts.slotStates = slotProofs.judged(slotMarks.marked(f.slotStates(), f.inRecovery(), f.startTime()),
+                    f.inRecovery(), f.startTime());
             facts.standbyNames = new StandbyNames(f.standbyNames(), f.standbyNames(), false);
         });
     }

@@ -3,11 +3,14 @@ package io.matriarch.postgres;
 import io.matriarch.config.OwnThread;
 import io.matriarch.ha.LogicalSlot;
 import io.matriarch.ha.SlotStep;
+import io.matriarch.removal.DataEvents;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -82,6 +85,8 @@ final class Slots implements AutoCloseable {
             } else if (step instanceof SlotStep.Drop s) {
                 call(connection, "SELECT pg_drop_replication_slot(?)", s.name());
                 LOG.info(s.unknown() ? "Dropped unknown replication slot '{}'" : "dropped replication slot '{}', to be recreated", s.name());
+                DataEvents.record("SLOT_DROPPED", "dropped the replication slot " + s.name() + ": " + s.reason().text(),
+                        Map.of("slot", s.name(), "reason", s.reason().name().toLowerCase(Locale.ROOT)));
             } else if (step instanceof SlotStep.Advance s) {
                 advance(connection, s);
             } else if (step instanceof SlotStep.Prove s) {
@@ -92,7 +97,7 @@ final class Slots implements AutoCloseable {
             boolean walIsGone = "58P01".equals(e.getSQLState()) || "55000".equals(e.getSQLState());
             if (step instanceof SlotStep.Advance s && s.logical().isPresent() && walIsGone) {
                 LOG.warn("replication slot '{}' needs WAL that is gone, it has to be copied again: {}", step.name(), e.getMessage());
-                return perform(connection, new SlotStep.Drop(step.name(), false));
+                return perform(connection, new SlotStep.Drop(step.name(), false, SlotStep.Reason.WAL_MISSING));
             }
             if ("42710".equals(e.getSQLState())) { // a replica creates its own slot if it is faster than the primary
                 LOG.info("replication slot '{}' already exists", step.name());

@@ -133,7 +133,8 @@ public final class ClusterDocuments {
                 find(byKey, keys.failsafe()).map(kv -> readFailsafe(kv.value())).orElse(Map.of()),
                 find(byKey, keys.hold()).flatMap(ClusterDocuments::readHold),
                 Versioned.read(find(byKey, keys.backup()), BackupState.class), restore,
-                Versioned.read(find(byKey, keys.timeline()), TimelineGrants.class), Operations.read(keys, byKey, restore.value(), config, members.values()));
+                Versioned.read(find(byKey, keys.timeline()), TimelineGrants.class), Operations.read(keys, byKey, restore.value(), config, members.values()),
+                Versioned.read(find(byKey, keys.logicalSlots()), LogicalSlots.class));
     }
 
     private static Optional<StoredKey> find(Map<String, StoredKey> byKey, String key) {

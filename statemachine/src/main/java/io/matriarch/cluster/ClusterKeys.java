@@ -108,6 +108,11 @@ public record ClusterKeys(String base) {
         return prefix() + "timeline";
     }
 
+    /** The logical slots that a primary has had. Patroni has no such key, and ignores it. */
+    public String logicalSlots() {
+        return prefix() + "logical-slots";
+    }
+
     /** What the journals of all members start with. Patroni has no such keys, and ignores them. */
     public String events() {
         return prefix() + EVENTS;

@@ -17,7 +17,18 @@ public record ClusterView(Revision revision, Optional<String> initialize, Option
                           Optional<FailoverRequest> failover, TimelineHistory history, ClusterStatus status,
                           Optional<SyncState> sync, Map<String, String> failsafe, Optional<Hold> hold,
                           Versioned<BackupState> backup, Versioned<RestoreOperation> operation, Versioned<TimelineGrants> timelines,
-                          Operations operations) {
+                          Operations operations, Versioned<LogicalSlots> logicalSlots) {
+
+    /** A view without the key of the logical slots. */
+    public ClusterView(Revision revision, Optional<String> initialize, Optional<LeaderLock> leader,
+                       SortedMap<MemberName, Member> members, DynamicConfig config, Optional<FailoverRequest> failover,
+                       TimelineHistory history, ClusterStatus status, Optional<SyncState> sync,
+                       Map<String, String> failsafe, Optional<Hold> hold, Versioned<BackupState> backup,
+                       Versioned<RestoreOperation> operation, Versioned<TimelineGrants> timelines,
+                       Operations operations) {
+        this(revision, initialize, leader, members, config, failover, history, status, sync, failsafe, hold, backup,
+                operation, timelines, operations, Versioned.absent());
+    }
 
     /** A view without the keys of other operations than a restore. */
     public ClusterView(Revision revision, Optional<String> initialize, Optional<LeaderLock> leader, SortedMap<MemberName, Member> members,

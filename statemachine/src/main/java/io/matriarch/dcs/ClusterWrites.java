@@ -201,7 +201,8 @@ final class ClusterWrites {
         Compare same = new Compare(Bytes.of(keys.initialize()), Bytes.EMPTY, Compare.Target.VALUE, Compare.Result.EQUAL, 0, Bytes.of(former));
         List<Op> ops = new ArrayList<>();
         for (String key : List.of(keys.config(), keys.failover(), keys.history(), keys.status(), keys.optimeLeader(), keys.sync(), keys.failsafe(),
-                keys.backup(), keys.operation(), keys.currentOperation(), keys.siteChange(), keys.timeline())) {
+                keys.backup(), keys.operation(), keys.currentOperation(), keys.siteChange(), keys.timeline(),
+                keys.logicalSlots())) {
             ops.add(delete(Bytes.of(key)));
         }
         ops.add(present.map(identifier -> put(keys.initialize(), identifier)).orElseGet(() -> delete(Bytes.of(keys.initialize()))));

@@ -5,6 +5,7 @@ import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
@@ -130,6 +131,12 @@ public interface Dcs extends LeaseRenewals, AutoCloseable {
     /** Replaces the timeline key if it still has the revision {@code expected}, and the lock is still held. */
     default WriteResult writeTimelines(LeaderLock mine, TimelineGrants grants, Revision expected, Duration timeout) {
         return new WriteResult.Rejected("this store keeps no timeline grants");
+    }
+
+    /** Replaces the key of the logical slots if it has that revision, and the lock, if one is given, is held. */
+    default WriteResult writeLogicalSlots(LogicalSlots slots, Revision expected, Optional<LeaderLock> mine,
+            Duration timeout) {
+        return new WriteResult.Rejected("this store keeps no record of logical slots");
     }
 
     /** Replaces the sync key when its revision is still {@code expected}; {@link Revision#ABSENT} creates it. */

@@ -7,6 +7,7 @@ import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
@@ -268,6 +269,13 @@ public final class StoreDcs implements Dcs {
     @Override
     public WriteResult writeTimelines(LeaderLock mine, TimelineGrants grants, Revision expected, Duration timeout) {
         return writeAsHolder(writes.record(keys.timeline(), grants, expected, Optional.of(mine)), timeout);
+    }
+
+    @Override
+    public WriteResult writeLogicalSlots(LogicalSlots slots, Revision expected, Optional<LeaderLock> mine,
+            Duration timeout) {
+        Command txn = writes.record(keys.logicalSlots(), slots, expected, mine);
+        return mine.isPresent() ? writeAsHolder(txn, timeout) : write(txn, timeout);
     }
 
     @Override

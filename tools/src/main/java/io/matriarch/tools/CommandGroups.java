@@ -17,7 +17,7 @@ final class CommandGroups {
             new Group("Inspect a cluster", List.of("list", "top", "explain", "doctor", "events", "topology", "history", "version")),
             new Group("Change the primary", List.of("switchover", "failover", "site-switchover", "demote-cluster", "promote-cluster")),
             new Group("Maintain a cluster", List.of("restart", "roll", "upgrade", "reinit", "flush", "pause", "resume", "node", "rotate",
-                    "operation", "raft", "remove")),
+                    "operation", "slot", "raft", "remove")),
             new Group("Back up and restore", List.of("backup", "restore")),
             new Group("Configure a cluster", List.of("show-config", "edit-config", "reload")),
             new Group("Connect to PostgreSQL", List.of("dsn", "query")),

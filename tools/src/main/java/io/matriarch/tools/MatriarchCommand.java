@@ -203,6 +203,7 @@ public final class MatriarchCommand implements Runnable {
         all.put("node", NodeCommand::new);
         all.put("rotate", RotateCommand::new);
         all.put("operation", OperationCommand::new);
+        all.put("slot", SlotCommand::new);
         all.put("raft", RaftCommand::new);
         all.put("setup", SetupCommand::new);
         all.put("tls", TlsCommand::new);

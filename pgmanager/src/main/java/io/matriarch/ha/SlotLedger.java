@@ -1,0 +1,128 @@
+package io.matriarch.ha;
+
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.LogicalSlots;
+import io.matriarch.cluster.LogicalSlots.Identity;
+import io.matriarch.cluster.LogicalSlots.Loss;
+import io.matriarch.cluster.LogicalSlots.Recreation;
+import io.matriarch.cluster.LogicalSlots.Slot;
+import io.matriarch.cluster.SiteChange;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Keeps {@link LogicalSlots} up to date. It compares states, so the cause of a loss does not matter. */
+final class SlotLedger {
+
+    private static final int MOST_ABSENT = 50;
+    /** A subscription creates these for the first copy of a table, and copies it again if they are lost. */
+    private static final Pattern TABLE_SYNC = Pattern.compile("pg_\\d+_sync_\\d+.*");
+
+    private final Facts f;
+    private final Instant now;
+    private final Map<String, Slot> slots;
+    private final List<JournalEvent> events = new ArrayList<>();
+
+    private SlotLedger(Facts f, LogicalSlots stored) {
+        this.f = f;
+        this.now = f.seen().wall().truncatedTo(ChronoUnit.SECONDS);
+        this.slots = new TreeMap<>(stored.slots());
+    }
+
+    /** Returns the write that the leader's slots call for. */
+    static Optional<Effect.WriteLogicalSlots> update(Facts f) {
+        ClusterView view = f.view().orElseThrow();
+        if (!f.holds() || !f.postgres().connectable() || view.logicalSlots().isUnreadable()) {
+            return Optional.empty();
+        }
+        LogicalSlots stored = LogicalSlots.in(view);
+        SlotLedger ledger = new SlotLedger(f, stored);
+        ledger.compare(view);
+        if (ledger.slots.equals(stored.slots())) {
+            return Optional.empty();
+        }
+        return Optional.of(new Effect.WriteLogicalSlots(new LogicalSlots(ledger.slots),
+                view.logicalSlots().modified(), List.copyOf(ledger.events)));
+    }
+
+    /** Checks whether the store has yet to learn that a slot is missing. A new slot would hide the loss. */
+    static boolean hasUnrecordedLoss(Facts f, String name) {
+        Slot stored = LogicalSlots.in(f.view().orElseThrow()).slots().getOrDefault(name, Slot.NEW);
+        return stored.loss().isEmpty() && update(f).filter(write -> write.key().slots().containsKey(name)).isPresent();
+    }
+
+    private void compare(ClusterView view) {
+        boolean isPrimary = f.postgres().isRunningPrimary();
+        Set<String> permanent = permanentOnPrimary(view);
+        // The consumers of a standby cluster read at the other site. The status key covers leaders of older versions.
+        Set<String> missing = new TreeSet<>(permanent);
+        if (isPrimary) {
+            missing.retainAll(view.status().slots().keySet());
+            missing.addAll(slots.keySet());
+        }
+        for (SlotState state : f.postgres().slotStates()) {
+            if (state.logical().isEmpty() || TABLE_SYNC.matcher(state.name()).matches()) {
+                continue;
+            }
+            missing.remove(state.name());
+            boolean isComplete = state.position().isKnown();
+            if (isPrimary && state.lost()) {
+                noteLoss(state.name(), true);
+            } else if (isPrimary && isComplete) {
+                notePresence(state);
+            }
+        }
+        missing.forEach(name -> noteLoss(name, false));
+        missing.removeAll(permanent);
+        forgetOldest(missing);
+    }
+
+    private static Set<String> permanentOnPrimary(ClusterView view) {
+        Map<String, Object> config = new TreeMap<>(view.config().document());
+        config.remove(SiteChange.SOURCE);
+        return SlotSettings.of(config).permanent().entrySet().stream().filter(slot -> slot.getValue().isPresent())
+                .map(Map.Entry::getKey).collect(Collectors.toSet());
+    }
+
+    private void noteLoss(String name, boolean invalidated) {
+        Slot known = slots.getOrDefault(name, Slot.NEW);
+        if (known.loss().isEmpty()) {
+            slots.put(name, new Slot(Optional.empty(), Optional.of(new Loss(now, invalidated)), known.recreated()));
+        }
+    }
+
+    private void notePresence(SlotState state) {
+        Slot known = slots.getOrDefault(state.name(), Slot.NEW);
+        Optional<Identity> identity = known.identity();
+        if (state.mark().isPresent() && f.systemIdentifier().isPresent()) {
+            identity = Optional.of(
+                    new Identity(f.me(), f.systemIdentifier().get(), f.postgres().timeline(), state.mark().get()));
+        }
+        boolean isReplaced = known.identity().isPresent() && identity.orElseThrow().replaces(known.identity().get());
+        Optional<Recreation> recreated = known.recreated();
+        if (isReplaced || known.loss().isPresent()) {
+            Loss loss = known.loss().orElse(new Loss(now, false));
+            events.add(new JournalEvent(f.seen().wall(), f.me(), "SLOT_RECREATED",
+                    "the " + new Recreation(loss, now, f.me()).describe(state.name()), Map.of("slot", state.name())));
+            recreated = Optional.of(new Recreation(recreated.map(Recreation::loss).orElse(loss), now, f.me()));
+        }
+        slots.put(state.name(), new Slot(identity, Optional.empty(), recreated));
+    }
+
+    /** Some consumers use a new name each time, and the key must stay small. */
+    private void forgetOldest(Set<String> absent) {
+        Comparator<String> oldestFirst = Comparator.comparing(name -> slots.get(name).loss().orElseThrow().at());
+        absent.stream().filter(name -> slots.get(name).recreated().isEmpty()).sorted(oldestFirst.reversed())
+                .skip(MOST_ABSENT).toList().forEach(slots::remove);
+    }
+}

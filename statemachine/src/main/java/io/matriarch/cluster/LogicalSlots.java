@@ -1,0 +1,78 @@
+package io.matriarch.cluster;
+
+import io.matriarch.config.Internal;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The key {@code logical-slots}: the logical slots that a primary has had, by name. A consumer resumes without an
+ * error on a new slot of the same name, so only this record shows that it has missed changes.
+ */
+@Internal
+public record LogicalSlots(Map<String, Slot> slots) {
+
+    public static final LogicalSlots NONE = new LogicalSlots(Map.of());
+
+    public LogicalSlots {
+        slots = Collections.unmodifiableMap(new TreeMap<>(slots));
+    }
+
+    /**
+     * What is known of one name.
+     *
+     * @param loss      set while the primary has no usable slot of this name
+     * @param recreated set until an operator acknowledges it
+     */
+    @Internal
+    public record Slot(Optional<Identity> identity, Optional<Loss> loss, Optional<Recreation> recreated) {
+
+        public static final Slot NEW = new Slot(Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** Tells slots of one name apart. Marks are comparable only if all other components are equal. */
+    @Internal
+    public record Identity(MemberName member, String systemIdentifier, Timeline timeline, String mark) {
+
+        public boolean replaces(Identity earlier) {
+            return member.equals(earlier.member) && systemIdentifier.equals(earlier.systemIdentifier)
+                    && timeline.equals(earlier.timeline) && !mark.equals(earlier.mark);
+        }
+    }
+
+    /** When a leader noticed that a slot was invalidated or missing. */
+    @Internal
+    public record Loss(Instant at, boolean invalidated) {
+    }
+
+    /** The first loss since the last acknowledgment, and the latest creation after it. */
+    @Internal
+    public record Recreation(Loss loss, Instant at, MemberName member) {
+
+        /** Returns a sentence without its article and period. */
+        public String describe(String name) {
+            return "logical slot " + name + " was created again on " + member + " at " + at + ", after it was found "
+                    + (loss.invalidated ? "invalidated" : "missing") + " at " + loss.at
+                    + ": its consumer will not receive the earlier changes that it had not read";
+        }
+    }
+
+    /** Returns the record of a cluster; no slots if the key is absent or unreadable. */
+    public static LogicalSlots in(ClusterView view) {
+        return view.logicalSlots().value().orElse(NONE);
+    }
+
+    public Map<String, Recreation> unacknowledged() {
+        Map<String, Recreation> found = new TreeMap<>();
+        slots.forEach((name, slot) -> slot.recreated.ifPresent(recreation -> found.put(name, recreation)));
+        return found;
+    }
+
+    public LogicalSlots acknowledging(String name) {
+        Map<String, Slot> next = new TreeMap<>(slots);
+        next.computeIfPresent(name, (key, slot) -> new Slot(slot.identity, slot.loss, Optional.empty()));
+        return new LogicalSlots(next);
+    }
+}

@@ -152,7 +152,7 @@
                 <configuration><skipTests>${skip.newest}</skipTests><groups>any() | none()</groups>
                   <forkCount>2</forkCount><reportNameSuffix>postgresql-19</reportNameSuffix>
                   <test>VersionDifferencesIT,ServerParameterTest,LongWalIT,ClosedStandbyIT,WalTailIT,NextLogIT,
-                    ComparisonIT,HandOverIT#aQuery*,CrashHandoverIT#inAsynchronous*,RestoreIT#aDropped*</test>
+                    LostCommitsIT,ComparisonIT,HandOverIT#aQuery*,CrashHandoverIT#inAsynchronous*,RestoreIT#aDropped*</test>
                   <environmentVariables>
                     <PATH>${project.build.directory}/postgresql-19/bin:${project.build.directory}/pgbackrest/usr/bin:${env.PATH}</PATH>
                   </environmentVariables></configuration>

@@ -37,8 +37,8 @@ class TidyTest {
             Map.entry("ha", Set.of("backup", "cluster", "config")),
             Map.entry("site", Set.of("ha", "cluster", "config")),
             Map.entry("doctor", Set.of("site", "backup", "ha", "cluster", "config")),
-            Map.entry("explain", Set.of("doctor", "ha", "cluster", "config")),
-            Map.entry("lost", Set.of("cluster", "config")),
+            Map.entry("explain", Set.of("lost", "doctor", "ha", "cluster", "config")),
+            Map.entry("lost", Set.of("removal", "cluster", "config")),
             Map.entry("postgres", Set.of("lost", "removal", "site", "platform", "doctor", "ha", "cluster", "config")),
             Map.entry("loop", Set.of("backup", "ha", "postgres", "dcs", "cluster", "config")),
             Map.entry("rest", Set.of("site", "tls", "explain", "doctor", "loop", "ha", "dcs", "cluster", "config")),
@@ -63,7 +63,7 @@ class TidyTest {
             Map.entry("tools.migrate", Set.of("tools.cli", "postgres", "ha", "tls", "dcs", "store", "cluster", "config")),
             Map.entry("tools.drill", Set.of("platform", "postgres", "raft", "dcs", "cluster", "config")),
             Map.entry("agent.doctor", Set.of("site", "platform", "doctor", "loop", "postgres", "ha", "raft", "dcs", "cluster", "config")),
-            Map.entry("agent", Set.of("removal", "tls", "agent.doctor", "doctor", "tools", "rest.console", "rest", "router", "etcdapi", "loop", "postgres", "ha", "raft", "etcd",
+            Map.entry("agent", Set.of("lost", "removal", "tls", "agent.doctor", "doctor", "tools", "rest.console", "rest", "router", "etcdapi", "loop", "postgres", "ha", "raft", "etcd",
                     "dcs", "store", "cluster", "config")));
 
     private static final Set<String> PURE = Set.of("backup", "cluster", "store", "ha", "doctor", "explain", "site");

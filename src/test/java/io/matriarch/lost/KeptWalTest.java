@@ -21,7 +21,7 @@ class KeptWalTest {
         assertEquals(List.of(), KeptWal.list(data));
         KeptWal kept = new KeptWal(Files.createDirectories(parent.resolve("main.lost/a")), new KeptWal.Manifest("7301",
                 Instant.parse("2026-12-01T10:00:00Z"), new Timeline(1), Lsn.parse("0/3000148"), new Timeline(2),
-                Lsn.parse("0/5000060"), Lsn.parse("0/4000000"), 16 << 20, true, Optional.of(KeptWal.Gap.SIZE_LIMIT)));
+                Lsn.parse("0/5000060"), Lsn.parse("0/4000000"), 16 << 20, Optional.of(KeptWal.Gap.SIZE_LIMIT)));
         assertEquals(List.of(), KeptWal.list(data));
 
         kept.publish();

@@ -36,7 +36,7 @@ class CrashRecoveryIT {
     private TestMember a;
 
     /** With segments of 1 MB, so that there are many soon. */
-    private static BootstrapConfig smallSegments(BootstrapConfig usual) {
+    static BootstrapConfig smallSegments(BootstrapConfig usual) {
         List<String> options = new ArrayList<>(usual.initdbOptions());
         options.add("--wal-segsize=1");
         return new BootstrapConfig(true, Map.of(), usual.method(), options, List.of(), Optional.empty(), List.of());

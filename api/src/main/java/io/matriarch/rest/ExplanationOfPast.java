@@ -4,6 +4,7 @@ import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.explain.Assessment;
 import io.matriarch.explain.ExplainText;
+import io.matriarch.explain.FailoverLosses;
 import io.matriarch.explain.LeaderChange;
 import io.matriarch.explain.LeaderChanges;
 import io.matriarch.explain.Messages;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** One change of the leader over all members, and one member with what happened to it. Pure. */
 public final class ExplanationOfPast {
@@ -32,9 +34,11 @@ public final class ExplanationOfPast {
      */
     public static List<String> failover(Evidence seen, int number) {
         List<LeaderChange> changes = LeaderChanges.in(seen.events()).stream().filter(LeaderChange::isFailover).toList();
+        List<String> losses = new FailoverLosses(seen.events(), number).lines(seen.now(), seen.zone());
         if (number > changes.size()) {
-            return List.of("The members' event journals record " + (changes.isEmpty() ? "no leader change" : "no earlier leader change")
-                    + ". To list all timelines: matriarch history " + seen.cluster());
+            String none = "The members' event journals record no " + (changes.isEmpty() ? "" : "earlier ")
+                    + "leader change. To list all timelines: matriarch history " + seen.cluster();
+            return Stream.concat(Stream.of(none), losses.stream()).toList();
         }
         LeaderChange change = changes.get(changes.size() - number);
         String from = change.from().map(MemberName::value).orElse("nobody");
@@ -49,7 +53,7 @@ public final class ExplanationOfPast {
         seen.view().members().keySet().stream().filter(name -> !name.equals(change.to()) && !change.from().equals(Optional.of(name)))
                 .forEach(name -> lines.add("Why not " + name + ": " + whyNot(change, name) + "."));
         lines.add("Why " + from + " was replaced: " + Messages.cause(change) + ".");
-        lines.add(Messages.loss(change.loss()));
+        lines.addAll(losses);
         return lines;
     }
 

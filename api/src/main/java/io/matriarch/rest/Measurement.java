@@ -55,7 +55,9 @@ public record Measurement(Metric metric, Map<String, String> labels, double valu
         RESTORE_GAP("matriarch_restore_gap", "gauge", "Value is 1 if a gap in the archive keeps a restore from reaching the latest archived WAL."),
         RESTORE_PROOF("matriarch_restore_proof_timestamp_seconds", "gauge", "Epoch seconds at which a restore test last passed."),
         RESTORE_PROOF_DURATION("matriarch_restore_proof_duration_seconds", "gauge", "How long that restore test took."),
-        UPGRADE_OPEN("matriarch_upgrade_open", "gauge", "Value is 1 for the stage of a major upgrade that is open.");
+        UPGRADE_OPEN("matriarch_upgrade_open", "gauge", "Value is 1 for the stage of a major upgrade that is open."),
+        LOST_TRANSACTIONS("matriarch_lost_transactions", "gauge",
+                "Transactions committed on a former primary that this member gave up in the last 7 days.");
 
         private final String text;
         private final String type;

@@ -162,7 +162,8 @@ final class Agent {
         });
         RestPorts ports = new RestPorts(board, ticker, InstantSource.system(), dcs,
                 loop.control(), peers, config.scope(), config.name(), Version.SURFACE,
-                figures.andThen(own -> Stream.of(own, routing.measurements(), assessment()).flatMap(List::stream).toList()), Optional.of(Version.PRODUCT),
+                figures.andThen(own -> Stream.of(own, routing.measurements(), assessment(),
+                        host.measurements(Instant.now())).flatMap(List::stream).toList()), Optional.of(Version.PRODUCT),
                 doctor::document, events, Optional.empty(), () -> postgres.server().flatMap(LocalPostgres::hbaRules), doctor::logIn);
         consoleCalls = new MemberCalls(ticker, memberTls);
         consoleCalls.logInWith(login(config));

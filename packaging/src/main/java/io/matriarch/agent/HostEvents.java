@@ -5,9 +5,12 @@ import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Reboot;
 import io.matriarch.loop.EventJournal;
+import io.matriarch.lost.LostCommits;
 import io.matriarch.removal.DataEvents;
+import io.matriarch.rest.Measurement;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 
 /** Records what happened to this member without a decision of the loop. Threads: any. */
 final class HostEvents {
@@ -23,6 +26,10 @@ final class HostEvents {
     /** Records a reboot since the last event. Must be called before this agent adds any other event. */
     void started(Instant now, Duration uptime) {
         Reboot.after(journal.events(), now, uptime).ifPresent(reboot -> journal.add(reboot.event(me)));
+    }
+
+    List<Measurement> measurements(Instant now) {
+        return List.of(Measurement.of(Measurement.Metric.LOST_TRANSACTIONS, LostCommits.recent(journal.events(), now)));
     }
 
     void touchedData(DataEvents.Event act) {

@@ -28,20 +28,24 @@ public record KeptWal(Path directory, Manifest manifest) {
     private static final String MANIFEST = "manifest.json";
 
     /** Why WAL after the fork is missing. */
-    public enum Gap { RECYCLED, SIZE_LIMIT, TIME_LIMIT, ERROR }
+    public enum Gap { RECYCLED, SIZE_LIMIT, INTERRUPTED, ERROR }
 
     /**
-     * The stored description. It is written after the WAL is durable.
+     * The stored description.
      *
      * @param forkTimeline the last timeline that the member shared with the cluster
      * @param fork         where the two histories part
      * @param timeline     the member's last timeline; later than {@code forkTimeline} if the cluster abandoned it whole
      * @param end          the end of the member's last complete record
-     * @param keptTo       the segments are complete from the fork up to here; {@code end} unless there is a gap
-     * @param wasPrimary   false for a standby that had received more than the new primary
+     * @param keptTo       the WAL was read and found valid from the fork up to here; the fork until it has been read
      */
     public record Manifest(String systemIdentifier, Instant keptAt, Timeline forkTimeline, Lsn fork, Timeline timeline,
-            Lsn end, Lsn keptTo, int segmentBytes, boolean wasPrimary, Optional<Gap> gap) {
+            Lsn end, Lsn keptTo, int segmentBytes, Optional<Gap> gap) {
+
+        /** Returns a key that is equal for all copies of the WAL that was abandoned at one fork. */
+        public List<Object> branch() {
+            return List.of(systemIdentifier, timeline, fork);
+        }
     }
 
     /** Returns the parent of all kept WAL, for the real path of a data directory. */
@@ -74,6 +78,11 @@ public record KeptWal(Path directory, Manifest manifest) {
     /** Writes the manifest, after which {@link #list} finds the directory. */
     public void publish() throws IOException {
         write(directory.resolve(MANIFEST), manifest);
+    }
+
+    KeptWal reaching(Lsn keptTo, Optional<Gap> gap) {
+        return new KeptWal(directory, new Manifest(manifest.systemIdentifier, manifest.keptAt, manifest.forkTimeline,
+                manifest.fork, manifest.timeline, manifest.end, keptTo, manifest.segmentBytes, gap));
     }
 
     static List<Path> entries(Path directory) throws IOException {

@@ -4,6 +4,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.AtomicFile;
+import io.matriarch.removal.DataEvents;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -58,6 +60,9 @@ final class AbandonedWal {
                 truncate(new Timeline(fork.timeline()), fork.switchpoint());
             }
         }
+        DataEvents.record("WAL_DISCARDED", "discarded WAL after the fork, which had not changed the data files",
+                Map.of("path", segments.wal().toString(),
+                        "proof", "it is not in the history of timeline " + source.timeline()));
     }
 
     private boolean isShared(Timeline timeline, UpstreamServer.Identity source) {

@@ -9,6 +9,7 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.BootstrapConfig;
 import io.matriarch.config.HbaRules;
+import io.matriarch.config.OwnThread;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.ha.ArchiveAdvice;
 import io.matriarch.ha.CallbackAction;
@@ -65,6 +66,7 @@ public final class LocalPostgres implements Postgres {
     private final BacklogArchiver archiver;
     private final ArchiveAccess archive;
     private final Operations operations;
+    private final DivergedWal diverged;
     private final WaitingCommits waitingCommits;
     private final PostgresFactFinder facts;
     private final LocalRestoreSite restores;
@@ -112,7 +114,8 @@ public final class LocalPostgres implements Postgres {
         drain = new Drain(new ClientSessions(sql, server), guard, exits::tell);
         Operations.Parts parts = new Operations.Parts(dataDirectory, files, control, server, sql, starter,
                 new ReplicaCreation(dataDirectory, programs, new BaseBackup(dataDirectory, programs), ports), new Rewind(dataDirectory, control, files, programs), founding, hooks);
-        operations = new Operations(parts, settings::get, pgpass, drain);
+        diverged = new DivergedWal(dataDirectory, sql, new OwnThread("keep-wal"));
+        operations = new Operations(parts, settings::get, pgpass, drain, diverged);
         restores = new LocalRestoreSite(dataDirectory, programs, settings::get, exits::tell);
         upgrades = new LocalUpgradeSite(parts, programs, settings::get, pgpass, exits::tell);
         backups = dynamic -> LocalBackups.of(settings.get().withDynamic(dynamic), programs, address::ordinary, restores);
@@ -178,6 +181,7 @@ public final class LocalPostgres implements Postgres {
      * @throws PostgresSetupException when that cannot be done
      */
     public void clearRuins() {
+        diverged.resume();
         ruins.clear();
         new AbandonedDirectories(dataDirectory, settings.get()).recordOwnership();
     }
@@ -483,6 +487,7 @@ public final class LocalPostgres implements Postgres {
         restores.close();
         upgrades.close();
         archiver.close();
+        diverged.close();
         archive.close();
         waitingCommits.close();
         hooks.close();

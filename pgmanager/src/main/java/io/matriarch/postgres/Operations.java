@@ -44,12 +44,12 @@ final class Operations {
                  Starter starter, ReplicaCreation creation, Rewind rewind, Founding founding, Hooks hooks) {
     }
 
-    Operations(Parts parts, Supplier<ServerSettings> settings, PgPass pgpass, Drain sessions) {
+    Operations(Parts parts, Supplier<ServerSettings> settings, PgPass pgpass, Drain sessions, DivergedWal diverged) {
         this.sessions = sessions;
         this.parts = parts;
         this.settings = settings;
         this.pgpass = pgpass;
-        this.rejoin = new Rejoin(parts, settings);
+        this.rejoin = new Rejoin(parts, settings, diverged);
     }
 
     void advise(RewindAdvice advice) {
@@ -382,6 +382,7 @@ final class Operations {
         if (parts.dataDirectory.kind() == PostgresStatus.DataDirectory.EMPTY) {
             parts.creation.run(work, Optional.of(upstream), copying);
         } else {
+            rejoin.keepDivergedWal(work, upstream);
             rejoin.replaceData(work, upstream, copying, mayRemove);
         }
         pruneAsides(parts.starter.startReplica(work, following, patience()));

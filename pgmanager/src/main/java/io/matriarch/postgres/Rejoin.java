@@ -30,11 +30,13 @@ final class Rejoin {
     private final Operations.Parts parts;
     private final Supplier<ServerSettings> settings;
     private final Comparison comparison;
+    private final DivergedWal diverged;
     /** The timeline of the primary with which the stopped data was last compared. */
     private volatile Timeline startedTowards = Timeline.UNKNOWN;
     private volatile RewindAdvice advice = RewindAdvice.PROCEED;
 
-    Rejoin(Operations.Parts parts, Supplier<ServerSettings> settings) {
+    Rejoin(Operations.Parts parts, Supplier<ServerSettings> settings, DivergedWal diverged) {
+        this.diverged = diverged;
         this.parts = parts;
         this.settings = settings;
         this.comparison = new Comparison(parts.dataDirectory(), parts.control(), parts.sql());
@@ -107,6 +109,7 @@ final class Rejoin {
                 data.checkpoint(), upstream.name(), other.timeline(), verdict);
         if (verdict == Divergence.Verdict.NEED || verdict == Divergence.Verdict.TWIN) {
             awaitSubstitute(work, upstream);
+            diverged.keep(work, contents, other, verdict == Divergence.Verdict.TWIN);
         }
         if (verdict == Divergence.Verdict.NEED) {
             bringBack(work, upstream, source, data);
@@ -115,9 +118,32 @@ final class Rejoin {
                     other.timeline(), upstream.name());
             replaceData(work, source, settings.get());
         } else if (replica && comparison.hasWalOutside(contents, other)) {
+            diverged.keep(work, contents, other, false);
             new AbandonedWal(parts.dataDirectory(), contents).removeOutside(other);
         }
         return verdict != Divergence.Verdict.UNDECIDED || !mayConfirmCommits(source);
+    }
+
+    /** Keeps what the stopped data has beyond the history of the server from which it is to be reinitialized. */
+    void keepDivergedWal(Work work, UpstreamServer source) throws OperationFailedException {
+        UpstreamServer.Identity other = source.identify();
+        Optional<ControlFile.Contents> contents = parts.control().read();
+        if (contents.isEmpty() || !contents.get().data().systemIdentifier().equals(other.systemIdentifier())) {
+            return;
+        }
+        try {
+            Timeline own = WalOnDisk.dataTimeline(parts.dataDirectory().path(), contents.get());
+            if (other.inRecovery() && own.compareTo(other.timeline()) > 0) {
+                return; // the source may only lag
+            }
+            Divergence.Verdict verdict = comparison.ofStopped(contents.get(), source, other);
+            boolean twin = verdict == Divergence.Verdict.TWIN;
+            if (twin || verdict == Divergence.Verdict.NEED || comparison.hasWalOutside(contents.get(), other)) {
+                diverged.keep(work, contents.get(), other, twin);
+            }
+        } catch (IOException e) {
+            DivergedWal.notKept(e); // damaged data is a reason to reinitialize
+        }
     }
 
     /** Checks whether the source would take the position that this member reports for a confirmation of commits. */

@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.TaskProgress;
+import io.matriarch.removal.DataEvents;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -127,6 +128,8 @@ final class Rewind {
         ControlFile.Contents before = control.read().orElseThrow(() -> new OperationFailedException(
                 "the control file of " + dataDirectory.path() + " cannot be read"));
         boolean wasStandby = wasReplica(before.data());
+        String walEnd = new WalOnDisk(dataDirectory.path()).find(before).map(end -> end.position().toString())
+                .orElse("unknown");
         try (CommonWal common = new CommonWal(dataDirectory, new WalSegments(dataDirectory.path(), before.walSegmentBytes()))) {
             common.hold(upstream.identify());
             dataDirectory.markRewind();
@@ -171,6 +174,9 @@ final class Rewind {
                 throw new OperationFailedException("pg_rewind from " + upstream
                         + (result.ok() ? " left the diverged data as it was" : " failed: " + result.complaint()));
             }
+            DataEvents.record("DATA_REWOUND", "rewound the data directory to the history of " + upstream.name(),
+                    Map.of("path", dataDirectory.path().toString(), "wal_end", walEnd,
+                            "proof", "the data has diverged from " + upstream.name()));
             new ReadyWal(dataDirectory.path(), files, programs).dropCopiedMarks();
             common.putBack();
             control.read().ifPresent(c -> LOG.info("pg_rewind done, the data directory is now '{}'", c.data().clusterState()));

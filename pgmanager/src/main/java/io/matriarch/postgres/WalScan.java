@@ -2,13 +2,16 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.lost.WalRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -28,6 +31,7 @@ final class WalScan implements AutoCloseable {
     private static final int CONTINUES_RECORD = 1;
 
     private static final int RECORD_HEADER = 24;
+    private static final int RECORD_XID = 4;
     private static final int RECORD_PREVIOUS = 8;
     private static final int RECORD_INFO = 16;
     private static final int RECORD_MANAGER = 17;
@@ -37,6 +41,7 @@ final class WalScan implements AutoCloseable {
     /** A restore point has the header of its data, a time, and then its name. */
     private static final int POINT_NAME = 10;
     private static final int POINT_NAME_BYTES = 64;
+    private static final int LONGEST_BODY = 1 << 20;
 
     private final WalSegments segments;
     private final Timeline timeline;
@@ -50,6 +55,9 @@ final class WalScan implements AutoCloseable {
     private long at;
     /** The timeline in the header of the last page. It never decreases. */
     private int pageTimeline;
+    private Map<Long, Timeline> timelines = Map.of();
+    private Optional<Consumer<WalRecord>> records = Optional.empty();
+    private ByteBuffer body = ByteBuffer.allocate(0);
 
     /** Follows a scan. */
     interface Listener {
@@ -68,6 +76,13 @@ final class WalScan implements AutoCloseable {
         this.listener = listener;
         this.segments = segments;
         this.timeline = timeline;
+    }
+
+    /** Has the scan pass on each valid record, and read the segments with these numbers from other timelines. */
+    void passRecords(Map<Long, Timeline> ofSegments, Consumer<WalRecord> consumer) {
+        timelines = ofSegments;
+        records = Optional.of(consumer);
+        body = ByteBuffer.allocate(LONGEST_BODY).order(ByteOrder.nativeOrder());
     }
 
     private enum Result { VALID, INVALID, INCOMPLETE, OVERWRITTEN }
@@ -92,6 +107,11 @@ final class WalScan implements AutoCloseable {
             if (result == Result.VALID) {
                 if (isOfKind(RESTORE_POINT)) {
                     listener.restorePoint(new Lsn(start), new String(point.array(), POINT_NAME, POINT_NAME_BYTES, StandardCharsets.UTF_8).split("\0", 2)[0]);
+                }
+                if (records.isPresent()) {
+                    records.get().accept(new WalRecord(new Lsn(start), Short.toUnsignedInt(page.getShort(0)),
+                            header.getInt(RECORD_XID), header.get(RECORD_MANAGER), header.get(RECORD_INFO), body.flip(),
+                            Integer.toUnsignedLong(header.getInt(0)) - RECORD_HEADER));
                 }
                 at = roundUp(at, isOfKind(SWITCH) ? segments.bytes() : Long.BYTES);
                 previous = start;
@@ -123,6 +143,7 @@ final class WalScan implements AutoCloseable {
         }
         header.clear();
         point.clear();
+        body.clear();
         checksum.reset();
         for (long left = length; left > 0;) {
             if (at % PAGE == 0) {
@@ -142,6 +163,9 @@ final class WalScan implements AutoCloseable {
             if (isOfKind(RESTORE_POINT)) {
                 point.put(page.array(), offset + ofHeader, Math.min(count - ofHeader, point.remaining()));
             }
+            if (body.hasRemaining()) {
+                body.put(page.array(), offset + ofHeader, Math.min(count - ofHeader, body.remaining()));
+            }
             at += count;
             left -= count;
         }
@@ -156,8 +180,9 @@ final class WalScan implements AutoCloseable {
         if (offset == 0) {
             close();
             listener.beforeSegment(new Lsn(at));
+            Timeline ofFile = timelines.getOrDefault(at / segments.bytes(), timeline);
             try {
-                file = Optional.of(FileChannel.open(segments.wal().resolve(segments.nameAt(timeline, new Lsn(at)))));
+                file = Optional.of(FileChannel.open(segments.wal().resolve(segments.nameAt(ofFile, new Lsn(at)))));
             } catch (NoSuchFileException e) {
                 return false;
             }

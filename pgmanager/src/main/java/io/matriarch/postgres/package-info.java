@@ -17,7 +17,7 @@
  * <li>New data (founded, or copied from another server): {@link Founding}, {@link ReplicaCreation}, {@link BaseBackup}, {@link ProgressOutput},
  * {@link CopyRoom}, {@link OuterDirectories}, {@link AbandonedDirectories}, {@link Mounts}, {@link Ruins}, {@link Orphans}
  * <li>Data that has left the history of the leader (is rewound or made anew): {@link Rejoin}, {@link Comparison}, {@link Divergence},
- * {@link CrashRecovery}, {@link Rewind}, {@link CommonWal}, {@link ReadyWal}
+ * {@link CrashRecovery}, {@link Rewind}, {@link CommonWal}, {@link DivergedWal}, {@link ReadyWal}
  * <li>Following (and being cut off from a former leader): {@link FollowedSource}, {@link UpstreamServer}, {@link ReceiverEnd},
  * {@link Cut}, {@link CutFile}, {@link CommitRule}
  * <li>The log of the server (in {@code pg_wal}): {@link WalOnDisk}, {@link WalFormat},

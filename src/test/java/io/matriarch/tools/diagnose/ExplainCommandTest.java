@@ -4,12 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RecordJson;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.config.HostPort;
+import io.matriarch.lost.KeptWal;
+import io.matriarch.lost.LostCommits;
 import io.matriarch.tools.FakeWorld;
 import io.matriarch.tools.cli.MemberApi;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,6 +132,55 @@ class ExplainCommandTest {
         assertTrue(world.out().contains("c is a replica: streaming, 293 kB behind.\nIt cannot lead: Wal position of b is ahead of my wal position.\n"), world.out());
         assertEquals(2, world.run("", "explain", "failover", "0"));
         assertEquals(2, world.run("", "explain", "c", "2"));
+    }
+
+    @Test
+    void eachFailoverShowsTheCommitsThatItLost() {
+        List<JournalEvent> events = new ArrayList<>(List.of(onTimeline(90, "b", "LEADING", 1),
+                onTimeline(61, "c", "PROMOTE", 1), onTimeline(60, "c", "LEADING", 2),
+                onTimeline(31, "a", "PROMOTE", 2), onTimeline(30, "a", "LEADING", 3), lostOnTimelineOne("a", 2)));
+        String beforeItsReturn = explainWith(events, "explain", "failover", "2");
+        assertTrue(beforeItsReturn.contains("The former primary has reported no WAL"), beforeItsReturn);
+
+        events.add(lostOnTimelineOne("b", 5));
+        String text = explainWith(events, "explain", "failover", "2");
+        assertEquals("""
+                By the WAL of b, 5 transactions were committed on the former primary after the fork at 0/14 of \
+                timeline 1.
+                  The cluster does not have them. The WAL does not show whether a client saw the acknowledgment.
+                  Time    2026-11-20 06:01:22.000 to 2026-11-20 06:01:24.000
+                  Tables  shop.public.orders, 2 more in report.json
+                  WAL     in /main.lost/x until 2026-11-27 06:02:26.000
+                  Rows    with managed backups: matriarch restore --beside --lost-commits --member b --timeline 1
+                """, text.substring(text.indexOf("By the WAL")));
+        assertTrue(explainWith(events, "explain", "failover", "2", "-f", "json").contains("\"transactions\": 5"));
+        assertTrue(explainWith(events, "explain", "failover", "-f", "json").contains("\"lost_commits\": []"));
+
+        List<JournalEvent> repeated = List.of(lostOnTimelineOne("b", 5), lostOnTimelineOne("b", 5));
+        assertTrue(explainWith(repeated, "explain", "failover").contains("at another site:\nBy the WAL of b, 5"));
+        assertEquals(5, LostCommits.recent(repeated, FakeWorld.NOW));
+        assertEquals(0, LostCommits.recent(repeated, FakeWorld.NOW.plus(Duration.ofDays(8))));
+    }
+
+    private String explainWith(List<JournalEvent> events, String... arguments) {
+        int start = world.out().length();
+        world.journals.put("a", new MemberApi.Reply(200, JournalEvent.newest(events, 10_000)));
+        assertEquals(0, world.run("", arguments));
+        return world.out().substring(start);
+    }
+
+    private static JournalEvent onTimeline(int secondsAgo, String member, String name, int timeline) {
+        return new JournalEvent(FakeWorld.NOW.minusSeconds(secondsAgo), new MemberName(member), name, name,
+                Map.of("timeline", timeline));
+    }
+
+    private static JournalEvent lostOnTimelineOne(String member, int transactions) {
+        Instant now = FakeWorld.NOW.truncatedTo(ChronoUnit.SECONDS);
+        KeptWal.Manifest wal = new KeptWal.Manifest("1", now, new Timeline(1), new Lsn(20), new Timeline(1),
+                new Lsn(40), new Lsn(40), 16, Optional.empty());
+        LostCommits lost = new LostCommits(wal, "/main.lost/x", transactions, 0, Optional.of(now.minusSeconds(64)),
+                Optional.of(now.minusSeconds(62)), List.of("shop.public.orders"), 3, false, false);
+        return new JournalEvent(now, new MemberName(member), LostCommits.EVENT, lost.summary(), RecordJson.write(lost));
     }
 
     @Test

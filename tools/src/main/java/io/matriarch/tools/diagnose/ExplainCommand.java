@@ -8,6 +8,7 @@ import io.matriarch.explain.Assessment;
 import io.matriarch.explain.AssessmentDocument;
 import io.matriarch.explain.Assessor;
 import io.matriarch.explain.ExplainText;
+import io.matriarch.explain.FailoverLosses;
 import io.matriarch.explain.Observations;
 import io.matriarch.rest.Diagnosis;
 import io.matriarch.rest.Evidence;
@@ -63,7 +64,7 @@ final class ExplainCommand implements Callable<Integer> {
     private List<String> about = List.of();
 
     @Option(names = {"--format", "-f"}, paramLabel = "FORMAT", converter = OutputFormat.Converter.class, defaultValue = "pretty",
-            description = "Output format of the whole cluster: pretty or json.")
+            description = "Output format of the whole cluster or a failover: pretty or json.")
     private OutputFormat format;
 
     ExplainCommand(Invocation root) {
@@ -137,7 +138,7 @@ final class ExplainCommand implements Callable<Integer> {
     }
 
     private int explain(CtlSession session, ClusterAccess.Known known, Optional<Integer> failover, Optional<MemberName> member) {
-        if (format == OutputFormat.JSON && (failover.isPresent() || member.isPresent())) {
+        if (format == OutputFormat.JSON && member.isPresent()) {
             throw new UsageError("--format json describes the whole cluster. Omit '" + about.get(0) + "'.");
         }
         ClusterView view = known.view();
@@ -145,6 +146,10 @@ final class ExplainCommand implements Callable<Integer> {
         Map<String, String> errors = new ConcurrentHashMap<>();
         MemberAnswers status = new MemberAnswers(view, recording(api, errors), "patroni");
         List<JournalEvent> events = EventsOfMembers.read(session, view, api, Optional.empty());
+        if (failover.isPresent() && format == OutputFormat.JSON) {
+            session.terminal().line(PythonJson.write(new FailoverLosses(events, failover.get()).document()));
+            return 0;
+        }
         Map<MemberName, String> documents = new TreeMap<>(status.within(session.timeout().orElse(STATUS)));
         if (documents.isEmpty()) {
             documents.putAll(status.within(session.timeout().orElse(LONGEST))); // this machine is more likely to be slow than all members

@@ -107,7 +107,11 @@ final class BackedUpCluster implements AutoCloseable {
                         + "backup:\n  passphrase: " + PASSPHRASE + "\n  program: " + program + "\n" + local);
             }
             started.cluster.startAll();
-            started.awaitReplicas(size - 1);
+            if (plan.replication().losesNothing()) {
+                started.awaitReplicas(size - 1);
+            } else {
+                started.cluster.awaitStreaming(size - 1, TIMEOUT);
+            }
             if (size == 1) {
                 // A lone server accepts writes before its member key says so, and the commands read the key.
                 started.cluster.awaitSettled(size, TIMEOUT);

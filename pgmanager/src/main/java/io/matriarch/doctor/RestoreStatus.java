@@ -98,7 +98,8 @@ public record RestoreStatus(Stage stage, Target target, Instant begun, MemberNam
         String restore = switch (target.kind()) {
             case TIME, LSN -> "The restore to " + target.value();
             case NAME -> "The restore to the restore point " + target.value();
-            case LATEST -> "The restore to the end of the archive";
+            case LATEST -> target.equals(RestoreOperation.Target.LOST_COMMITS) ? "The restore of the lost commits"
+                    : "The restore to the end of the archive";
             case KEPT -> "The undo of a restore";
         };
         return switch (stage) {

@@ -63,7 +63,7 @@ final class CopyRecovery {
      * Where recovery goes.
      *
      * @param from  where it begins
-     * @param end   where the last archived segment begins; zero for an undo
+     * @param end   where the last archived segment begins, or the kept WAL ends; zero for an undo
      */
     record Route(Target target, Timeline timeline, String restoreCommand, Lsn from, Lsn end) {
 
@@ -89,6 +89,7 @@ final class CopyRecovery {
     private final List<String> missingLibraries = new ArrayList<>();
     private Route taken;
     private boolean sealed;
+    private Lsn position = Lsn.ZERO;
 
     CopyRecovery(PrivateServer server, Path data, Purpose purpose, BiConsumer<Phase, Optional<Integer>> progress) {
         this.server = server;
@@ -103,6 +104,11 @@ final class CopyRecovery {
         taken = route;
         sealed = server.mayRunJobs() && purpose != Purpose.LEAD;
         return recover(route);
+    }
+
+    /** Returns the last replay position that the server has reported; zero if it has never opened. */
+    Lsn position() {
+        return position;
     }
 
     /** Returns the libraries that are not installed, and without which a copy that is only read has run. */
@@ -236,6 +242,7 @@ final class CopyRecovery {
                 boolean lacksWal = route.isOpenEnded() && row.getBoolean(3);
                 moved = replayed.equals(before) ? moved : System.nanoTime();
                 before = replayed;
+                position = replayed;
                 if (row.getObject(1) == null) { // promoted
                     return !route.isOpenEnded() || replayed.compareTo(route.end()) >= 0;
                 }

@@ -106,7 +106,7 @@ record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSetting
         return shell(words()) + (data.equals(dataDirectory.path()) ? "" : " " + shell(List.of("--pg1-path=" + data, "--no-archive-async"))) + " archive-get %f \"%p\"";
     }
 
-    private static String shell(List<String> words) {
+    static String shell(List<String> words) {
         return words.stream().map(word -> word.matches("[\\w./=:@,+-]+") ? word : "'" + word.replace("'", "'\\''").replace("%", "%%") + "'")
                 .collect(Collectors.joining(" "));
     }

@@ -12,7 +12,9 @@ import io.matriarch.cluster.RestoreOperation.Target;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.HumanUnits;
 import io.matriarch.loop.Ticker;
+import io.matriarch.lost.KeptWal;
 import io.matriarch.postgres.CopyRecovery.Purpose;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,6 +86,9 @@ final class RestoredCopy {
                 recover(new CopyRecovery.Route(order.target(), Timeline.UNKNOWN, "", Lsn.ZERO, Lsn.ZERO));
                 return (server.isOpen() ? recovery.inspect("") : recovery.inspectClosed()).remarking(remarks);
             }
+            if (order.beside() && order.target().equals(Target.LOST_COMMITS)) {
+                return makeWithLostCommits(order, progress);
+            }
             Repository repository = PgBackRest.of(settings, programs)
                     .orElseThrow(() -> new OperationFailedException("the dynamic configuration has no valid section backup"));
             BackupCatalog catalog = catalog(repository);
@@ -99,6 +104,41 @@ final class RestoredCopy {
             throw new OperationFailedException("cannot make the copy in " + data + ": " + e, e);
         } catch (Backups.Failure e) {
             throw new OperationFailedException(e.getMessage(), e);
+        }
+    }
+
+    /** A demoted site is a standby cluster, which otherwise leaves the repository to the other site. */
+    private Recovered makeWithLostCommits(Order order, BiConsumer<Phase, Optional<Integer>> progress)
+            throws OperationFailedException, IOException, SQLException, Backups.Failure {
+        Repository repository = new PgBackRest(PgBackRestConfig.asPrimary(settings).orElseThrow(
+                () -> new OperationFailedException("the dynamic configuration has no valid section backup")), programs);
+        BackupCatalog catalog = catalog(repository);
+        LostBranch branch = LostBranch.choose(KeptWal.list(directory.live().realPath()), order.timeline(), catalog);
+        Backup backup = branch.backup();
+        long needed = backup.bytes() + backup.bytes() / 4;
+        if (!Files.exists(data) && Files.getFileStore(directory.home()).getUsableSpace() < needed) {
+            throw new OperationFailedException(directory.home() + " needs " + HumanUnits.size(needed) + " of free space");
+        }
+        restoreFiles(order, repository, catalog, backup, progress);
+        supplyForks(repository, catalog, backup, branch.kept().manifest().forkTimeline());
+        CopyRecovery.Route route = branch.route(repository.restoreCommand(data));
+        if (!recover(route)) {
+            server.kill();
+            throw new OperationFailedException("recovery from backup " + backup.label() + " did not reach " + route.end()
+                    + " on timeline " + route.timeline() + (recovery.position().isKnown() ? ", only " + recovery.position() : "")
+                    + ": WAL is missing or damaged in the archive or in " + branch.kept().wal() + "; " + server.errors());
+        }
+        Recovered recovered = recovery.inspect(backup.label());
+        remarks.addAll(branch.remarks(recovered.position()));
+        releaseLocks();
+        return recovered.remarking(remarks);
+    }
+
+    private void supplyForks(Repository repository, BackupCatalog catalog, Backup backup, Timeline timeline)
+            throws IOException, Backups.Failure {
+        Map<String, Integer> limits = server.control().map(ControlFile.Contents::limits).orElse(Map.of());
+        if (!settings.parameters().controlledFor(limits).get("max_prepared_transactions").equals("0")) {
+            forks.supply(repository, catalog, backup, timeline, data);
         }
     }
 
@@ -169,10 +209,7 @@ final class RestoredCopy {
         if (order.timeline().value() > 1 && catalog.forks(order.timeline()).isEmpty()) { // PostgreSQL needs the file, but no ancestor
             DurableFiles.write(historyFile(data, order.timeline().value()), "# The archive lacks the earlier history.\n", false);
         }
-        Map<String, Integer> limits = server.control().map(ControlFile.Contents::limits).orElse(Map.of());
-        if (!settings.parameters().controlledFor(limits).get("max_prepared_transactions").equals("0")) {
-            forks.supply(repository, catalog, backup, order.timeline(), data);
-        }
+        supplyForks(repository, catalog, backup, order.timeline());
         if (recover(CopyRecovery.Route.of(target, order.timeline(), repository.restoreCommand(data), catalog, backup))) {
             return backup.label();
         }
@@ -236,7 +273,8 @@ final class RestoredCopy {
         for (long oid : CopyDirectory.tablespaces(directory.live().path())) {
             if (catalog.mayCreateTablespace(backup, order.timeline(), order.target(), oid)) {
                 throw new OperationFailedException("the tablespace with OID " + oid + " was created after backup " + backup.label()
-                        + ", so a copy on this machine would overwrite it; choose a target after the next backup");
+                        + ", so a copy on this machine would overwrite it"
+                        + (order.target().equals(Target.LOST_COMMITS) ? "" : "; choose a target after the next backup"));
             }
         }
     }

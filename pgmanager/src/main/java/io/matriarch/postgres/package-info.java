@@ -48,6 +48,7 @@
  * <li>Managed backups and restore: {@link Backups}, {@link LocalBackups}, {@link Repository}, {@link PgBackRest}, {@link PgBackRestConfig},
  * {@link RepositoryProbe}, {@link PgBackRestOutput}, {@link RestoreMark}, {@link RestorePoints},
  * {@link CopyConfiguration}, {@link CopySettings}, {@link SettingsTree}, {@link CopyForks}, {@link Amcheck}, {@link AmcheckRun},
+ * {@link LostBranch},
  * {@link PgBackRestListing}, {@link RepositoryClone}, {@link RestoreSite}, {@link LocalRestoreSite}, {@link RestoredCopy}, {@link CopyDirectory},
  * {@link CopyRecovery}, {@link PrivateServer}, {@link PrivateSettings}, {@link SideWorker}, {@link ClientLogin}
  * <li>A major upgrade: {@link UpgradeSite}, {@link LocalUpgradeSite}, {@link UpgradeHome}, {@link UpgradeCheck}, {@link UpgradeFindings},

@@ -52,6 +52,24 @@ class RestoreCommandTest {
     }
 
     @Test
+    void lostCommitsAreOnlyCopiedAndOnlyByAnAgentThatKnowsThem() {
+        for (String options : List.of("--beside", "--member b", "--beside --member b --to latest", "show",
+                "--beside --member b --timeline 0")) {
+            assertEquals(2, world.run("", ("restore --lost-commits " + options).split(" ")), options);
+        }
+        fails("no member 'x'", "--beside", "--lost-commits", "--member", "x");
+        fails("needs 0.3.0", "--beside", "--lost-commits", "--member", "b");
+        world.published.put("b", Map.of("operations", List.of("lost-commits")));
+        succeeds("", "--beside", "--lost-commits", "--member", "b", "--plan");
+        assertEquals(Optional.empty(), backups.cluster().restore());
+        succeeds("", "--beside", "--lost-commits", "--member", "b", "--force");
+        // earlier releases can read this order, and find no such backup
+        assertEquals(new Order(new Target(TargetKind.LATEST, "lost-commits"), Timeline.UNKNOWN, "", new MemberName("b"),
+                true, false, false), backups.restore().order());
+        fails("cannot be confirmed", "confirm");
+    }
+
+    @Test
     void restoresAfterTheConfirmation() {
         succeeds("y\n", "--to", "2026-11-20 06:47:26+01");
         RestoreOperation restore = backups.restore();

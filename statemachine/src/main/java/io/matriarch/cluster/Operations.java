@@ -19,8 +19,10 @@ public record Operations(List<Entry> entries, Versioned<UpgradeOperation> upgrad
     public static final String KINDS_FIELD = "operations";
     /** Listed by agents that verify what an upgrade links. 0.2.0 does not, so no upgrade begins with it. */
     public static final String VERIFIED_UPGRADE = "verified-upgrade";
+    /** Listed by agents that can make a copy with the commits that a failover gave up. */
+    public static final String LOST_COMMITS = "lost-commits";
     public static final List<String> KINDS =
-            List.of(RestoreOperation.KIND, UpgradeOperation.KIND, SiteChange.KIND, VERIFIED_UPGRADE);
+            List.of(RestoreOperation.KIND, UpgradeOperation.KIND, SiteChange.KIND, VERIFIED_UPGRADE, LOST_COMMITS);
 
     /** The keys of a cluster that has never begun a major upgrade or changed its role. */
     public Operations(List<Entry> entries) {

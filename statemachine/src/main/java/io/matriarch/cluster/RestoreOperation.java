@@ -59,7 +59,7 @@ public record RestoreOperation(String kind, String id, String by, Instant begun,
         LSN,
         /** A restore point. */
         NAME,
-        /** All WAL in the archive. The value is empty. */
+        /** All WAL in the archive. The value is empty, except in {@link Target#LOST_COMMITS}. */
         LATEST,
         /** An undo. The value is the id of the {@link Kept} data. */
         KEPT
@@ -67,12 +67,18 @@ public record RestoreOperation(String kind, String id, String by, Instant begun,
 
     /** The moment to return to. */
     public record Target(TargetKind kind, String value) {
+
+        /**
+         * The end of the WAL that the member kept from before a rewind or a clone. Earlier releases could not read a
+         * new kind. The order names no backup, so they fail instead of making an ordinary copy.
+         */
+        public static final Target LOST_COMMITS = new Target(TargetKind.LATEST, "lost-commits");
     }
 
     /**
      * What is to be done, with resolved values only.
      *
-     * @param backup      the label; for a restore point the newest candidate, and empty for an undo
+     * @param backup      the label; for a restore point the newest candidate, and empty for an undo or lost commits
      * @param member      makes the copy, and leads after the commit
      * @param beside      the copy is only to be read, and cannot be confirmed
      * @param overOwnData the member gives up its own data, if it has any, and restores tablespaces to their real locations

@@ -2,6 +2,8 @@ package io.matriarch.tools.backup;
 
 import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.Member;
+import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Kept;
 import io.matriarch.cluster.RestoreOperation.Step;
@@ -36,6 +38,20 @@ final class RestoreChecks {
                     + ". Upgrade these agents; if backups have just been configured, repeat the command");
         }
         previous.ifPresent(restore -> mayReplace(cluster, restore, undo));
+    }
+
+    /** Only the member takes part in a copy with its lost commits, and its cluster may be a standby cluster. */
+    static void mayCopyLostCommits(BackupView cluster, String name) {
+        cluster.settings();
+        notPaused(cluster.view());
+        Member member = cluster.view().members().values().stream().filter(found -> found.name().value().equals(name))
+                .findFirst().orElseThrow(() -> new CtlError("the cluster has no member '" + name + "'. See: matriarch list"));
+        boolean supported = member.record().extra().get(Operations.KINDS_FIELD) instanceof List<?> kinds
+                && kinds.contains(Operations.LOST_COMMITS);
+        if (!supported) {
+            throw new CtlError("the agent of " + name + " cannot restore lost commits. That needs 0.3.0 or later");
+        }
+        cluster.restore().ifPresent(restore -> mayReplace(cluster, restore, false));
     }
 
     static void notPaused(ClusterView view) {

@@ -3,6 +3,7 @@ package io.matriarch.tools.backup;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupState.Kind;
 import io.matriarch.cluster.BackupState.Outcome;
+import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Kept;
 import io.matriarch.cluster.RestoreOperation.Order;
@@ -66,6 +67,10 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--beside", description = "Only make a read-only copy; the cluster is not changed.")
     private boolean beside;
 
+    @Option(names = "--lost-commits", description = "In place of --to, with --beside and --member: the copy has the"
+            + " commits that a failover gave up, from the WAL that this member has kept.")
+    private boolean lostCommits;
+
     @Option(names = "--member", paramLabel = "NAME", description = "The member that makes the copy and becomes primary; by default a replica.")
     private Optional<String> member = Optional.empty();
 
@@ -97,6 +102,9 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (lostCommits) {
+            return copyLostCommits();
+        }
         String typed = to.orElseThrow(() -> new UsageError("Missing option '--to', or a command: show, confirm, abort, undo or finish."));
         Instant now = root.context().clock().instant();
         try (CtlSession session = CtlSession.open(root, clusterName); OperationGate gate = new OperationGate(session, LongCommand.RESTORE)) {
@@ -122,6 +130,49 @@ public final class RestoreCommand implements Callable<Integer> {
             boolean complete = archived.error().isEmpty() && fresh.primary().filter(primary -> primary.name().equals(archived.member())).isPresent();
             return begin(session, fresh, resolve(fresh, target, complete ? RestoreSource.Archive.COMPLETE : RestoreSource.Archive.AS_LISTED), now);
         }
+    }
+
+    private int copyLostCommits() {
+        if (!beside || member.isEmpty() || to.isPresent()) {
+            throw new UsageError("'--lost-commits' needs '--beside' and '--member', and takes no '--to'."
+                    + " 'matriarch explain failover' names the member.");
+        }
+        if (timeline.isPresent() && timeline.get() < 1) {
+            throw new UsageError("Invalid value for '--timeline': timelines begin at 1.");
+        }
+        try (CtlSession session = CtlSession.open(root, clusterName);
+             OperationGate gate = new OperationGate(session, LongCommand.RESTORE)) {
+            BackupStore store = new BackupStore(session);
+            if (plan != null) {
+                return plan.show(root, session, ground -> {
+                    gate.check();
+                    return resolveLostCommits(store.read()).plan();
+                }, done -> List.of());
+            }
+            BackupView cluster = store.read();
+            Resolved resolved = resolveLostCommits(cluster);
+            // a copy that is ready may be that of an earlier failover
+            Optional<RestoreOperation> repeated = cluster.restore().filter(restore -> restore.step() == Step.PREPARING
+                    && restore.error().isEmpty() && restore.order().equals(resolved.order()));
+            if (repeated.isPresent()) {
+                return attach(session, repeated.get(), false);
+            }
+            gate.enter();
+            if (cluster.primary().isPresent()) {
+                session.terminal().line("Archiving the WAL from before the fork");
+                store.outcome(store.send(Kind.ARCHIVE), Kind.ARCHIVE).error()
+                        .ifPresent(error -> session.terminal().warning("Warning: the archive may lack WAL: " + error));
+            }
+            return begin(session, cluster, resolved, root.context().clock().instant());
+        }
+    }
+
+    private Resolved resolveLostCommits(BackupView cluster) {
+        RestoreChecks.mayCopyLostCommits(cluster, member.orElseThrow());
+        MemberName keeper = new MemberName(member.orElseThrow());
+        Timeline wanted = timeline.map(Timeline::new).orElse(Timeline.UNKNOWN);
+        return new Resolved(new Order(Target.LOST_COMMITS, wanted, "", keeper, true, false, false),
+                RestorePlan.lostCommits(cluster, keeper));
     }
 
     /** A relative time is read as of the start of the stored restore. After a failed copy or the loss of all data, repeating the command retries. */
@@ -175,7 +226,11 @@ public final class RestoreCommand implements Callable<Integer> {
                     || !cluster.restore().flatMap(RestoreOperation::kept).equals(planned.restore().flatMap(RestoreOperation::kept))) {
                 throw new CtlError("another command has changed the restore meanwhile, so this one was not started. See: matriarch restore show");
             }
-            RestoreChecks.mayBegin(cluster, order.target().kind() == TargetKind.KEPT);
+            if (order.target().equals(Target.LOST_COMMITS)) {
+                RestoreChecks.mayCopyLostCommits(cluster, order.member().value());
+            } else {
+                RestoreChecks.mayBegin(cluster, order.target().kind() == TargetKind.KEPT);
+            }
             return RestoreOperation.begin(id, session.operator().user() + " on " + session.operator().host(), now, order, cluster.restore());
         });
         session.note("restore", "restore " + id + " started: " + resolved.plan().summary(), Map.of("id", id, "target", RestoreTargets.describe(order.target()),
@@ -193,7 +248,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
     /** Opens the session of a subcommand, which would otherwise ignore an option before it, such as {@code --plan}. */
     private CtlSession open(ClusterArgument cluster) {
-        if (beside || force || plan != null || Stream.of(clusterName, to, member, timeline).anyMatch(Optional::isPresent)) {
+        if (beside || lostCommits || force || plan != null || Stream.of(clusterName, to, member, timeline).anyMatch(Optional::isPresent)) {
             throw new UsageError("Options and the cluster's name belong after the subcommand.");
         }
         return CtlSession.open(root, cluster.name());

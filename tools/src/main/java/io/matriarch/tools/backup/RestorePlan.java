@@ -60,6 +60,17 @@ final class RestorePlan {
         return new Plan(Optional.empty(), "the cluster is restored to " + target, new Plan.Outcome(Optional.of(member), Optional.of(WITHOUT_WRITES), lost), steps, remarks);
     }
 
+    static Plan lostCommits(BackupView cluster, MemberName member) {
+        List<String> steps = List.of(member + " restores the last backup from before the fork next to its data",
+                member + " replays the archive and the WAL that it has kept, and opens the copy read-only on a private socket");
+        List<String> remarks = new ArrayList<>(List.of(
+                member + " checks only at the start whether it has that WAL, a backup and free space."));
+        cluster.restore().filter(RestoreOperation::isUnderWay).map(RestorePlan::replaces).ifPresent(remarks::add);
+        return new Plan(Optional.empty(), "a read-only copy with the lost commits on " + member,
+                new Plan.Outcome(cluster.primary().map(Member::name), Optional.of(Duration.ZERO), OptionalLong.of(0)),
+                steps, remarks);
+    }
+
     static Plan undo(BackupView cluster, Kept kept) {
         List<String> steps = new ArrayList<>(List.of(kept.member() + " opens its kept data read-only on a private socket"));
         steps.addAll(takeover(cluster, kept.member()));

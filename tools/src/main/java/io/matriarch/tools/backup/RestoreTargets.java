@@ -81,7 +81,7 @@ final class RestoreTargets {
             case TIME -> BackupText.time(Instant.parse(target.value()));
             case LSN -> "LSN " + target.value();
             case NAME -> "restore point '" + target.value() + "'";
-            case LATEST -> "the end of the archive";
+            case LATEST -> target.equals(Target.LOST_COMMITS) ? "the lost commits" : "the end of the archive";
             case KEPT -> "the data from before restore " + target.value();
         };
     }

@@ -48,10 +48,11 @@ class BackupAmcheckIT {
                             + " EXECUTE FUNCTION report()", "ALTER EVENT TRIGGER report ENABLE ALWAYS");
             String real = "exec " + Program.POSTGRES.path().resolveSibling("pg_amcheck") + " \"$@\"";
             script(program, program.resolveSibling("psql") + " \"$1\" \"$2\" \"$3\" -XAt -d postgres -c 'SHOW"
-                    + " archive_mode' -c 'SHOW max_worker_processes' >" + traces.resolve("settings") + "\n" + real);
+                    + " archive_mode' -c 'SHOW max_worker_processes' -c 'SHOW full_page_writes' >"
+                    + traces.resolve("settings") + "\n" + real);
             assertFailsWith(cluster, DAMAGED_INDEX, "Damaged: postgres.public.wide: block 0");
             cluster.fail("damage in 2 of the tables and indexes", "doctor");
-            assertEquals(List.of("off", "0"), Files.readAllLines(traces.resolve("settings")));
+            assertEquals(List.of("off", "0", "off"), Files.readAllLines(traces.resolve("settings")));
 
             cluster.sql("REINDEX INDEX CONCURRENTLY " + INDEX, "DROP TABLE wide");
             Files.delete(program);

@@ -168,6 +168,9 @@ final class CopyRecovery {
         if (sealed) {
             options.putAll(Map.of("hot_standby", "off", "max_worker_processes", "0", "recovery_target_action", "promote"));
         }
+        if (sealed && purpose == Purpose.TEST) {
+            options.put("full_page_writes", "off"); // pg_amcheck sets hint bits, whose page images could fill the volume
+        }
         if (purpose != Purpose.LEAD && server.binaries().majorVersion() >= PrivateSettings.HAS_LOGIN_TRIGGERS) {
             options.put("event_triggers", "off");
         }

@@ -4,7 +4,6 @@ import io.matriarch.cluster.AmcheckState;
 import io.matriarch.cluster.AmcheckState.Flaw;
 import io.matriarch.cluster.AmcheckState.RelationId;
 import io.matriarch.ha.Tick;
-import io.matriarch.loop.Ticker;
 import io.matriarch.postgres.AmcheckRun.Relation;
 import io.matriarch.postgres.AmcheckRun.Result;
 import io.matriarch.postgres.AmcheckRun.Verdict;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -47,14 +47,14 @@ final class Amcheck implements AmcheckRun.Copy {
 
     private final PrivateServer server;
     private final Programs programs;
-    private final Ticker ticker;
+    private final Supplier<Tick> clock;
     private final Map<Long, String> databases = new TreeMap<>();
     private final Set<Long> prepared = new HashSet<>();
 
-    Amcheck(PrivateServer server, Programs programs, Ticker ticker) {
+    Amcheck(PrivateServer server, Programs programs, Supplier<Tick> clock) {
         this.server = server;
         this.programs = programs;
-        this.ticker = ticker;
+        this.clock = clock;
     }
 
     AmcheckState run(AmcheckState before, Duration limit) throws SQLException, InterruptedException {
@@ -72,7 +72,7 @@ final class Amcheck implements AmcheckRun.Copy {
             session.rows("SELECT oid, datname FROM pg_database WHERE datname <> 'template0' AND datconnlimit <> -2")
                     .forEach(row -> databases.put(Long.valueOf(row.get(0)), row.get(1)));
         }
-        return new AmcheckRun(this, before, limit, ticker).run();
+        return new AmcheckRun(this, before, limit, clock).run();
     }
 
     private PatientSession open(String database) throws SQLException {
@@ -119,7 +119,7 @@ final class Amcheck implements AmcheckRun.Copy {
 
     @Override
     public Verdict check(List<Relation> relations, Duration timeout) throws InterruptedException {
-        Tick began = ticker.now();
+        Tick began = clock.get();
         // the statement would outlive the program
         String options = SessionOptions.unlimited(programs.binaries().majorVersion()) + " -c lc_messages=C -c jit=off"
                 + " -c statement_timeout=" + timeout.plusSeconds(1).toMillis();
@@ -130,7 +130,7 @@ final class Amcheck implements AmcheckRun.Copy {
                 LOG.warn("pg_amcheck of {}: {}", relations.get(0).name(),
                         String.join("; ", (result.output() + result.errors()).lines().limit(4).toList()));
             }
-            while (!result.ok() && isRestarting() && ticker.now().since(began).compareTo(timeout) < 0) {
+            while (!result.ok() && isRestarting() && clock.get().since(began).compareTo(timeout) < 0) {
                 Thread.sleep(POLL.toMillis());
             }
             return verdict(result);
@@ -138,7 +138,7 @@ final class Amcheck implements AmcheckRun.Copy {
             if (Thread.interrupted()) {
                 throw new InterruptedException(e.getMessage());
             }
-            if (ticker.now().since(began).compareTo(timeout) >= 0) {
+            if (clock.get().since(began).compareTo(timeout) >= 0) {
                 return new Verdict(Result.TIMED_OUT, e.getMessage() + "; raise backup.amcheck");
             }
             return new Verdict(Result.FAILED, e.getMessage());

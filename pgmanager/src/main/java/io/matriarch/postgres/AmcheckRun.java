@@ -4,7 +4,6 @@ import io.matriarch.cluster.AmcheckState;
 import io.matriarch.cluster.AmcheckState.Flaw;
 import io.matriarch.cluster.AmcheckState.RelationId;
 import io.matriarch.ha.Tick;
-import io.matriarch.loop.Ticker;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Decides which relations one restore test checks within its time limit, and what the results mean. No I/O. */
 final class AmcheckRun {
@@ -49,7 +49,7 @@ final class AmcheckRun {
     }
 
     private final Copy copy;
-    private final Ticker ticker;
+    private final Supplier<Tick> clock;
     private final Duration limit;
     private final Tick began;
     private final List<Flaw> flaws;
@@ -59,11 +59,11 @@ final class AmcheckRun {
     private int checked;
     private int failures;
 
-    AmcheckRun(Copy copy, AmcheckState before, Duration limit, Ticker ticker) {
+    AmcheckRun(Copy copy, AmcheckState before, Duration limit, Supplier<Tick> clock) {
         this.copy = copy;
-        this.ticker = ticker;
+        this.clock = clock;
         this.limit = limit;
-        this.began = ticker.now();
+        this.began = clock.get();
         this.flaws = new ArrayList<>(before.flaws());
         this.start = before.resumeAfter().orElse(new RelationId(0, 0));
         this.position = start;
@@ -74,12 +74,12 @@ final class AmcheckRun {
             review(flaw);
         }
         Optional<RelationId> resumeAfter = visitAll() ? Optional.empty() : Optional.of(position);
-        Duration took = Duration.ofMillis(ticker.now().since(began).toMillis());
+        Duration took = Duration.ofMillis(clock.get().since(began).toMillis());
         return new AmcheckState(took, checked, resumeAfter, List.copyOf(flaws), Optional.empty());
     }
 
     private Duration left() {
-        return limit.minus(ticker.now().since(began));
+        return limit.minus(clock.get().since(began));
     }
 
     /** Damage is checked again first, so that a repair shows, but only in the first half of the time. */

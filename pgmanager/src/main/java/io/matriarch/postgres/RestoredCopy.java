@@ -13,7 +13,7 @@ import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.HumanUnits;
-import io.matriarch.loop.Ticker;
+import io.matriarch.ha.Tick;
 import io.matriarch.lost.KeptWal;
 import io.matriarch.postgres.CopyRecovery.Purpose;
 import java.io.IOException;
@@ -169,7 +169,7 @@ final class RestoredCopy {
         }
         try {
             recovery.startSealed();
-            return new Amcheck(server, programs, Ticker.system()).run(before, limit);
+            return new Amcheck(server, programs, () -> new Tick(System.nanoTime())).run(before, limit);
         } catch (OperationFailedException | IOException | SQLException e) {
             return before.prevented("the copy cannot be prepared: " + e.getMessage());
         }

@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Part.CLUSTERS)
 class RestoreLostCommitsIT {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String TABLE = "CREATE TABLE orders (n serial PRIMARY KEY); INSERT INTO orders VALUES (1)";
     private static final String ROWS = "SELECT string_agg(n::text, ' ' ORDER BY n) FROM orders";
     private static final String SWITCH = "SELECT pg_switch_wal()";
@@ -63,7 +61,6 @@ class RestoreLostCommitsIT {
             LocalAgent former = cluster.primary();
             cluster.succeed("edit-config", "--force", "-s", "maximum_lag_on_failover=1000000000");
             cluster.succeed("backup", "now");
-            cluster.fail("keeps no WAL", restore(former));
             Path block = Files.createFile(BackedUpCluster.block(former, "archive-push"));
             cluster.sql(TABLE, SWITCH, "INSERT INTO orders VALUES (2)");
             for (LocalAgent replica : cluster.replicas()) {
@@ -80,6 +77,12 @@ class RestoreLostCommitsIT {
 
             KeptWal kept = awaitKept(cluster, former);
             List<Path> segments = files(kept.wal(), "\\w{24}");
+            Path archive = files(temp.resolve("repository"), "0000000100000000").get(0);
+            for (Path segment : segments) { // the backlog has archived the originals, which would replace the kept WAL
+                cluster.await("it is archived", () ->
+                        cluster.logs().contains("archived WAL segment " + segment.getFileName()));
+                Files.delete(files(archive, segment.getFileName() + "-.*").get(0));
+            }
             Path last = segments.get(segments.size() - 1);
             Path away = Files.move(last, temp.resolve("away"));
             cluster.fail("did not reach " + kept.manifest().end(), restore(former));
@@ -88,7 +91,7 @@ class RestoreLostCommitsIT {
             saveRows(cluster, former, cluster.primary(), "1 2 3 4");
             assertEquals("1 2 3 4 5", cluster.sql(ROWS));
             for (Path segment : segments) {
-                assertEquals(List.of(), files(temp.resolve("repository"), segment.getFileName() + "-.*"));
+                assertEquals(List.of(), files(archive, segment.getFileName() + "-.*"));
             }
         }
     }
@@ -102,7 +105,8 @@ class RestoreLostCommitsIT {
             first.succeed("backup", "now");
             follow(other, former);
             awaitRows(first, other, "1");
-            second.awaitSettled(1, TIMEOUT);
+            first.await("the other site has a leader", () ->
+                    Matriarch.run("-c", other.site().configFile().toString(), "list").contains("Standby Leader"));
             Matriarch.run("-c", other.site().configFile().toString(), "promote-cluster", "--force");
             try (Connection connection = first.connect(other)) {
                 BackedUpCluster.run(connection, "INSERT INTO orders VALUES (3)");

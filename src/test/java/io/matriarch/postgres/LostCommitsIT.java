@@ -13,7 +13,9 @@ import io.matriarch.lost.KeptWal;
 import io.matriarch.lost.KeptWal.Gap;
 import io.matriarch.lost.KeptWal.Manifest;
 import io.matriarch.lost.LostCommits;
+import io.matriarch.lost.LostWalKeeper;
 import io.matriarch.removal.DataEvents;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -192,6 +195,38 @@ class LostCommitsIT {
         rejoin(a, b);
 
         assertEquals(1, named("LOST_WAL_NOT_KEPT").size());
+    }
+
+    @Test
+    void theTablesAreNamedAfterARestartThatInterruptedTheQuery() throws Exception {
+        fork();
+        a.sql(INSERT);
+        kill();
+        rejoin(a, b);
+        Path stored = Path.of(report(1, Optional.empty()).directory(), "report.json");
+        TestMember.await("the stored report", () -> Files.exists(stored));
+        Files.delete(stored);
+        events.clear();
+        DivergedWal files = new DivergedWal(new DataDirectory(a.config.dataDir()), null, Runnable::run);
+        AtomicInteger connections = new AtomicInteger();
+        LostWalKeeper.Server restarting = (LostWalKeeper.Server) Proxy.newProxyInstance(getClass().getClassLoader(),
+                new Class<?>[] {LostWalKeeper.Server.class}, (proxy, method, arguments) -> {
+                    if (!method.getName().equals("connect")) {
+                        return method.invoke(files, arguments);
+                    }
+                    if (connections.incrementAndGet() == 2) {
+                        throw new SQLException("terminating connection", "57P01");
+                    }
+                    return a.connect();
+                });
+
+        try (LostWalKeeper keeper = new LostWalKeeper(restarting, () -> Instant.EPOCH, Runnable::run)) {
+            keeper.start();
+            TestMember.await("the final report", () -> Files.exists(stored));
+        }
+
+        assertTrue(Files.readString(stored).contains("postgres.public.t"));
+        assertEquals(2, named(LostCommits.EVENT).size());
     }
 
     private static void run(TestMember member, String... statements) throws SQLException {

@@ -224,7 +224,8 @@ public final class LostWalKeeper implements AutoCloseable {
             KeptWal.write(kept.directory().resolve(REPORT), report);
         } catch (SQLException e) {
             if (isNew) {
-                LOG.info("the tables with lost commits are named once PostgreSQL answers: {}", e.getMessage());
+                LOG.info("the tables with lost commits are named once PostgreSQL answers: SQLSTATE {}",
+                        e.getSQLState());
                 announce(tally.report(kept, TableNames.numbers(tally.relations())));
                 unnamed.put(kept.directory(), tally);
             }

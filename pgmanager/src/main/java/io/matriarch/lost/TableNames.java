@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +19,8 @@ import org.slf4j.LoggerFactory;
 final class TableNames {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableNames.class);
+    /** The SQLSTATE classes of a lost connection, a conflict with recovery, a lack of resources and a shutdown. */
+    private static final Pattern TRANSIENT = Pattern.compile("08|40|53|57");
     private static final String DATABASES = "SELECT oid::int, datname FROM pg_catalog.pg_database WHERE datallowconn";
     /** A TOAST table counts as its owner, an index as its table, and the system catalogs as one. Locks no table. */
     private static final String NAMES = """
@@ -49,13 +52,16 @@ final class TableNames {
             }
         }
         List<String> names = new ArrayList<>();
-        relations.stream().collect(Collectors.groupingBy(WalRecord.Relation::database)).forEach((database, own) ->
-                names.addAll(databases.containsKey(database) ? ask(server, databases.get(database), own)
-                        : numbers(own)));
+        for (List<WalRecord.Relation> own
+                : relations.stream().collect(Collectors.groupingBy(WalRecord.Relation::database)).values()) {
+            String database = databases.get(own.get(0).database());
+            names.addAll(database == null ? numbers(own) : ask(server, database, own));
+        }
         return names;
     }
 
-    private static List<String> ask(LostWalKeeper.Server server, String database, List<WalRecord.Relation> relations) {
+    private static List<String> ask(LostWalKeeper.Server server, String database, List<WalRecord.Relation> relations)
+            throws SQLException {
         try (Connection connection = server.connect(Optional.of(database));
                 Statement setup = connection.createStatement();
                 PreparedStatement query = connection.prepareStatement(NAMES)) {
@@ -72,6 +78,9 @@ final class TableNames {
             }
             return names;
         } catch (SQLException e) {
+            if (TRANSIENT.matcher(String.valueOf(e.getSQLState())).lookingAt()) {
+                throw e;
+            }
             LOG.warn("cannot name the tables with lost commits in database {}: SQLSTATE {}",
                     Integer.toUnsignedString(relations.get(0).database()), e.getSQLState());
             return numbers(relations);

@@ -44,6 +44,7 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
     private final DataDirectory data;
     private final LocalSql sql;
     private final LostWalKeeper keeper;
+    private volatile Lsn failedAt = Lsn.ZERO;
 
     /** The last timeline that two histories share, and where they part. */
     record Fork(Timeline timeline, Lsn position) {
@@ -74,17 +75,21 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
             }
         } catch (IOException | RuntimeException e) {
             work.goOn();
-            notKept(e);
+            notKept(control, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             work.goOn();
         }
     }
 
-    static void notKept(Exception cause) {
+    /** Records one event for all attempts to rejoin with the same data. */
+    void notKept(ControlFile.Contents control, Exception cause) {
         String text = "the WAL after the fork cannot be kept, so the lost commits are unknown";
         LOG.error("{}: {}", text, cause.toString());
-        DataEvents.record("LOST_WAL_NOT_KEPT", text + "; see the agent's log", Map.of());
+        if (!control.data().checkpoint().equals(failedAt)) {
+            failedAt = control.data().checkpoint();
+            DataEvents.record("LOST_WAL_NOT_KEPT", text + "; see the agent's log", Map.of());
+        }
     }
 
     private CountDownLatch begin(ControlFile.Contents control, UpstreamServer.Identity other, boolean twin)

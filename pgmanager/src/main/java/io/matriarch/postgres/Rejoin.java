@@ -142,7 +142,7 @@ final class Rejoin {
                 diverged.keep(work, contents.get(), other, twin);
             }
         } catch (IOException e) {
-            DivergedWal.notKept(e); // damaged data is a reason to reinitialize
+            diverged.notKept(contents.get(), e); // damaged data is a reason to reinitialize
         }
     }
 

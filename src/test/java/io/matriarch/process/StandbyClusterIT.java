@@ -209,6 +209,11 @@ class StandbyClusterIT {
             awaitRow(agent, 4);
             assertFalse(Files.readString(agent.site().serverLog()).contains("no password supplied"), agent::lastWords);
         }
+        await("the commit that was given up is counted", () -> second.rest().get("/metrics").stream()
+                .flatMap(reply -> reply.text().lines())
+                .anyMatch(line -> line.matches("matriarch_lost_transactions.* 1")));
+        String lost = command(first, "explain", "failover");
+        assertTrue(lost.matches("(?s).*another site.* 1 transaction was .*Tables  postgres.public.t\n.*"), lost);
         awaitTold(first, 2, "on_start standby_leader demo", "on_role_change replica demo");
         awaitTold(second, Integer.MAX_VALUE, "on_start replica demo", "on_role_change standby_leader demo", "on_role_change primary demo",
                 "on_stop primary demo", "on_role_change standby_leader demo");

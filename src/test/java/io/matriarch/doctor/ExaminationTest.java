@@ -202,6 +202,8 @@ class ExaminationTest {
                 p -> p.publish("a", "", Map.of(), Map.of("highest_timeline", 1))));
         all.put(Check.VERSIONS_MIXED, new Fault(HINT, "Matriarch (a: 0.1.0, b: 0.2.0, c: 0.1.0)", p -> p.plant("b", "program", "0.2.0")));
         all.put(Check.DATA_UNUSABLE, new Fault(CRITICAL, "Read-only file system", p -> p.plant("a", "disks.unwritable", "Read-only file system")));
+        all.put(Check.WAL_LINK, new Fault(WARNING, "a clone could not use /wal",
+                p -> p.plant("a", "disks.wal_link", Map.of("target", "/wal", "note", "/main.waldir-unused"))));
         all.put(Check.POSTMASTER_SILENT, new Fault(CRITICAL, "accepts no new sessions: Read timed out",
                 p -> p.plant("a", "server.silence", "Read timed out")));
         all.put(Check.CERT_END, new Fault(CRITICAL, "expires in 2 days", p -> p.plant("a", "agent.certificates.0.ends", Patient.NOW.getEpochSecond()

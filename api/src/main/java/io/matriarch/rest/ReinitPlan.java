@@ -64,19 +64,28 @@ public final class ReinitPlan {
         remarks.add(outlook.successors().isEmpty() ? "Until that is done, NO MEMBER can take over from " + ground.leader().get() + "."
                 : "If " + ground.leader().get() + " is lost meanwhile, " + Messages.successor(outlook) + ".");
         remarks.add("The old data is kept aside if the disk has space for both, and removed otherwise.");
+        for (MemberName name : made) {
+            disks(facts.get(name)).flatMap(DiskFacts::walLink).ifPresent(link -> remarks.add(name
+                    + " cannot keep pg_wal in " + link.target() + " unless that is empty: the WAL goes to the data"
+                    + " volume, or the clone is refused if waldir names that directory. See matriarch doctor."));
+        }
         if (!busy.isEmpty()) {
             remarks.add("Refused by " + Plan.names(busy) + ": " + BUSY + ".");
         }
         return new Plan(Optional.empty(), "the data of " + Plan.names(made) + " is reinitialized", Plan.Outcome.same(ground.leader()), steps, remarks);
     }
 
+    private static Optional<DiskFacts> disks(String facts) {
+        return facts != null && PlanGround.document(facts).get("facts") instanceof Map<?, ?> told
+                ? FactsDocument.read(MemberFacts.class, told).disks() : Optional.empty();
+    }
+
     /** How much that is at most: all that is on the disks of the source, since nobody counts the data itself. */
     private static String size(String facts) {
         Map<String, Long> used = new TreeMap<>();
-        if (facts != null && PlanGround.document(facts).get("facts") instanceof Map<?, ?> told) {
-            FactsDocument.read(MemberFacts.class, told).disks().stream().flatMap(disks -> disks.volumes().stream())
-                    .filter(volume -> !volume.holds().equals(DiskFacts.RAFT)).forEach(volume -> used.put(volume.device(), volume.total() - volume.free()));
-        }
+        disks(facts).stream().flatMap(disks -> disks.volumes().stream())
+                .filter(volume -> !volume.holds().equals(DiskFacts.RAFT))
+                .forEach(volume -> used.put(volume.device(), volume.total() - volume.free()));
         return used.isEmpty() ? "" : ", at most " + Words.bytes(used.values().stream().mapToLong(Long::longValue).sum());
     }
 }

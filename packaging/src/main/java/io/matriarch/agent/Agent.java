@@ -35,6 +35,7 @@ import io.matriarch.postgres.LocalPostgres;
 import io.matriarch.postgres.PostgresSetupException;
 import io.matriarch.postgres.StopProgress;
 import io.matriarch.postgres.UnledStart;
+import io.matriarch.postgres.Volumes;
 import io.matriarch.removal.DataEvents;
 import io.matriarch.rest.Measurement;
 import io.matriarch.rest.RestPorts;
@@ -91,13 +92,14 @@ final class Agent {
     private volatile boolean admitted;
 
     /** What is in the way is found before anything is opened, so that a refused start leaves nothing behind. */
-    private Agent(AgentConfig config, Optional<Path> file, Map<String, String> environment, FirstRenewal firstRenewal)
-            throws IOException, StartupException {
+    private Agent(AgentConfig config, Optional<Path> file, Map<String, String> environment, FirstRenewal firstRenewal,
+            Volumes volumes) throws IOException, StartupException {
         this.firstRenewal = firstRenewal;
         Twin twin = new Twin(config);
         Ticker ticker = Ticker.system();
         dataDirectory = config.postgresql().dataDir();
-        Optional<StandIn.Former> former = StandIn.Former.of(dataDirectory, ticker);
+        boolean mayHang = volumes.absent(Volumes.HANGING).isPresent();
+        Optional<StandIn.Former> former = mayHang ? Optional.empty() : StandIn.Former.of(dataDirectory, ticker);
         if (former.isEmpty()) {
             RestServer.requireFree(config.restapi()); // before the address is asked: its port may be taken by anything
         }
@@ -108,7 +110,7 @@ final class Agent {
         FileModes.requireSecret(config.raft(), config.etcdAdapter());
         FileModes.look(file, config.restapi());
         firstRenewal.admit();
-        postgres = MemberPostgres.open(config);
+        postgres = MemberPostgres.open(config, volumes);
         postgres.server().ifPresent(firstRenewal::attach);
         LeaderLockKeeper keeper = firstRenewal.keeper();
         config.raft().filter(raft -> raft.selfAddr().isPresent()).map(raft -> new StallFile(raft.dataDir()))
@@ -148,7 +150,7 @@ final class Agent {
         Figures figures = new Figures(ticker, board, loop.journal(), store::group, certificates(config), this::findings);
         doctor = new MemberDoctor(config, new MemberDoctor.Means(Version.PRODUCT, file, board, ticker, postgres::server, store::group,
                 new HttpPeerProbe(ticker, memberTls), now -> new ConfigurationRemarks(FileModes.readable(file, now.restapi()), AgentSettings.complaints(file, environment),
-                figures.ends(now.restapi())), postgres::problem));
+                figures.ends(now.restapi())), postgres::problem, postgres::absent));
         backups = new BackupKeeper(board, dcs, dynamic -> postgres.server().flatMap(server -> server.backups().under(dynamic)), ticker, InstantSource.system());
         StopProgress stop = new StopProgress(dataDirectory);
         settings.remarkOn(() -> {
@@ -211,8 +213,8 @@ final class Agent {
      * @return the exit code
      * @throws StartupException when it cannot serve
      */
-    static int run(AgentConfig config, Optional<Path> file, Map<String, String> environment, FirstRenewal firstRenewal)
-            throws StartupException {
+    static int run(AgentConfig config, Optional<Path> file, Map<String, String> environment, FirstRenewal firstRenewal,
+            Volumes volumes) throws StartupException {
         // Until there is an agent, nothing runs that would have to be stopped.
         AtomicReference<Runnable> end = new AtomicReference<>(() -> Runtime.getRuntime().halt(AgentLog.end(0)));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end.get().run(), "shutdown"));
@@ -226,7 +228,7 @@ final class Agent {
         });
         Agent agent;
         try {
-            agent = assemble(config, file, environment, firstRenewal);
+            agent = assemble(config, file, environment, firstRenewal, volumes);
         } catch (StartupException e) {
             end.set(() -> AgentLog.end(1));
             throw e;
@@ -239,6 +241,7 @@ final class Agent {
         agent.systemd.watch(agent::turns);
         AgentPriority.raise();
         agent.admit(config);
+        volumes.startRecording();
         agent.firstRenewal.handOver(agent.dcs);
         DetachedOutput.ofStandardError();
         agent.driver.start();
@@ -293,10 +296,10 @@ final class Agent {
         postgres.port().begin(start, Ticker.system().now(), () -> false);
     }
 
-    private static Agent assemble(AgentConfig config, Optional<Path> file, Map<String, String> environment, FirstRenewal firstRenewal)
-            throws StartupException {
+    private static Agent assemble(AgentConfig config, Optional<Path> file, Map<String, String> environment, FirstRenewal firstRenewal,
+            Volumes volumes) throws StartupException {
         try {
-            return new Agent(config, file, environment, firstRenewal);
+            return new Agent(config, file, environment, firstRenewal, volumes);
         } catch (PostgresSetupException | IOException e) {
             throw new StartupException(e.getMessage(), e);
         }

@@ -6,6 +6,7 @@ import io.matriarch.config.ConfigReport;
 import io.matriarch.config.DynamicCheck;
 import io.matriarch.config.LoadedConfig;
 import io.matriarch.config.RoleOptions;
+import io.matriarch.postgres.Volumes;
 import io.matriarch.tools.ConfigDraft;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -121,9 +122,11 @@ final class AgentCommand implements Callable<Integer> {
         Logger log = LoggerFactory.getLogger(AgentCommand.class);
         try {
             FirstRenewal firstRenewal = FirstRenewal.begin(loaded.config());
+            Volumes volumes = Volumes.of(loaded.config(), config, System.getenv());
+            AgentLog.defer(VolumeWait.defersLog(loaded.config(), VolumeWait.forRaftLog(loaded.config(), volumes)));
             AgentLog.begin(loaded.config().log());
             loaded.warnings().forEach(log::warn);
-            return Agent.run(loaded.config(), config, System.getenv(), firstRenewal);
+            return Agent.run(loaded.config(), config, System.getenv(), firstRenewal, volumes);
         } catch (DuplicateNameException e) {
             log.error(PatroniLevel.CRITICAL, e.getMessage());
             return 1;

@@ -18,6 +18,7 @@ import io.matriarch.config.LogFile;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -32,7 +33,19 @@ final class AgentLog {
             "patroni.postgresql", List.of("io.matriarch.postgres"),
             "patroni.dcs", List.of("io.matriarch.dcs", "io.matriarch.raft", "io.matriarch.etcd"));
 
+    private static boolean defers;
+    private static Optional<LogConfig> deferred = Optional.empty();
+
     private AgentLog() {
+    }
+
+    /** While set, new settings do not take effect, because the volume of the log file is not mounted. */
+    static synchronized void defer(boolean wanted) {
+        defers = wanted;
+        if (!wanted) {
+            deferred.ifPresent(AgentLog::reconfigure);
+            deferred = Optional.empty();
+        }
     }
 
     /** @throws StartupException naming the key, when the file cannot be written */
@@ -73,7 +86,11 @@ final class AgentLog {
         return code == 0 && log instanceof LogQueue queue && queue.getNumberOfElementsInQueue() > 0 ? 5 : code;
     }
 
-    static void apply(LogConfig config, LoggerContext context) throws StartupException {
+    static synchronized void apply(LogConfig config, LoggerContext context) throws StartupException {
+        if (defers) {
+            deferred = Optional.of(config);
+            return;
+        }
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         Appender<ILoggingEvent> before = Objects.requireNonNullElseGet(root.getAppender(PatroniLog.CONFIGURED),
                 () -> root.getAppender(PatroniLog.STANDARD));

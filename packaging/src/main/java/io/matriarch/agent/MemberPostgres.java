@@ -4,20 +4,25 @@ import io.matriarch.cluster.GuardKill;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.GuardMode;
+import io.matriarch.config.OwnThread;
 import io.matriarch.config.RaftConfig;
 import io.matriarch.dcs.Background;
+import io.matriarch.doctor.AbsentVolumes;
 import io.matriarch.ha.Decision;
+import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.Rule;
 import io.matriarch.postgres.GuardSetup;
 import io.matriarch.postgres.LocalPostgres;
 import io.matriarch.postgres.Postgres;
 import io.matriarch.postgres.PostgresSetupException;
 import io.matriarch.postgres.UnusablePostgres;
+import io.matriarch.postgres.Volumes;
 import io.matriarch.raft.RatisPeer;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,12 +35,15 @@ import org.slf4j.LoggerFactory;
 /**
  * The PostgreSQL of an agent. Where it cannot be used at the start the agent ends, with one exception: an agent whose peer has a
  * vote in a group that exists goes on without it, or two such members would take the majority from a healthy primary. It looks
- * every ten seconds whether PostgreSQL can be used by now. Threads: any.
+ * every ten seconds whether PostgreSQL can be used by now. Every agent waits in this way for a volume that is not
+ * mounted. Threads: any.
  */
 final class MemberPostgres implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberPostgres.class);
     private static final long LOOK_SECONDS = 10;
+    /** A stopped member with data may have to hand over, so its loop hardly waits for a disk. */
+    private static final Duration BRIEFLY = Duration.ofMillis(50);
 
     private final boolean votes;
     /** The server is opened before there is a journal. */
@@ -43,20 +51,23 @@ final class MemberPostgres implements AutoCloseable {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Postgres port = (Postgres) Proxy.newProxyInstance(Postgres.class.getClassLoader(), new Class<?>[] {Postgres.class},
             (proxy, method, arguments) -> call(method, arguments));
-    private final Thread looking = new Thread(this::awaitUsable, "postgres-check");
+    private final Volumes volumes;
+    private volatile Optional<Thread> looking = Optional.empty();
+    private volatile Optional<AbsentVolumes> absent = Optional.empty();
     private volatile AgentConfig config;
     private volatile Postgres current;
     /** Why PostgreSQL cannot be used; null while it can. */
     private volatile PostgresSetupException problem;
 
-    private MemberPostgres(AgentConfig config) {
+    private MemberPostgres(AgentConfig config, Volumes volumes) {
+        this.volumes = volumes;
         this.config = config;
         this.votes = config.raft().filter(raft -> raft.selfAddr().isPresent()).map(RaftConfig::dataDir).filter(dir -> !RatisPeer.isFresh(dir)).isPresent();
     }
 
     /** @throws PostgresSetupException when it cannot be used, and the agent has no vote to keep */
-    static MemberPostgres open(AgentConfig config) {
-        MemberPostgres postgres = new MemberPostgres(config);
+    static MemberPostgres open(AgentConfig config, Volumes volumes) {
+        MemberPostgres postgres = new MemberPostgres(config, volumes);
         try {
             postgres.current = postgres.usable(server -> { });
         } catch (PostgresSetupException e) {
@@ -67,6 +78,11 @@ final class MemberPostgres implements AutoCloseable {
 
     /** @param preparation throws when the server cannot be used yet */
     private LocalPostgres usable(Consumer<LocalPostgres> preparation) {
+        absent = volumes.absent(Volumes.HANGING);
+        if (absent.isPresent()) {
+            throw new PostgresSetupException(absent.get().text(), "");
+        }
+        AgentLog.defer(false);
         AgentConfig now = config;
         LocalPostgres opened = LocalPostgres.open(now.postgresql(), now.bootstrap(), now.scope(), new MemberName(now.name()), now.bootstrap().dcs(),
                 guarding(now));
@@ -90,21 +106,25 @@ final class MemberPostgres implements AutoCloseable {
 
     /** Root is refused in any case: its peer would leave files that the right user cannot use. */
     private void doWithout(PostgresSetupException why) {
-        if (!votes || LocalPostgres.rootComplaint().isPresent()) {
+        if ((!votes && absent.isEmpty()) || LocalPostgres.rootComplaint().isPresent()) {
             throw why;
         }
         problem = why;
         current = new UnusablePostgres();
         LOG.error("{}. The agent keeps running without PostgreSQL because its Raft vote may be needed, and checks again every {} s", why.getMessage(),
-                LOOK_SECONDS);
-        looking.setDaemon(true);
-        looking.start();
+                secondsBetweenChecks());
+        looking = Optional.of(new OwnThread("postgres-check").newThread(this::awaitUsable));
+        looking.get().start();
+    }
+
+    private long secondsBetweenChecks() {
+        return absent.isPresent() ? VolumeWait.INTERVAL.toSeconds() : LOOK_SECONDS;
     }
 
     private void awaitUsable() {
         try {
             while (problem != null) {
-                TimeUnit.SECONDS.sleep(LOOK_SECONDS);
+                TimeUnit.SECONDS.sleep(secondsBetweenChecks());
                 lookAgain();
             }
         } catch (InterruptedException e) {
@@ -149,11 +169,42 @@ final class MemberPostgres implements AutoCloseable {
         if (method.getName().equals("onExit")) {
             listeners.add((Runnable) arguments[0]);
         }
+        if (method.getName().equals("observe") && current instanceof LocalPostgres local) {
+            return withVolumes(local, local.observe((Duration) arguments[0]));
+        }
+        if (method.getName().equals("begin") && absent.isPresent()) {
+            return false;
+        }
         try {
             return method.invoke(current, arguments);
         } catch (InvocationTargetException e) {
             throw e.getCause();
         }
+    }
+
+    /** Notices a volume that was unmounted while the agent ran, and gives up the server once that is at rest. */
+    private PostgresStatus withVolumes(LocalPostgres local, PostgresStatus status) {
+        boolean hasData = status.dataDirectory() == PostgresStatus.DataDirectory.PRESENT;
+        boolean busy = local.task().filter(task -> task.isRunning()).isPresent();
+        Optional<AbsentVolumes> found = status.alive() ? Optional.empty()
+                : volumes.absent(hasData || busy ? BRIEFLY : Volumes.HANGING);
+        // A clone or a rewind may slow the disk down, and renames what is being examined.
+        absent = found.filter(volume -> !busy || !volume.unmounted().isEmpty());
+        if (absent.isEmpty()) {
+            return status;
+        }
+        local.cancel(BRIEFLY);
+        boolean atRest = !status.mayWrite() && !status.guard().mayBeArmed() && local.task().isEmpty();
+        if (atRest && looking.filter(Thread::isAlive).isEmpty()) {
+            local.close();
+            doWithout(new PostgresSetupException(absent.get().text(), ""));
+        }
+        return status.with(facts -> facts.dataDirectory = PostgresStatus.DataDirectory.UNREADABLE);
+    }
+
+    /** Returns the volumes that the member waits for. */
+    Optional<AbsentVolumes> absent() {
+        return absent;
     }
 
     /** Returns why PostgreSQL cannot be used. The text may quote a file or the output of a program. */
@@ -164,8 +215,12 @@ final class MemberPostgres implements AutoCloseable {
     /** Gives a decision about unusable data the summary of the fault as its reason, which clients without credentials can read. */
     Decision explained(Decision decision) {
         PostgresSetupException known = problem;
-        return known == null || decision.rule() != Rule.DATA_UNREADABLE ? decision
-                : new Decision(decision.rule(), known.summary() + "; matriarch explain has the details", decision.effects(), decision.memory(),
+        Optional<String> reason = absent.map(AbsentVolumes::text);
+        if (reason.isEmpty() && known != null) {
+            reason = Optional.of(known.summary() + "; matriarch explain has the details");
+        }
+        return reason.isEmpty() || decision.rule() != Rule.DATA_UNREADABLE ? decision
+                : new Decision(decision.rule(), reason.get(), decision.effects(), decision.memory(),
                         decision.next(), decision.notes());
     }
 
@@ -192,7 +247,8 @@ final class MemberPostgres implements AutoCloseable {
 
     @Override
     public void close() {
-        looking.interrupt();
+        looking.ifPresent(Thread::interrupt);
+        volumes.close();
         current.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.doctor;
 
+import io.matriarch.config.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,12 +10,29 @@ import java.util.Optional;
  * @param oldestSegment name of the oldest file of WAL; empty when there is none
  * @param unwritable    why nothing can be written to the data directory; empty when that can be done
  * @param syncMillis    what it takes to make a small write beside the Raft log durable, the median of a few; absent without a peer, or when the write fails
+ * @param absent        the volumes that the member waits for
+ * @param emptyLinks    the links in {@code pg_tblspc} whose target lacks the files of the tablespace
+ * @param walLink       present if a clone does not keep the link {@code pg_wal}
  */
-public record DiskFacts(List<Volume> volumes, String oldestSegment, String unwritable, Optional<Long> syncMillis) {
+public record DiskFacts(List<Volume> volumes, String oldestSegment, String unwritable, Optional<Long> syncMillis,
+        Optional<AbsentVolumes> absent, List<String> emptyLinks, Optional<WalLink> walLink) {
 
     public static final String DATA = "data";
     public static final String WAL = "WAL";
     public static final String RAFT = "the Raft log";
+
+    public DiskFacts(List<Volume> volumes, String oldestSegment, String unwritable, Optional<Long> syncMillis) {
+        this(volumes, oldestSegment, unwritable, syncMillis, Optional.empty(), List.of(), Optional.empty());
+    }
+
+    /**
+     * A target of {@code pg_wal} that a clone cannot use.
+     *
+     * @param note present once a clone has left the WAL in the data directory: the file that names the target
+     */
+    @Internal
+    public record WalLink(String target, Optional<String> note) {
+    }
 
     /**
      * A directory with the file system that it is on.

@@ -64,6 +64,8 @@ final class BaseBackup {
             List<String> arguments = new ArrayList<>(List.of("--pgdata=" + dataDirectory.staging(), "-X", "stream",
                     "--no-password", "--dbname=" + source.backupConninfo()));
             List<String> options = options(settings.tools().basebackupOptions(), programs.binaries().majorVersion());
+            new WalLocation(dataDirectory).option(options).ifPresent(options::add);
+            arguments.add("--no-clean"); // its own cleanup would empty a volume that was mounted meanwhile
             arguments.addAll(options);
             arguments.addAll(ProgressOutput.option(options));
             AbandonedDirectories abandoned = new AbandonedDirectories(dataDirectory, settings);

@@ -34,6 +34,7 @@ record CrashRecovery(DataDirectory dataDirectory, ControlFile control, Configura
             LOG.info("Skipping single-user crash recovery because backup_label exists");
             return;
         }
+        Tablespaces.require(dataDirectory);
         LOG.info("doing crash recovery in a single user mode");
         work.goOn();
         boolean marked = dataDirectory.isMarkedStandby();

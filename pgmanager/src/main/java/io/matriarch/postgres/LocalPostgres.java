@@ -121,6 +121,7 @@ public final class LocalPostgres implements Postgres {
         backups = dynamic -> LocalBackups.of(settings.get().withDynamic(dynamic), programs, address::ordinary, restores);
         archive = new ArchiveAccess(new ArchiveAccess.Parts(dataDirectory, files, control, server, pgpass), settings::get);
         runner = new OperationRunner(work -> {
+            WalLocation.noteBefore(work.operation(), dataDirectory);
             if (!isRunning()) {
                 ports.removeStaleLocks(settings.get());
                 programs.refit(dataDirectory, settings.get().tools());

@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.config.HumanUnits;
+import io.matriarch.ha.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;
@@ -57,6 +58,7 @@ final class Starter {
         work.goOn();
         killLeftovers();
         refuseHalfRewound();
+        Tablespaces.require(dataDirectory);
         String state = control.read().map(c -> c.data().clusterState()).orElse("");
         if (state.equals("shut down in recovery") || state.equals("in archive recovery")) {
             // started without the signal file it would write on under the old timeline: two histories of one name
@@ -111,6 +113,7 @@ final class Starter {
             throws OperationFailedException {
         work.goOn();
         killLeftovers();
+        Tablespaces.require(dataDirectory);
         try {
             if (recovery.isPresent()) {
                 dataDirectory.markRecovery();
@@ -164,9 +167,11 @@ final class Starter {
         killLeftovers();
         work.preparing(false);
         refuseHalfRewound();
+        Tablespaces.require(dataDirectory);
         work.show(PostgresState.STARTING);
         try {
             dataDirectory.markStandby();
+            new WalLocation(dataDirectory).restore(work.operation() instanceof Operation.Restart);
             files.rename(settings.get().configBaseName());
             files.takeOverCarried(settings.get());
             files.restoreMissing(settings.get());
@@ -314,7 +319,8 @@ final class Starter {
     private void refuseHalfRewound() throws OperationFailedException {
         if (dataDirectory.isHalfRewound()) {
             throw new OperationFailedException("a rewind of " + dataDirectory.path()
-                    + " was interrupted; the data cannot be used until it is reinitialized from another member");
+                    + " was interrupted; the data cannot be used until it is reinitialized from another member."
+                    + " If the data was replaced manually, delete " + dataDirectory.sibling("rewinding"));
         }
     }
 

@@ -7,6 +7,8 @@
  * {@link SurvivingPrimary}, {@link UnledStart}, {@link PostgresSetupException}
  * <li>What is seen (of the server, without a new session for each look): {@link Monitor}, {@link Heartbeat},
  * {@link ControlFile}, {@link ControlLayout}, {@link PendingRestart}, {@link PausedReplay}, {@link ClosedStandby}, {@link HandoverProbe}, {@link ServerLog}
+ * <li>Mounts and links: {@link Volumes}, {@link VolumeSurvey}, {@link VolumeRecord}, {@link Tablespaces},
+ * {@link WalLocation}
  * <li>Failures in which no process dies: {@link VolumeProbe}, {@link PostmasterProbe}, {@link ProcessState}
  * <li>What the doctor asks (on sessions of its own): {@link PostgresFactFinder}, {@link ServerLook}, {@link HbaLook}, {@link BackupTool}, {@link WaitingSettings},
  * {@link OverrideLook}, {@link OtherSiteServers}

@@ -5,6 +5,8 @@ import io.matriarch.doctor.DiskFacts;
 import io.matriarch.doctor.DiskFacts.Volume;
 import io.matriarch.doctor.FillRate;
 import io.matriarch.loop.Ticker;
+import io.matriarch.postgres.Tablespaces;
+import io.matriarch.postgres.WalLocation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -46,7 +48,9 @@ final class DiskLook {
             volumes.add(volume(DiskFacts.WAL, data.resolve("pg_wal")));
             try (DirectoryStream<Path> spaces = Files.newDirectoryStream(data.resolve("pg_tblspc"))) {
                 for (Path space : spaces) {
-                    volumes.add(volume("a tablespace", space));
+                    if (Files.exists(space)) {
+                        volumes.add(volume("a tablespace", space));
+                    }
                 }
             }
         }
@@ -55,7 +59,9 @@ final class DiskLook {
         if (raft.isPresent()) {
             volumes.add(volume(DiskFacts.RAFT, raft.get()));
         }
-        return new DiskFacts(volumes, founded ? oldest(data.resolve("pg_wal")) : "", "", raft.isPresent() ? syncMillis(raft.get()) : Optional.empty());
+        return new DiskFacts(volumes, founded ? oldest(data.resolve("pg_wal")) : "", "", raft.isPresent() ? syncMillis(raft.get()) : Optional.empty(),
+                Optional.empty(), Tablespaces.missing(data).stream().map(Path::toString).toList(),
+                founded ? WalLocation.problem(data) : Optional.empty());
     }
 
     private Volume volume(String holds, Path directory) throws IOException {

@@ -5,6 +5,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.dcs.Background;
+import io.matriarch.doctor.AbsentVolumes;
 import io.matriarch.doctor.BackupFacts;
 import io.matriarch.doctor.BackupStatus;
 import io.matriarch.doctor.ClusterFacts;
@@ -90,10 +91,17 @@ public final class MemberDoctor implements AutoCloseable {
      * @param peers   the way to the REST APIs of the others, for the doctor alone; closed with this
      * @param remarks what the agent knows of its configuration
      * @param problem why the local PostgreSQL cannot be used
+     * @param absent  the volumes that the member waits for
      */
     public record Means(String program, Optional<Path> file, StatusBoard board, Ticker ticker, Supplier<Optional<LocalPostgres>> server,
                         Supplier<Optional<GroupStatus>> group, PeerProbe peers, Function<AgentConfig, ConfigurationRemarks> remarks,
-                        Supplier<Optional<String>> problem) {
+                        Supplier<Optional<String>> problem, Supplier<Optional<AbsentVolumes>> absent) {
+
+        public Means(String program, Optional<Path> file, StatusBoard board, Ticker ticker,
+                Supplier<Optional<LocalPostgres>> server, Supplier<Optional<GroupStatus>> group, PeerProbe peers,
+                Function<AgentConfig, ConfigurationRemarks> remarks, Supplier<Optional<String>> problem) {
+            this(program, file, board, ticker, server, group, peers, remarks, problem, Optional::empty);
+        }
 
         public Means(String program, Optional<Path> file, StatusBoard board, Ticker ticker, Supplier<Optional<LocalPostgres>> server,
                      Supplier<Optional<GroupStatus>> group, PeerProbe peers, Function<AgentConfig, ConfigurationRemarks> remarks) {
@@ -204,7 +212,10 @@ public final class MemberDoctor implements AutoCloseable {
         Optional<Long> pausedFor = pausedSince.map(since -> means.ticker().now().since(since).toSeconds());
         Looks.Look<ServerFacts> server = looks.begin("server", () -> local.map(postgres -> postgres.facts().server())
                 .or(() -> means.problem().get().map(why -> ServerFacts.without(false, why))).orElseThrow(() -> new IllegalStateException("PostgreSQL cannot be used")));
-        Looks.Look<DiskFacts> measured = looks.begin("disks", () -> disks.look(now));
+        Optional<AbsentVolumes> absent = means.absent().get();
+        Looks.Look<DiskFacts> measured = absent.isEmpty() ? looks.begin("disks", () -> disks.look(now))
+                : looks.begin("volumes",
+                        () -> new DiskFacts(List.of(), "", "", Optional.empty(), absent, List.of(), Optional.empty()));
         Looks.Look<String> written = looks.begin("data directory", () -> DiskLook.unwritable(now.postgresql().dataDir(),
                 local.filter(LocalPostgres::isRunning).isPresent()));
         var machine = looks.begin("host", () -> host.look(now, status));
@@ -218,9 +229,11 @@ public final class MemberDoctor implements AutoCloseable {
                 .map(postgres -> looks.begin("backups", () -> postgres.facts().backups()));
         Map<String, String> unknown = new TreeMap<>();
         Map<String, String> late = new TreeMap<>();
-        String unwritable = written.await(PATIENCE, late).orElseGet(() -> late.get(written.name()));
+        String unwritable = absent.isPresent() ? ""
+                : written.await(PATIENCE, late).orElseGet(() -> late.get(written.name()));
         return new MemberFacts(means.program(), server.await(PATIENCE, unknown), measured.await(PATIENCE, unknown)
-                .map(found -> new DiskFacts(found.volumes(), found.oldestSegment(), unwritable, found.syncMillis())),
+                .map(found -> new DiskFacts(found.volumes(), found.oldestSegment(), unwritable, found.syncMillis(),
+                        found.absent(), found.emptyLinks(), found.walLink())),
                 machine.await(PATIENCE, unknown),
                 now.raft().flatMap(raft -> group.map(g -> PeerLook.of(raft, g))), own.await(PATIENCE, unknown),
                 reached.flatMap(look -> look.await(PATIENCE, unknown)), kept.flatMap(look -> look.await(PATIENCE, unknown))

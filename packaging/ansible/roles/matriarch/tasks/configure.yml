@@ -54,3 +54,22 @@
     stdin: "{{ matriarch_archive.stdout }}"
   changed_when: true
   no_log: true
+
+- name: Order the agent after its mounts
+  when: not matriarch_node.witness
+  block:
+    - name: Read the drop-in, which setup writes since 0.3.0
+      ansible.builtin.command:
+        argv: [find, "{{ matriarch_cluster_dir }}/", -name, matriarch-mounts.conf, -exec, cat, "{}", +]
+      delegate_to: "{{ matriarch_databases[0].name }}"
+      register: matriarch_mounts
+      changed_when: false
+
+    - name: Install the drop-in
+      ansible.builtin.shell:
+        cmd: >-
+          install -D -m 0644 /dev/stdin /etc/systemd/system/matriarch.service.d/matriarch-mounts.conf
+          && systemctl daemon-reload
+        stdin: "{{ matriarch_mounts.stdout }}"
+      changed_when: true
+      when: matriarch_mounts.stdout | length > 0

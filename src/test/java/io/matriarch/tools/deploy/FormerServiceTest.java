@@ -38,8 +38,9 @@ class FormerServiceTest {
                 Max open files            1024                 524288               files
                 Max locked memory         unlimited            unlimited            bytes
                 """);
-        assertEquals(List.of("[Unit]", "RequiresMountsFor=\"/usr/local/pgsql/data\"",
-                "RequiresMountsFor=\"/wal 100%%\"", "[Service]", "ReadWritePaths=\"-/usr/local/pgsql\"",
+        assertEquals(List.of("[Unit]", "After=usr-local-pgsql-data.mount", "After=usr-local-pgsql.mount",
+                "After=usr-local.mount", "After=usr.mount", "After=wal\\x20100\\x25.mount",
+                "RequiresMountsFor=\"/var/lib/matriarch/raft\"", "[Service]", "ReadWritePaths=\"-/usr/local/pgsql\"",
                 "LimitSTACK=33554432", "LimitMEMLOCK=infinity"), dropIn.text().lines().skip(1).toList());
     }
 }

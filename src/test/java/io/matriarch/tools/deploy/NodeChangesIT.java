@@ -15,9 +15,9 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.raft.GroupStatus.Part;
-import io.matriarch.tools.deploy.ClusterNode.Kind;
 import io.matriarch.tools.cli.ConfigEdits;
 import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.deploy.ClusterNode.Kind;
 import io.matriarch.tools.setup.ClusterPlan.Node;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,6 +120,7 @@ class NodeChangesIT {
         cluster.files.put("a", new YamlEdit(cluster.files.get("a")).set("postgresql.basebackup", Map.of("waldir", "/srv/disk/wal")).text());
         cluster.run(false, addD());
         assertTrue(cluster.scripts.stream().anyMatch(script -> script.contains("/srv/disk /srv/disk/wal") && script.contains("install -d")), cluster.scripts::toString);
+        assertTrue(cluster.scripts.toString().contains("After=srv-disk.mount"), cluster.scripts::toString);
     }
 
     @Test

@@ -109,7 +109,7 @@ class SetupCommandIT {
     /** With a program in place of ssh that keeps what it gets, and fails for one of the machines. */
     @Test
     void sendsTheFiles() throws Exception {
-        Path ssh = Files.writeString(directory.resolve("ssh"), "#!/bin/sh\ncat >\"$0.$1\"; test \"$1\" != root@203.0.113.2 || { echo no route; exit 255; }\n");
+        Path ssh = Files.writeString(directory.resolve("ssh"), "#!/bin/sh\ncat >>\"$0.$1\"; test \"$1\" != root@203.0.113.2 || { echo no route; exit 255; }\n");
         Files.setPosixFilePermissions(ssh, PosixFilePermissions.fromString("rwx------"));
         String setup = "PATH=\"$1:$PATH\" \"$0\" setup --send --dir \"$1/made\" --node n=203.0.113.1 --witness w=203.0.113.3 ";
         String matriarch = System.getProperty("matriarch.home") + "/bin/matriarch";
@@ -118,7 +118,10 @@ class SetupCommandIT {
         assertTrue(sent.contains("renew them with matriarch rotate certificates.\n") && sent.contains("https://203.0.113.1:8008/console"), sent);
         assertTrue(sent.endsWith("psql 'host=203.0.113.1 target_session_attrs=read-write user=app sslmode=verify-full sslrootcert=ca.crt'\n"), sent);
         assertEquals("-rw------- postgres matriarch/matriarch.yml\n-rw-r--r-- postgres matriarch/witness.yml\n", TestCertificates.run("sh", "-c",
-                "for host in 1 3; do tar -tvf \"$0.root@203.0.113.$host\"; done | sed -n 's,/[^ ]* .* , ,; /yml/p'", ssh.toString()));
+                "for host in 1 3; do tar -itvf \"$0.root@203.0.113.$host\"; done | sed -n 's,/[^ ]* .* , ,; /yml/p'", ssh.toString()));
+        String dropIn = TestCertificates.run("sh", "-c", "tar -xvvOf \"$0.root@203.0.113.1\" 2>&1", ssh.toString());
+        assertTrue(dropIn.matches("(?s)-rw-r--r-- root/root .* systemd/system/matriarch.service.d/matriarch-mounts.conf"
+                + ".*\nAfter=var-lib.mount\n.*RequiresMountsFor=\"" + MountOrder.USUAL_RAFT + "\"\n"), dropIn);
 
         String partly = TestCertificates.run("sh", "-c", setup + "--force --node m=203.0.113.2 2>&1 || echo \"failed with $?\"", matriarch, directory.toString());
         assertTrue(partly.contains("no route\nSent to w"), partly);

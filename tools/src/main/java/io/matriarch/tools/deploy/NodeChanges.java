@@ -6,11 +6,11 @@ import io.matriarch.config.HostPort;
 import io.matriarch.raft.ChangeReport;
 import io.matriarch.raft.GroupChange;
 import io.matriarch.raft.GroupStatus;
-import io.matriarch.tools.deploy.ClusterNode.Kind;
 import io.matriarch.tools.cli.ChangeText;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.PythonJson;
 import io.matriarch.tools.cli.Waiting;
+import io.matriarch.tools.deploy.ClusterNode.Kind;
 import io.matriarch.tools.setup.ClusterFiles;
 import io.matriarch.tools.setup.ClusterPlan;
 import io.matriarch.tools.setup.ClusterPlan.Node;
@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Plans the addition, replacement or removal of a node. Each step reads the cluster again, so no progress is stored. One instance builds one plan. */
 final class NodeChanges {
@@ -130,9 +131,12 @@ final class NodeChanges {
         Path data = path(live, "postgresql.data_dir", model.postgresql().dataDir());
         Optional<Path> wal = live.flatMap(ModelNode::walDirectory);
         wal.ifPresent(found -> needs.orElseThrow().directories().add(found.toString()));
+        Path raft = path(live, "raft.data_dir", model.raft().orElseThrow().dataDir());
+        String ordering = needs.isEmpty() ? "" : new MountOrder(raft,
+                Stream.concat(Stream.of(data), needs.get().directories().stream().map(Path::of)).toList()).install();
         Path certificate = directory.file(added, "raft.crt");
         String requirements = ServerNeeds.unlessConfigured(certificate, Files.exists(certificate) ? ClusterDirectory.read(certificate) : "",
-                ServerNeeds.requireEmpty(path(live, "raft.data_dir", model.raft().orElseThrow().dataDir())) + (added.isWitness() ? "" : ServerNeeds.requireEmpty(data))
+                ServerNeeds.requireEmpty(raft) + (added.isWitness() ? "" : ServerNeeds.requireEmpty(data))
                         + wal.map(ServerNeeds::requireEmpty).orElse(""))
                 + needs.map(ServerNeeds::check).orElse("") + (check && live.isPresent() ? live.get().check(needs.orElseThrow()) : "");
         if (deployment.hosts().query(added, requirements).isEmpty()) {
@@ -167,7 +171,7 @@ final class NodeChanges {
             if (!NodeRules.isKnown(now, added)) {
                 accepted(cluster.change(new GroupChange.Expect(added.raft(), added.kind() == Kind.LISTENER), false));
             }
-            deployment.hosts().run(added, "systemctl enable --now " + added.unit());
+            deployment.hosts().run(added, ordering + "systemctl enable --now " + added.unit());
         });
     }
 

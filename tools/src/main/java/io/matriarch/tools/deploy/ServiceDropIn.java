@@ -40,7 +40,7 @@ record ServiceDropIn(Collection<Path> directories, List<SocketDirectory> sockets
 
     String text() {
         List<String> lines = new ArrayList<>(List.of("# What PostgreSQL had before its adoption.", "[Unit]"));
-        directories.forEach(directory -> lines.add("RequiresMountsFor=" + quoted(directory.toString())));
+        lines.addAll(new MountOrder(MountOrder.USUAL_RAFT, directories).directives());
         lines.add("[Service]");
         directories.stream().filter(directory -> directory.startsWith("/usr"))
                 .forEach(directory -> lines.add("ReadWritePaths=" + quoted("-" + directory.getParent())));
@@ -80,7 +80,7 @@ record ServiceDropIn(Collection<Path> directories, List<SocketDirectory> sockets
                 + " Commands of the server cannot write below /usr, or use sudo without the drop-in sudo.conf.";
     }
 
-    private static String quoted(String word) {
+    static String quoted(String word) {
         return '"' + word.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%") + '"';
     }
 }

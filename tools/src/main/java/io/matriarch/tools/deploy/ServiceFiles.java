@@ -20,7 +20,8 @@ record ServiceFiles(List<HostFile> units, List<HostFile> environmentFiles) {
 
     /** @param files returns the files of the machine that match patterns */
     static ServiceFiles read(Function<List<String>, List<HostFile>> files) {
-        List<HostFile> units = files.apply(List.of(UNIT, UNIT + ".d/*.conf"));
+        List<HostFile> units = files.apply(List.of(UNIT, UNIT + ".d/*.conf")).stream()
+                .filter(file -> !file.path().equals(MountOrder.FILE)).toList();
         List<String> named = values(units, "EnvironmentFile").stream().map(path -> path.replaceFirst("^-", ""))
                 .toList();
         return new ServiceFiles(units, named.isEmpty() ? List.of() : files.apply(named));

@@ -136,9 +136,11 @@ final class SetupFiles {
         for (Node node : plan.nodes()) {
             texts.put(directory.resolve(node.name()).resolve(CONFIGURATION), adapt.apply(node, files.ofNode(node) + (pgbouncer ? routers.section(node) : "")));
         }
-        for (String text : texts.values()) {
+        for (String text : List.copyOf(texts.values())) {
             try {
-                ConfigLoader.load(Optional.empty(), Map.of("PATRONI_CONFIGURATION", text));
+                var config = ConfigLoader.load(Optional.empty(), Map.of("PATRONI_CONFIGURATION", text)).config();
+                texts.put(directory.resolve(MountOrder.NAME), new MountOrder(config.raft().orElseThrow().dataDir(),
+                        List.of(config.postgresql().dataDir())).text());
             } catch (ConfigException e) {
                 throw new CtlError("these options do not give a valid configuration: " + e.getMessage());
             }

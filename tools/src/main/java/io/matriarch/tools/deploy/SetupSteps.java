@@ -106,7 +106,11 @@ final class SetupSteps {
     String sending(Node node, SshLogin login) {
         String host = node.hosts().get(0);
         String here = ServerAccount.isRoot() ? UNPACKING : login.asRoot(UNPACKING);
-        return packing(directory, node, List.of()) + " | " + (isHere(host) ? here : "ssh " + login.at(host) + " " + login.asRoot(UNPACKING));
+        String unpacking = " | " + (isHere(host) ? here : "ssh " + login.at(host) + " " + login.asRoot(UNPACKING));
+        // The drop-in must belong to root, and an archive gets only one owner.
+        String dropIn = "tar -C " + ShellWord.of(directory.toString()) + " --owner=root --group=root --transform 's,^,"
+                + Path.of("/etc").relativize(MountOrder.FILE.getParent()) + "/,' -c " + MountOrder.NAME + unpacking;
+        return (plan.nodes().contains(node) ? dropIn + " && " : "") + packing(directory, node, List.of()) + unpacking;
     }
 
     /** @param files names in the node's subdirectory; all of them if there is none */

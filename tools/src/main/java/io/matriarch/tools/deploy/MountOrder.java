@@ -1,0 +1,56 @@
+package io.matriarch.tools.deploy;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Orders {@code matriarch.service} after the mounts of PostgreSQL's directories. Only the mount of the Raft log is
+ * required, so that a member with a failed data volume keeps its vote. Pure.
+ */
+record MountOrder(Path raft, Collection<Path> directories) {
+
+    static final String NAME = "matriarch-mounts.conf";
+    static final Path FILE = ServiceDropIn.FILE.resolveSibling(NAME);
+    /** Where the configuration that {@code setup} writes has the Raft log. */
+    static final Path USUAL_RAFT = Path.of("/var/lib/matriarch/raft");
+
+    /** Names a mount unit for each parent directory. An order after a unit that does not exist has no effect. */
+    List<String> directives() {
+        Set<String> lines = new TreeSet<>();
+        for (Path directory : directories) {
+            for (Path at = directory.normalize(); at.isAbsolute() && at.getParent() != null; at = at.getParent()) {
+                lines.add("After=" + unit(at));
+            }
+        }
+        lines.add("RequiresMountsFor=" + ServiceDropIn.quoted(raft.toString()));
+        return List.copyOf(lines);
+    }
+
+    String text() {
+        return "# Written by Matriarch. Add other mounts with: systemctl edit matriarch\n[Unit]\n"
+                + String.join("\n", directives()) + "\n";
+    }
+
+    /** Returns a script that installs the drop-in on a machine that runs systemd. */
+    String install() {
+        return "if [ -d /run/systemd/system ]; then\n" + ServiceDropIn.installing(FILE, text()) + "fi\n";
+    }
+
+    /** Escapes as {@code systemd-escape --path --suffix=mount} does. */
+    private static String unit(Path path) {
+        StringBuilder name = new StringBuilder();
+        for (byte b : path.toString().substring(1).getBytes(StandardCharsets.UTF_8)) {
+            boolean plain = Character.isLetterOrDigit(b) || b == '_' || b == ':' || (b == '.' && !name.isEmpty());
+            if (b == '/') {
+                name.append('-');
+            } else {
+                name.append(plain ? Character.toString(b) : String.format("\\x%02x", b));
+            }
+        }
+        return name + ".mount";
+    }
+}

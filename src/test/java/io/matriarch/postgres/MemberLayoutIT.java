@@ -48,7 +48,7 @@ class MemberLayoutIT extends TwoMembers {
     void aCustomMethodKeepsTheLink() throws Exception {
         Path script = Files.writeString(directory.resolve("copy"), """
                 for word; do case $word in --datadir=*) data=${word#*=};; --connstring=*) from=${word#*=};; esac; done
-                exec pg_basebackup -c fast -D "$data" -d "$from"
+                pg_basebackup -c fast -D "$data" -d "$from" && chown -R --reference="${data%/*}" "$data"
                 """);
         ReplicaMethods methods = new ReplicaMethods(List.of("copy"),
                 Map.of("copy", new CustomMethod("copy", "/bin/sh " + script, Map.of())));

@@ -82,7 +82,7 @@ class LateMountIT {
         stop();
         unmount();
         Process device = new ProcessBuilder("sh", "-c", "exec 3<>/dev/fuse; mount -i -t fuse -o"
-                + " fd=3,rootmode=40000,user_id=0,group_id=0,allow_other none \"$0\" && echo && exec cat",
+                + " fd=3,rootmode=40000,user_id=0,group_id=0,allow_other none \"$0\" && echo && exec sleep 120",
                 point.toString()).start();
         try {
             assertEquals('\n', device.getInputStream().read());

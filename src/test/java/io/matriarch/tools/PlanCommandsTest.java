@@ -97,6 +97,14 @@ class PlanCommandsTest {
     }
 
     @Test
+    void aReinitNamesTheWalDirectoryThatItCannotKeep() {
+        world.replies.put("c/doctor", new MemberApi.Reply(200, """
+                {"facts": {"disks": {"wal_link": {"target": "/wal"}}}}"""));
+        String plan = plan("reinit", "batman", "c", "--plan");
+        assertTrue(plan.contains("c cannot keep pg_wal in /wal"), plan);
+    }
+
+    @Test
     void aReplicaMadeAnew() {
         assertEquals("""
                 Would be done: the data of c is reinitialized

@@ -9,6 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Reads the section {@code log}. What Patroni takes with a warning is taken with one here, too. */
 final class LogReader {
@@ -130,13 +132,19 @@ final class LogReader {
 
     private Optional<LogFile> file() {
         Optional<Path> directory = section.file("dir");
-        if (directory.filter(d -> Files.exists(d) && !Files.isDirectory(d)).isPresent()) {
+        if (directory.filter(LogReader::isNoDirectory).isPresent()) {
             section.bad("dir", "a directory for patroni.log; this path is not a directory");
         }
         int kept = (int) section.number("file_num", 4, 0, 10_000);
         long size = section.number("file_size", 25_000_000, 1, Long.MAX_VALUE);
         Optional<Integer> mode = mode();
         return directory.map(d -> new LogFile(d, kept, size, mode));
+    }
+
+    /** A mount that hangs must not keep the agent from starting. */
+    private static boolean isNoDirectory(Path path) {
+        return CompletableFuture.supplyAsync(() -> Files.exists(path) && !Files.isDirectory(path),
+                new OwnThread("check-log-dir")).completeOnTimeout(false, 5, TimeUnit.SECONDS).join();
     }
 
     private Optional<Integer> mode() {

@@ -34,8 +34,13 @@ public record MountTable(String text) {
 
     /** Returns all mount points. They are strings, since the locale may be unable to make a path of one. */
     public List<String> points() {
-        return text.lines().map(line -> ESCAPED.matcher(line).replaceAll(
-                octal -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(octal.group(1), 8))))).toList();
+        return text.lines().map(MountTable::unescape).toList();
+    }
+
+    /** Resolves the octal escapes of the kernel. */
+    public static String unescape(String path) {
+        return ESCAPED.matcher(path).replaceAll(
+                octal -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(octal.group(1), 8))));
     }
 
     /** Checks a path without symbolic links. */

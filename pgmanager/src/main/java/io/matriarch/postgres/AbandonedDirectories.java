@@ -64,6 +64,13 @@ final class AbandonedDirectories {
                 }
             }
         }
+        places.addAll(tablespaces(source, options));
+        rename(places);
+    }
+
+    private List<Path> tablespaces(UpstreamServer source, List<String> options)
+            throws IOException, OperationFailedException {
+        List<Path> places = new ArrayList<>();
         for (Path tablespace : BaseBackup.mapped(source.tablespaces(), options)) {
             Path place = OuterDirectories.end(tablespace);
             if (!OuterDirectories.isVacant(place)) {
@@ -71,6 +78,28 @@ final class AbandonedDirectories {
                 places.add(place);
             }
         }
+        return places;
+    }
+
+    /** Frees the directory that the link {@code pg_wal} of a lost data directory led to. A clone can do without it. */
+    void setAsideLinkedWal(Optional<UpstreamServer> source, List<String> options) {
+        try {
+            Optional<Path> wanted = new WalLocation(dataDirectory).wanted();
+            if (wanted.isPresent() && !OuterDirectories.isVacant(wanted.get())) {
+                Path wal = OuterDirectories.end(wanted.get());
+                requireOwn(wal, source.isPresent() && holdsWalOf(wal, source.get().identify().systemIdentifier()));
+                List<Path> places = new ArrayList<>(List.of(wal));
+                if (source.isPresent()) { // under the same suffix, because only the newest one is kept
+                    places.addAll(tablespaces(source.get(), options));
+                }
+                rename(places);
+            }
+        } catch (IOException | OperationFailedException e) {
+            LOG.warn("the clone may not keep the location of pg_wal: {}", e.getMessage());
+        }
+    }
+
+    private void rename(List<Path> places) throws IOException {
         if (!places.isEmpty()) {
             Path aside = dataDirectory.setAside(places);
             String text = places + " belonged to a data directory that no longer exists; renamed with the suffix of "

@@ -99,8 +99,7 @@ public final class LocalPostgres implements Postgres {
         sql = new LocalSql(address::ordinary, heartbeat);
         hba = new HbaReader(heartbeat);
         waitingCommits = new WaitingCommits(sql);
-        PgPass pgpass = new PgPass(local.pgpass().orElse(
-                dataDirectory.realPath().resolveSibling(dataDirectory.realPath().getFileName() + ".pgpass")));
+        PgPass pgpass = new PgPass(local.pgpass().orElse(dataDirectory.sibling("pgpass")));
         followed = new FollowedSource(files, server, sql, pgpass);
         SlotProofs proofs = new SlotProofs(upstream -> new UpstreamServer(upstream, settings.get(), pgpass));
         slots = new Slots(sql, proofs);

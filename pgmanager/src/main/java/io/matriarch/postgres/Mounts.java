@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.removal.MountTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,7 +10,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /** What is mounted where, as this process sees it. Device numbers do not tell: a bind mount has that of what it shows. */
 final class Mounts {
@@ -17,15 +17,13 @@ final class Mounts {
     private static final Path TABLE = Path.of("/proc/self/mountinfo");
     private static final int PLACE = 4;
     private static final int MOST_LINKS = 40;
-    private static final Pattern ESCAPED = Pattern.compile("\\\\([0-7]{3})");
 
     private Mounts() {
     }
 
     /** @param real without symbolic links */
     static boolean isMountPoint(Path real) throws IOException {
-        return new String(Files.readAllBytes(TABLE), StandardCharsets.UTF_8).lines().map(line -> line.split(" "))
-                .anyMatch(fields -> fields.length > PLACE && plain(fields[PLACE]).equals(real.toString()));
+        return MountTable.read().isMountPoint(real);
     }
 
     /** Returns the mount points of volumes other than the root. Touches none of them. */
@@ -42,8 +40,8 @@ final class Mounts {
         for (String line : table.lines().toList()) {
             String[] fields = line.split(" ", -1);
             try {
-                all.put(fields[0], new Entry(fields[1], fields[2], Path.of(plain(fields[PLACE - 1])),
-                        Path.of(plain(fields[PLACE])), line.contains(" - autofs ")));
+                all.put(fields[0], new Entry(fields[1], fields[2], Path.of(MountTable.unescape(fields[PLACE - 1])),
+                        Path.of(MountTable.unescape(fields[PLACE])), line.contains(" - autofs ")));
             } catch (InvalidPathException e) {
                 continue; // not in this locale's character set, so no directory of the agent is there
             }
@@ -96,12 +94,5 @@ final class Mounts {
             passed.add(at);
         }
         return at;
-    }
-
-    static String plain(String escaped) {
-        return ESCAPED.matcher(escaped).replaceAll(m -> {
-            char c = (char) Integer.parseInt(m.group(1), 8);
-            return c == '\\' ? "\\\\" : Character.toString(c);
-        });
     }
 }

@@ -53,6 +53,8 @@ final class ReplicaCreation {
     private void fill(Work work, Optional<UpstreamServer> source, ServerSettings settings) throws OperationFailedException {
         requirePort(settings);
         work.show(PostgresState.CREATING_REPLICA);
+        new AbandonedDirectories(dataDirectory, settings)
+                .setAsideLinkedWal(source, settings.tools().basebackupOptions());
         ReplicaMethods methods = settings.replicaMethods(source.isEmpty() || source.get().isRemote());
         if (methods.names().isEmpty() && source.isPresent() && new RepositoryClone(dataDirectory, programs).run(work, source.get(), settings)) {
             return;

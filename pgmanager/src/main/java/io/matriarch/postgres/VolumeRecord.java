@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.removal.MountTable;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -35,7 +36,7 @@ record VolumeRecord(Path data, Optional<Path> wal, List<Path> tablespaces, Set<P
 
     private static List<Path> values(String text, String key) {
         return text.lines().filter(line -> line.startsWith(key + " /"))
-                .map(line -> Path.of(Mounts.plain(line.substring(key.length() + 1)))).toList();
+                .map(line -> Path.of(MountTable.unescape(line.substring(key.length() + 1)))).toList();
     }
 
     String text() {

@@ -5,6 +5,7 @@ import io.matriarch.config.Internal;
 import io.matriarch.doctor.DiskFacts;
 import io.matriarch.ha.Operation;
 import io.matriarch.removal.DataEvents;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
@@ -123,12 +124,12 @@ public final class WalLocation {
             return;
         }
         Path copied = data.sibling("wal-copied");
-        DataDirectory.removeTree(copied);
+        Removals.scratch(copied);
         Files.deleteIfExists(newLink());
         Files.createSymbolicLink(newLink(), place.get());
         DurableFiles.move(wal, copied);
         DurableFiles.move(newLink(), wal);
-        DataDirectory.removeTree(copied);
+        Removals.scratch(copied);
         note();
     }
 

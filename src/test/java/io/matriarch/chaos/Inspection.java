@@ -2,6 +2,8 @@ package io.matriarch.chaos;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.chaos.Violation.Kind;
+import io.matriarch.cluster.JournalEvent;
+import io.matriarch.lost.LostCommits;
 import io.matriarch.users.Await;
 import io.matriarch.users.Processes;
 import java.sql.Connection;
@@ -9,6 +11,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -62,6 +65,9 @@ final class Inspection {
             found.addAll(amcheck(catalogs));
         }
         found.addAll(commits());
+        if (found.isEmpty()) {
+            found.addAll(reported(cluster.ledger().takeExcused()));
+        }
         found.addAll(exits());
         if (found.isEmpty()) {
             cluster.clients().resume();
@@ -205,6 +211,18 @@ final class Inspection {
             }
         }));
         return found;
+    }
+
+    List<Violation> reported(List<Ledger.Commit> lost) {
+        return eventually(Kind.UNREPORTED_LOSS, () -> {
+            List<JournalEvent> events = new ArrayList<>();
+            for (Node node : cluster.nodes()) {
+                events.addAll(JournalEvent.parseAll(node.rest().send("GET", "/events", Map.of()).text()));
+            }
+            List<LostCommits> reports = LostCommits.in(events).stream().map(LostCommits.OfMember::commits).toList();
+            return new ReportedLosses(reports, Instant.now().minusNanos(System.nanoTime())).omission(lost)
+                    .map(omission -> omission + "; the reports are " + reports);
+        });
     }
 
     List<Violation> exits() {

@@ -30,6 +30,7 @@ final class Ledger {
     private final Map<Reign, List<Commit>> reigns = new LinkedHashMap<>();
     private final List<Freeze> frozenGuards = new ArrayList<>();
     private final Set<Long> excused = new HashSet<>();
+    private final List<Commit> newlyExcused = new ArrayList<>();
     private int count;
 
     /** One primary on one timeline. */
@@ -88,6 +89,13 @@ final class Ledger {
         return excused.size();
     }
 
+    /** Returns those commits, each only once. */
+    synchronized List<Commit> takeExcused() {
+        List<Commit> taken = List.copyOf(newlyExcused);
+        newlyExcused.clear();
+        return taken;
+    }
+
     /**
      * Finds reigns that overlap: each acknowledged a commit that was sent after the other had acknowledged one. A late
      * acknowledgment of an earlier commit is no overlap. Asynchronous mode promises nothing while a guard is frozen.
@@ -133,6 +141,7 @@ final class Ledger {
             String objection = objection(commits, lost, present, events);
             if (objection.isEmpty()) {
                 lost.forEach(commit -> excused.add(commit.id()));
+                newlyExcused.addAll(lost);
             } else {
                 found.add(new Violation(Kind.LOST_COMMIT, lost.size() + " commits of " + lost.get(0).reign()
                         + " are missing, ids " + lost.get(0).id() + " to " + lost.get(lost.size() - 1).id()

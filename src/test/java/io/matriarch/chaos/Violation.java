@@ -6,6 +6,8 @@ record Violation(Kind kind, String text) {
     enum Kind {
         /** An acknowledged commit is missing, and the replication mode does not allow that. */
         LOST_COMMIT,
+        /** A commit was lost as asynchronous mode allows, and no member reports it or missing WAL. */
+        UNREPORTED_LOSS,
         /** Two primaries acknowledged commits at the same time. */
         TWO_PRIMARIES,
         /** No commit is acknowledged after healing, directly or through one of the routers. */

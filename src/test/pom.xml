@@ -58,6 +58,7 @@
             <matriarch.test.strict>${matriarch.test.strict}</matriarch.test.strict>
             <matriarch.test.outcomes>${matriarch.test.outcomes}</matriarch.test.outcomes>
             <matriarch.sim.seeds>${matriarch.sim.seeds}</matriarch.sim.seeds>
+            <matriarch.test.long>${matriarch.test.long}</matriarch.test.long>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Commits while strangers come and go under the names of members. */
 class ForeignConfirmationsTest {
 
-    private static final int SEEDS = 25;
+    private static final int SEEDS = Boolean.getBoolean("matriarch.test.long") ? 25 : 5;
 
     @ParameterizedTest
     @CsvSource({"PRIORITY, false, 1, true, true", "PRIORITY, true, 1, true, true", "PRIORITY, false, 2, true, true", "PRIORITY, false, 1, true, false",

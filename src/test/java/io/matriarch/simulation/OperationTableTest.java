@@ -63,7 +63,8 @@ class OperationTableTest {
         int victims = setting.isAlone() ? 1 : 4;
         long seed = setting.firstSeed();
         long turn = seed / 1_000_000;
-        boolean whole = setting.isPlayedWhole() || Integer.getInteger(ROUNDS) != null;
+        boolean whole = (setting.isPlayedWhole() && Boolean.getBoolean("matriarch.test.long"))
+                || Integer.getInteger(ROUNDS) != null;
         Long only = Long.getLong("matriarch.sim.seed");
         int played = 0;
         for (int round = 0; round < Integer.getInteger(ROUNDS, 1); round++) {

@@ -38,7 +38,7 @@ abstract class OperationTrial implements AutoCloseable {
         /** Checks whether the moments of its undo get rows of their own. */
         boolean differsInUndo();
 
-        /** Checks whether all its rows are played by default. In other settings the victims take turns. */
+        /** Checks whether all its rows are played in the full run. In other settings the victims take turns. */
         boolean isPlayedWhole();
     }
 

@@ -111,7 +111,8 @@ class PlanCommandsTest {
                 a leads afterwards. No write fails. No commit is lost.
                   1. c stops, and takes a base backup from a
                 If a is lost meanwhile, b leads after about 3 s, provided that the store keeps a majority, which is unknown.
-                The old data is kept aside if the disk has space for both, and removed otherwise.
+                c does not report its space. Its data is kept aside if the disk has space for both, and removed \
+                otherwise. Directories from earlier clones may be removed.
                 matriarch reinit batman c
                 """, plan("reinit", "batman", "c", "--plan"));
     }

@@ -2,6 +2,7 @@ package io.matriarch.rest;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.UpgradeOperation;
+import io.matriarch.doctor.CloneRoom;
 import io.matriarch.doctor.DiskFacts;
 import io.matriarch.doctor.FactsDocument;
 import io.matriarch.doctor.MemberFacts;
@@ -41,12 +42,14 @@ public final class ReinitPlan {
         List<String> steps = new ArrayList<>();
         List<MemberName> made = new ArrayList<>();
         List<MemberName> busy = new ArrayList<>();
+        boolean isUpgradeAtWork = ground.view().isPaused()
+                || UpgradeOperation.in(ground.view()).filter(UpgradeOperation::isOpen).isPresent();
         for (MemberName name : members) {
             Map<?, ?> document = ground.documents().get(name);
             Optional<MemberName> source = ground.forecast().copySource(name, fromLeader);
             if (document == null) {
                 return Plan.refused("member " + name + " does not respond", steps);
-            } else if (ground.view().member(name).filter(UpgradeOperation::isSuperseded).isPresent()) {
+            } else if (isSuperseded(ground, name) && isUpgradeAtWork) {
                 return Plan.refused(name + " has the data of another major version; see 'matriarch upgrade show'", steps);
             } else if (COPYING.equals(document.get("state")) && !force) {
                 busy.add(name);
@@ -63,8 +66,8 @@ public final class ReinitPlan {
         Assessment.Outlook outlook = Assessor.outlookWithout((facts.isEmpty() ? ground : ground.withFacts(facts)).observations(), made);
         remarks.add(outlook.successors().isEmpty() ? "Until that is done, NO MEMBER can take over from " + ground.leader().get() + "."
                 : "If " + ground.leader().get() + " is lost meanwhile, " + Messages.successor(outlook) + ".");
-        remarks.add("The old data is kept aside if the disk has space for both, and removed otherwise.");
         for (MemberName name : made) {
+            remarks.add(oldData(name, disks(facts.get(name)).flatMap(DiskFacts::room), isSuperseded(ground, name)));
             disks(facts.get(name)).flatMap(DiskFacts::walLink).ifPresent(link -> remarks.add(name
                     + " cannot keep pg_wal in " + link.target() + " unless that is empty: the WAL goes to the data"
                     + " volume, or the clone is refused if waldir names that directory. See matriarch doctor."));
@@ -73,6 +76,31 @@ public final class ReinitPlan {
             remarks.add("Refused by " + Plan.names(busy) + ": " + BUSY + ".");
         }
         return new Plan(Optional.empty(), "the data of " + Plan.names(made) + " is reinitialized", Plan.Outcome.same(ground.leader()), steps, remarks);
+    }
+
+    private static boolean isSuperseded(PlanGround ground, MemberName name) {
+        return ground.view().member(name).filter(UpgradeOperation::isSuperseded).isPresent();
+    }
+
+    private static String oldData(MemberName name, Optional<CloneRoom> reported, boolean isOfOtherVersion) {
+        if (reported.isEmpty()) {
+            return name + " does not report its space. Its data is kept aside if the disk has space for both, and"
+                    + " removed otherwise. Directories from earlier clones may be removed.";
+        }
+        CloneRoom room = reported.get();
+        String older = String.join(", ", room.dispensable());
+        if (isOfOtherVersion && !room.canKeep()) {
+            return name + " REMOVES its data of the other major version, with the commits that only this data has.";
+        }
+        if (!room.obstacle().isEmpty()) {
+            return name + " cannot keep its data aside: " + room.obstacle() + ".";
+        }
+        if (room.hasSpace()) {
+            return name + " keeps its data aside, unless the space for both is gone by then."
+                    + (older.isEmpty() ? "" : " After the clone it removes " + older + ".");
+        }
+        return name + " has no space for both. It REMOVES " + (older.isEmpty() ? "" : older + " and, if needed, ")
+                + "its data first, provided that the source has newer data of the same cluster.";
     }
 
     private static Optional<DiskFacts> disks(String facts) {

@@ -13,13 +13,19 @@ import java.util.Optional;
  * @param absent        the volumes that the member waits for
  * @param emptyLinks    the links in {@code pg_tblspc} whose target lacks the files of the tablespace
  * @param walLink       present if a clone does not keep the link {@code pg_wal}
+ * @param room          absent without data, and in the looks of every minute
  */
 public record DiskFacts(List<Volume> volumes, String oldestSegment, String unwritable, Optional<Long> syncMillis,
-        Optional<AbsentVolumes> absent, List<String> emptyLinks, Optional<WalLink> walLink) {
+        Optional<AbsentVolumes> absent, List<String> emptyLinks, Optional<WalLink> walLink, Optional<CloneRoom> room) {
 
     public static final String DATA = "data";
     public static final String WAL = "WAL";
     public static final String RAFT = "the Raft log";
+
+    public DiskFacts(List<Volume> volumes, String oldestSegment, String unwritable, Optional<Long> syncMillis,
+            Optional<AbsentVolumes> absent, List<String> emptyLinks, Optional<WalLink> walLink) {
+        this(volumes, oldestSegment, unwritable, syncMillis, absent, emptyLinks, walLink, Optional.empty());
+    }
 
     public DiskFacts(List<Volume> volumes, String oldestSegment, String unwritable, Optional<Long> syncMillis) {
         this(volumes, oldestSegment, unwritable, syncMillis, Optional.empty(), List.of(), Optional.empty());

@@ -1,20 +1,22 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.HumanUnits;
+import io.matriarch.doctor.CloneRoom;
+import io.matriarch.ha.PostgresStatus;
 import io.matriarch.removal.MountTable;
 import io.matriarch.removal.Proof;
 import io.matriarch.removal.Removals;
-import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Whether the disk of a data directory has room for its successor beside it. A full one would stop everything else that writes there. */
 final class CopyRoom {
@@ -54,6 +56,15 @@ final class CopyRoom {
         return older;
     }
 
+    static Optional<CloneRoom> report(DataDirectory data, ServerSettings settings) throws IOException {
+        if (data.kind() != PostgresStatus.DataDirectory.PRESENT) {
+            return Optional.empty();
+        }
+        return Optional.of(new CloneRoom(data.asideObstacle(settings.tools().basebackupOptions()).orElse(""),
+                obstacle(data).isEmpty(),
+                dispensable(data).stream().map(aside -> aside.getFileName().toString()).toList()));
+    }
+
     /** What is in the way, with the way out. The tables of the present data stand for those of the copy. */
     static Optional<String> obstacle(DataDirectory dataDirectory) throws IOException {
         Path tables = dataDirectory.realPath().resolve("base");
@@ -70,10 +81,16 @@ final class CopyRoom {
     }
 
     private static long size(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.map(Path::toFile).mapToLong(File::length).sum(); // 0 for one that a running server has just removed
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
+        long bytes = directory.toFile().length(); // 0 for a file that a running server has just removed
+        if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+            try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+                for (Path entry : entries) {
+                    bytes += size(entry);
+                }
+            } catch (DirectoryIteratorException e) {
+                throw e.getCause();
+            }
         }
+        return bytes;
     }
 }

@@ -4,9 +4,11 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HostPort;
 import io.matriarch.doctor.ArchiveFacts;
 import io.matriarch.doctor.BackupFacts;
+import io.matriarch.doctor.CloneRoom;
 import io.matriarch.doctor.ServerFacts;
 import io.matriarch.ha.Upstream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
@@ -69,6 +71,15 @@ public final class PostgresFactFinder {
     public ServerFacts server() {
         ServerFacts facts = queryServer().withBacklog(backlog.get());
         return facts.running() ? HbaLook.addTo(facts, settings.get()) : facts;
+    }
+
+    /** Returns whether a clone can keep the present data; empty if there is none. It measures all tables. */
+    public Optional<CloneRoom> cloneRoom() {
+        try {
+            return CopyRoom.report(new DataDirectory(settings.get().local().dataDir()), settings.get());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private ServerFacts queryServer() {

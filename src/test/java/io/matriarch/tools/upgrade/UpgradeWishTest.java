@@ -19,6 +19,7 @@ import io.matriarch.cluster.UpgradeOperation.Order;
 import io.matriarch.cluster.UpgradeOperation.Report;
 import io.matriarch.cluster.Versioned;
 import io.matriarch.config.PostgresVersions;
+import io.matriarch.doctor.CloneRoom;
 import io.matriarch.harness.SampleUpgrade;
 import io.matriarch.rest.Plan;
 import io.matriarch.tools.cli.CtlError;
@@ -222,7 +223,13 @@ class UpgradeWishTest {
     private Plan undo() {
         keys.put(KEYS.currentOperation(), Versioned.text(SampleUpgrade.committed("41", "42")));
         publish(C, "'superseded_data':true");
-        return UpgradePlan.undo(view(), Instant.EPOCH);
+        return UpgradePlan.undo(view(), Instant.EPOCH, Map.of(B, new CloneRoom("", false, List.of())));
+    }
+
+    @Test
+    void thePlanOfAnUndoRestsOnTheSpaceThatTheMembersReport() {
+        assertSays(undo(), "b cannot keep the new data next to a base backup: its disk has no space");
+        assertSays(undo(), "a does not report");
     }
 
     @Test

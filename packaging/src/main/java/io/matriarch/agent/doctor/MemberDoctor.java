@@ -218,6 +218,8 @@ public final class MemberDoctor implements AutoCloseable {
                         () -> new DiskFacts(List.of(), "", "", Optional.empty(), absent, List.of(), Optional.empty()));
         Looks.Look<String> written = looks.begin("data directory", () -> DiskLook.unwritable(now.postgresql().dataDir(),
                 local.filter(LocalPostgres::isRunning).isPresent()));
+        var room = local.filter(postgres -> everything)
+                .map(postgres -> looks.begin("room", () -> postgres.facts().cloneRoom()));
         var machine = looks.begin("host", () -> host.look(now, status));
         var own = looks.begin("agent", () -> agent.look(now, status, local, pausedFor));
         Optional<GroupStatus> group = means.group().get();
@@ -233,7 +235,8 @@ public final class MemberDoctor implements AutoCloseable {
                 : written.await(PATIENCE, late).orElseGet(() -> late.get(written.name()));
         return new MemberFacts(means.program(), server.await(PATIENCE, unknown), measured.await(PATIENCE, unknown)
                 .map(found -> new DiskFacts(found.volumes(), found.oldestSegment(), unwritable, found.syncMillis(),
-                        found.absent(), found.emptyLinks(), found.walLink())),
+                        found.absent(), found.emptyLinks(), found.walLink(),
+                        room.flatMap(look -> look.await(PATIENCE, late)).flatMap(known -> known))),
                 machine.await(PATIENCE, unknown),
                 now.raft().flatMap(raft -> group.map(g -> PeerLook.of(raft, g))), own.await(PATIENCE, unknown),
                 reached.flatMap(look -> look.await(PATIENCE, unknown)), kept.flatMap(look -> look.await(PATIENCE, unknown))

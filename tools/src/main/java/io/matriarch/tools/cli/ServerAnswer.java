@@ -22,9 +22,14 @@ public final class ServerAnswer {
 
     /** Returns empty if the answer does not have it. */
     public static Optional<ServerFacts> read(String answer) {
+        return facts(answer).flatMap(MemberFacts::server);
+    }
+
+    /** Returns all facts of the answer; empty if it has none. */
+    public static Optional<MemberFacts> facts(String answer) {
         try {
             if (JsonText.read(answer) instanceof Map<?, ?> all && all.get("facts") instanceof Map<?, ?> facts) {
-                return FactsDocument.read(MemberFacts.class, facts).server();
+                return Optional.of(FactsDocument.read(MemberFacts.class, facts));
             }
             return Optional.empty();
         } catch (IOException notJson) {

@@ -148,7 +148,7 @@ public final class UpgradeCommand implements Callable<Integer> {
             if (options.plan != null) {
                 return options.plan.show(root, session, ground -> {
                     gate.check();
-                    return UpgradePlan.undo(ground.view(), session.now());
+                    return new UpgradeEnd(session).planUndo(ground.view());
                 }, done -> List.of());
             }
             new UpgradeEnd(session).undo(gate, options.force);

@@ -1,15 +1,21 @@
 package io.matriarch.tools.upgrade;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.cluster.UpgradeOperation.Order;
 import io.matriarch.cluster.UpgradeOperation.Step;
+import io.matriarch.doctor.CloneRoom;
+import io.matriarch.doctor.DiskFacts;
+import io.matriarch.doctor.MemberFacts;
 import io.matriarch.rest.Plan;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.ServerAnswer;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.gate.OperationGate;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -59,6 +65,13 @@ final class UpgradeEnd {
         return leavesPrimary && next.step() == Step.REVERTING ? next.with(draft -> draft.step = Step.ABORTED) : next;
     }
 
+    Plan planUndo(ClusterView view) {
+        Map<MemberName, CloneRoom> rooms = new HashMap<>();
+        session.ask(view, "doctor", ServerAnswer.PATIENCE).forEach((name, answer) -> ServerAnswer.facts(answer)
+                .flatMap(MemberFacts::disks).flatMap(DiskFacts::room).ifPresent(room -> rooms.put(name, room)));
+        return UpgradePlan.undo(view, session.now(), rooms);
+    }
+
     void undo(OperationGate gate, boolean force) {
         ClusterView first = session.store().read();
         Optional<UpgradeOperation> undoing = UpgradeOperation.in(first)
@@ -67,7 +80,7 @@ final class UpgradeEnd {
             new UpgradeWatch(session, undoing.get().id()).follow(true);
             return;
         }
-        Plan plan = UpgradePlan.undo(first, session.now());
+        Plan plan = planUndo(first);
         String id = UpgradeOperation.in(first).orElseThrow().id();
         gate.check();
         UpgradeText.plan(plan).forEach(terminal::line);

@@ -3,6 +3,7 @@ package io.matriarch.tools.upgrade;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.cluster.UpgradeOperation.Commit;
@@ -12,6 +13,7 @@ import io.matriarch.cluster.UpgradeOperation.Step;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.PostgresVersions;
+import io.matriarch.doctor.CloneRoom;
 import io.matriarch.doctor.UpgradeStatus;
 import io.matriarch.ha.UpgradeLayout;
 import io.matriarch.rest.Plan;
@@ -21,6 +23,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -137,7 +140,29 @@ final class UpgradePlan {
         return member;
     }
 
-    static Plan undo(ClusterView view, Instant now) {
+    /** Says for each member whether the data of the new version leaves room for its base backup. */
+    private static List<String> keeping(ClusterView view, MemberName wayBack, Map<MemberName, CloneRoom> rooms) {
+        List<String> remarks = new ArrayList<>();
+        for (Member member : view.members().values()) {
+            MemberName name = member.name();
+            CloneRoom room = rooms.get(name);
+            if (name.equals(wayBack) || UpgradeOperation.isSuperseded(member)) {
+                continue;
+            }
+            if (room == null) {
+                remarks.add(name + " does not report whether it can keep the new data next to a base backup. If it"
+                        + " cannot, it waits; but an agent of 0.2.0 REMOVES that data.");
+            } else if (!room.canKeep()) {
+                remarks.add(name + " cannot keep the new data next to a base backup: "
+                        + (room.hasSpace() ? room.obstacle() : "its disk has no space for both") + ". It keeps that"
+                        + " data in place, and is no replica until you change this or run 'matriarch reinit' for it,"
+                        + " which removes the data.");
+            }
+        }
+        return remarks;
+    }
+
+    static Plan undo(ClusterView view, Instant now, Map<MemberName, CloneRoom> rooms) {
         MemberName member = wayBack(view);
         UpgradeOperation upgrade = UpgradeOperation.in(view).orElseThrow();
         Commit commit = upgrade.commit().orElseThrow();
@@ -149,12 +174,13 @@ final class UpgradePlan {
         String since = UpgradeText.time(commit.at());
         List<String> steps = List.of("stop the primary", "commit, and promote " + member + " with the old version",
                 "on the other members, rename the data of the new version to *.aside-N, and take a base backup");
-        List<String> remarks = List.of("Given up: every commit made on PostgreSQL " + upgrade.order().to()
+        List<String> remarks = new ArrayList<>(keeping(view, member, rooms));
+        remarks.addAll(List.of("Given up: every commit made on PostgreSQL " + upgrade.order().to()
                 + ", from " + since + " until the undo (" + HumanUnits.duration(Duration.between(commit.at(), now)
                 .abs().truncatedTo(ChronoUnit.SECONDS)) + " and " + HumanUnits.size(bytes) + " of WAL so far). Every"
                 + " earlier commit stays.", "Unlogged tables are empty afterwards, as after a failover.", LOGICAL_UNDO,
                 isStrict ? STRICT_UNDO : "There is no failover until a base backup is complete.",
-                "With managed backups, 'matriarch restore' reaches only times after the undo.");
+                "With managed backups, 'matriarch restore' reaches only times after the undo."));
         return new Plan(Optional.empty(), "return to PostgreSQL " + upgrade.order().from() + " on " + member,
                 new Plan.Outcome(Optional.of(member), outage, OptionalLong.empty()), steps, remarks);
     }

@@ -57,7 +57,7 @@ final class UpgradeWatch {
         if (undoes) {
             store.await("The upgrade is undone. " + ADVICE, UpgradeWatch::strictCommits);
             terminal.line("Success: the upgrade is undone. " + runs(view, order.from())
-                    + " The other members are being cloned; see: matriarch list");
+                    + " The other members are cloned if they can keep their data; see: matriarch list");
             terminal.line(UpgradePlan.LOGICAL_UNDO);
             return;
         }

@@ -328,6 +328,16 @@ class RestoreSafetyTest {
     }
 
     @Test
+    void aReplicasDataOutlivesAFailedRestoreUntilThereIsAPrimary() {
+        for (boolean hasPrimary : List.of(true, false)) {
+            Situation empty = (hasPrimary ? Situation.following() : Situation.unlocked())
+                    .postgres(Situation.directory(PostgresStatus.DataDirectory.EMPTY));
+            Case aborted = new Case(empty, A, Step.ABORTED, true).copy(Copy.of(ID, true, State.FAILED));
+            assertEquals(hasPrimary, RuleTable.told(Decider.decide(aborted.seen())).contains("DiscardCopy"));
+        }
+    }
+
+    @Test
     void aRestoreThatHasEndedIsNotTakenUpAgain() {
         for (Step end : List.of(Step.ABORTED, Step.FINISHED)) {
             Case ended = new Case(Situation.following(), A, end).with(next -> next.confirmed = true)

@@ -5,12 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.ha.RestoreFiles;
 import io.matriarch.ha.UpgradeFiles.Phase;
 import io.matriarch.postgres.UpgradeHome.Marker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +55,15 @@ class RemovalsTest {
         live.pruneAsides();
 
         assertEquals(stays, Files.exists(aside));
+    }
+
+    @Test
+    void aStandbyThatIsBehindProvesNothing() {
+        OldData own = new OldData(live, live.path());
+        for (boolean isAhead : List.of(false, true)) {
+            assertEquals(isAhead, own.isSupersededBy(new UpstreamServer.Identity("1", new Timeline(3),
+                    Lsn.parse(isAhead ? "0/2000000" : "0/1000000"), true, TimelineHistory.ABSENT)));
+        }
     }
 
     @Test

@@ -87,9 +87,17 @@ final class RestoreDuties {
                 ? Optional.of(RestoreRules.write(f, restore.with(next -> next.kept = mine))) : Optional.empty();
     }
 
+    /** A restore over a replica's data may have failed before it changed anything. */
+    private static boolean mayBeLastCopy(Facts f, RestoreOperation restore) {
+        Copy copy = f.seen().restore().copy().orElseThrow();
+        boolean mayBeUntouched = copy.overOwnData() && (copy.state() == State.IDLE || copy.state() == State.FAILED);
+        boolean hasPrimary = f.otherLeader().flatMap(f::member).filter(RestoreRules::isRunningPrimary).isPresent();
+        return mayBeUntouched && !hasPrimary && f.clusterIdentifier().isPresent() && !RestoreRules.isMine(f, restore);
+    }
+
     private static Optional<Effect> remove(Facts f, RestoreOperation restore) {
         if (f.seen().restore().copy().isPresent()) {
-            return Optional.of(new Effect.DiscardCopy());
+            return mayBeLastCopy(f, restore) ? Optional.empty() : Optional.of(new Effect.DiscardCopy());
         }
         boolean unneeded = !f.seen().restore().kept().isEmpty() && RestoreRules.mayRemoveKept(f, restore);
         return unneeded ? Optional.of(new Effect.DiscardKept()) : Optional.empty();

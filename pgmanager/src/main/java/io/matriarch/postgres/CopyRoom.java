@@ -42,6 +42,7 @@ final class CopyRoom {
             return dataDirectory.moveAside();
         }
         Removals.requireRemovable(dataDirectory.realPath()); // once it is renamed, a clone would begin without room
+        new OldData(dataDirectory, dataDirectory.realPath()).requireUnlinked(Proof.Kind.ORDERED);
         contained.apply(dataDirectory.realPath()).verify();
         Path replaced = dataDirectory.moveAside();
         dataDirectory.outer().remove(replaced, ordered.apply(replaced));

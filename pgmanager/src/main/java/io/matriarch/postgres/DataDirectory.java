@@ -392,13 +392,19 @@ final class DataDirectory {
 
     /** Removes the directories moved aside that the present data supersedes, except for the newest. */
     void pruneAsides() throws IOException {
+        List<String> refusals = new ArrayList<>();
         for (Path aside : asides().stream().skip(1).toList()) {
             OldData old = new OldData(this, aside);
             if (old.isSuperseded()) {
-                outer.remove(aside, Proof.of(Proof.Kind.SUPERSEDED, "the data directory has newer data of the same"
-                        + " cluster", () -> Proof.require(old.isSuperseded(), "the data directory has changed")));
+                try {
+                    outer.remove(aside, Proof.of(Proof.Kind.SUPERSEDED, "the data directory has newer data of the same"
+                            + " cluster", () -> Proof.require(old.isSuperseded(), "the data directory has changed")));
+                } catch (IOException e) {
+                    refusals.add(e.getMessage());
+                }
             }
         }
+        Proof.require(refusals.isEmpty(), String.join("; ", refusals));
     }
 
     /** Returns the directories moved aside, the newest first. */
@@ -422,6 +428,9 @@ final class DataDirectory {
     /** Returns the same, and the places in them where a restore or an upgrade keeps data. */
     List<Path> withCopies() throws IOException {
         List<Path> all = new ArrayList<>(withSiblings());
+        // No server of this user can run on a stranger's directory, such as a copy that root has made.
+        all.removeIf(sibling -> !sibling.equals(realPath()) && !Files.isExecutable(sibling)
+                && !endingOf(sibling).matches("(aside|kept)-.*|failed|restore|upgrade"));
         withSiblings().stream().map(sibling -> sibling.resolve("data")).filter(Files::isDirectory).forEach(all::add);
         all.add(new UpgradeHome(this).oldData());
         return all;

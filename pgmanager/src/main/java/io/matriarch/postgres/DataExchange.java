@@ -111,7 +111,9 @@ record DataExchange(UpgradeHome home) {
             }
             DurableFiles.move(old, live().realPath());
         }
-        new OldData(live(), home.newData()).remove(List.of(), OldData.replacedBy(live().realPath(), REVERTED));
+        Proof isBack = OldData.replacedBy(live().realPath(), REVERTED);
+        new OldData(live(), home.newData())
+                .remove(List.of(), Proof.ownCopy(REVERTED, isBack.mounts()).and(isBack.premise()));
         new CarriedFiles(live()).discard();
         home.mark(marker.in(phase));
     }

@@ -26,12 +26,12 @@ record OldData(DataDirectory live, Path path) {
         Optional<WalOnDisk.End> end = control(path).flatMap(new WalOnDisk(path)::find);
         Map<String, Object> facts = end.isEmpty() ? Map.of("wal_end", "unknown")
                 : Map.of("wal_end", end.get().position().toString(), "timeline", end.get().timeline().value());
-        Removals.remove(path, trees, proof.and(() -> requireUnlinked(proof)), facts);
+        Removals.remove(path, trees, proof.and(() -> requireUnlinked(proof.kind())), facts);
     }
 
     /** Only the live data can have come to depend on a fresh copy, so an unreadable neighbor does not keep that. */
-    private void requireUnlinked(Proof proof) throws IOException {
-        boolean isFresh = proof.kind() == Proof.Kind.OWN_COPY;
+    void requireUnlinked(Proof.Kind kind) throws IOException {
+        boolean isFresh = kind == Proof.Kind.OWN_COPY;
         for (Path other : isFresh ? List.of(live.realPath()) : live.withCopies()) {
             boolean linksHere = !other.startsWith(path)
                     && OuterDirectories.ends(List.of(other)).stream().anyMatch(end -> end.startsWith(path));
@@ -43,13 +43,17 @@ record OldData(DataDirectory live, Path path) {
     boolean isSuperseded() {
         Optional<ControlFile.Contents> now = control(live.realPath());
         return now.isPresent() && isNotAfter(now.get().data().systemIdentifier(),
-                WalOnDisk.recordedTimeline(now.get()), reached(now.get()));
+                WalOnDisk.recordedTimeline(now.get()), reached(live.realPath(), now.get()));
     }
 
-    /** Checks whether a server has the same cluster, and is at least as new. A standby will catch up. */
+    /** Checks whether a server has the same cluster, and is at least as new. */
     boolean isSupersededBy(UpstreamServer.Identity source) {
-        return isNotAfter(source.systemIdentifier(), source.timeline(),
-                source.inRecovery() ? new Lsn(Long.MAX_VALUE) : source.position());
+        return isNotAfter(source.systemIdentifier(), source.timeline(), source.position());
+    }
+
+    /** Checks the same without the position, which still moves while a server runs here. */
+    boolean mayBeSupersededBy(UpstreamServer.Identity source) {
+        return isNotAfter(source.systemIdentifier(), source.timeline(), new Lsn(Long.MAX_VALUE));
     }
 
     private boolean isNotAfter(String systemIdentifier, Timeline timeline, Lsn position) {
@@ -58,11 +62,12 @@ record OldData(DataDirectory live, Path path) {
             return false;
         }
         int order = WalOnDisk.recordedTimeline(own.get()).compareTo(timeline);
-        return order < 0 || (order == 0 && reached(own.get()).compareTo(position) <= 0);
+        return order < 0 || (order == 0 && reached(path, own.get()).compareTo(position) <= 0);
     }
 
-    private static Lsn reached(ControlFile.Contents control) {
-        return control.data().checkpoint().max(control.data().minRecoveryEnd());
+    private static Lsn reached(Path data, ControlFile.Contents control) {
+        Lsn walEnd = new WalOnDisk(data).find(control).map(WalOnDisk.End::position).orElse(Lsn.ZERO);
+        return walEnd.max(control.data().checkpoint()).max(control.data().minRecoveryEnd());
     }
 
     /** Returns the proof that another data directory, which must be there and readable, has taken the place of one. */

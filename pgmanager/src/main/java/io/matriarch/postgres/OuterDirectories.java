@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
+import io.matriarch.removal.DataEvents;
 import io.matriarch.removal.MountTable;
 import io.matriarch.removal.Proof;
 import io.matriarch.removal.Removals;
@@ -185,7 +186,10 @@ final class OuterDirectories {
                 Removals.remove(place, CopyDirectory.entries(place, "(?!lost\\+found).*"),
                         Proof.ownCopy("it was empty before an unfinished copy", before), Map.of());
             } else {
-                LOG.warn("{} is not emptied: a volume may have been mounted there since the copy began", place);
+                String text = place + " is not emptied: a volume may have been mounted there since the copy began";
+                LOG.warn("{}", text);
+                DataEvents.record("REMOVAL_REFUSED", text,
+                        Map.of("path", place.toString(), "proof", Proof.Kind.OWN_COPY.word()));
             }
         }
         accept();

@@ -195,14 +195,14 @@ final class Rejoin {
 
     /** Whether the present data is a copy of what that server has. */
     boolean isCopyOf(UpstreamServer.Identity other) {
-        return new OldData(parts.dataDirectory(), parts.dataDirectory().realPath()).isSupersededBy(other);
+        return new OldData(parts.dataDirectory(), parts.dataDirectory().realPath()).mayBeSupersededBy(other);
     }
 
     private Proof.Premise isContained(Path data, UpstreamServer source) {
         return () -> {
             try {
                 Proof.require(new OldData(parts.dataDirectory(), data).isSupersededBy(source.identify()),
-                        source + " has older data, or that of another cluster");
+                        source + " is behind the data in " + data + "; repeat the command, with --from-leader");
             } catch (OperationFailedException e) {
                 throw new IOException(e.getMessage(), e);
             }

@@ -1,7 +1,6 @@
 package io.matriarch.postgres;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.PostgresqlConfig;
@@ -55,7 +54,7 @@ class LostDataDirectoryIT extends TwoMembers {
             c.mustRun(new Operation.Reinitialize(a.asUpstream(), true));
             c.awaitStreamingFrom(a);
             assertTrue(Files.isDirectory(home.resolve("wal.aside-2/archive_status")));
-            assertFalse(Files.exists(home.resolve("wal.aside-1")), "only the newest is kept");
+            assertTrue(Files.exists(home.resolve("wal.aside-1")), "nothing proves that its data directory is gone");
         }
     }
 

@@ -177,6 +177,10 @@ final class Founding {
     }
 
     private static Decision cloneOrWait(Facts f, MemberName leader) {
+        Optional<Decision> suspension = CloneAttempts.suspension(f);
+        if (suspension.isPresent()) {
+            return OperatorRequests.reinitialize(f, leader).orElse(suspension.get());
+        }
         Optional<Member> source = Upstreams.cloneSource(f, leader, false);
         if (source.isEmpty() || f.isCutFrom(f.leader()) || !f.memory().backoff().isOver(f.now())) {
             return waiting(f);

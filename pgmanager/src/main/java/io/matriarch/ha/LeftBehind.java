@@ -41,6 +41,10 @@ final class LeftBehind {
     /** Makes it anew; empty while there is hope, and in a pause. */
     static Optional<Decision> decide(Facts f, MemberName leader) {
         boolean isDue = f.memory().upkeep().leftBehind().filter(gap -> f.now().since(gap.since()).compareTo(patience(f)) >= 0).isPresent();
+        Optional<Decision> suspension = CloneAttempts.suspension(f);
+        if (isDue && suspension.isPresent()) {
+            return suspension;
+        }
         Optional<String> sure = missing(f).filter(found -> isDue && !f.paused() && !isHeld(f)).filter(found -> Following.wanted(f, leader)
                 .filter(source -> f.ended().orElseThrow().operation() instanceof Operation.Follow follow
                         && follow.upstream().map(Upstream::name).equals(Optional.of(source.name()))).isPresent());

@@ -25,14 +25,19 @@ public record LongTaskStatus(Operation operation, Tick begun, Optional<Outcome> 
         @Internal
         public enum Kind {
             ORDINARY,
-            /** The upstream of a {@link Operation.Follow} has removed the WAL that the replica needs next. */
+            /**
+             * The upstream of a {@link Operation.Follow} has removed the WAL that the replica needs next, or the
+             * source of a failed clone has removed the WAL from its start.
+             */
             WAL_REMOVED,
             /** The {@code pre_promote} script refused a {@link Operation.Promote}. */
             PRE_PROMOTE_FAILED,
             /** The server runs after a {@link Operation.Restart}, but was not ready in time. */
             STILL_STARTING,
             /** A {@link Operation.Follow} has not connected, because the standby may have WAL that the upstream lacks. */
-            NOT_CONNECTED
+            NOT_CONNECTED,
+            /** A clone has copied the data, whether or not its server then started. */
+            CLONED
         }
 
         public Outcome(boolean success, String message) {

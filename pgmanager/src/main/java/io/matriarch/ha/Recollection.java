@@ -38,6 +38,7 @@ final class Recollection {
             LeftBehind.remember(facts, memory.upkeep);
             AheadOfPrimary.remember(facts, memory.upkeep);
             memory.slots = SlotDuty.forgetCopies(facts, SlotDuty.remember(facts, memory.slots));
+            memory.slots = memory.slots.withClones(memory.slots.clones().after(facts));
         });
     }
 

@@ -193,6 +193,8 @@ public enum Rule {
     NUDGE,
     /** The upstream has removed the log that is needed next, and nothing else brings it: make the replica anew. */
     REPLACE_LEFT_BEHIND,
+    /** Several clones in a row have outlasted the WAL that the source retains: wait for an operator. */
+    CLONES_SUSPENDED,
     /** The replica has more WAL than its primary on the same timeline: raise an alarm and keep the data. */
     AHEAD_OF_PRIMARY,
     /** The primary has logical slots that this replica is to have too. */

@@ -91,7 +91,7 @@ record NextLog(Path dataDir, Lsn position, int bytes) {
     }
 
     /** Checks whether a server has removed the segment that begins at a position. */
-    private static boolean refuses(UpstreamServer source, Timeline timeline, Lsn start) throws SQLException {
+    static boolean refuses(UpstreamServer source, Timeline timeline, Lsn start) throws SQLException {
         String command = "START_REPLICATION PHYSICAL " + start + " TIMELINE " + timeline.value();
         try (Connection connection = source.connectForReplication()) {
             CopyDual stream = connection.unwrap(PGConnection.class).getCopyAPI().copyDual(command);

@@ -61,7 +61,7 @@ final class Operations {
         if (operation instanceof Operation.Bootstrap) {
             return bootstrap(work, ((Operation.Bootstrap) operation).standby());
         } else if (operation instanceof Operation.CloneFrom o) {
-            return cloneFrom(work, o.source(), o.sourceIsLeader());
+            return OutlastedClone.watch(work, upstream(o.source()), w -> cloneFrom(w, o.source(), o.sourceIsLeader()));
         } else if (operation instanceof Operation.CloneWithoutLeader) {
             parts.creation.run(work, Optional.empty(), settings.get());
             parts.starter.startReplica(work, ConfigurationFiles.Source.NOBODY, patience());
@@ -80,7 +80,7 @@ final class Operations {
         } else if (operation instanceof Operation.Restart o) {
             return restart(work, o.timeout(), o.drain());
         } else if (operation instanceof Operation.Reinitialize o) {
-            return reinitialize(work, o);
+            return OutlastedClone.watch(work, upstream(o.source()), w -> reinitialize(w, o));
         } else if (operation instanceof Operation.CopyLogicalSlots o) {
             return copyLogicalSlots(work, o);
         } else if (operation instanceof Operation.SendWalTail o) {
@@ -152,6 +152,7 @@ final class Operations {
         ConfigurationFiles.Source following = upstream.source();
         upstream.ensureSlot(); // before the copy: its WAL is kept from now on
         parts.creation.run(work, Optional.of(upstream), settings.get());
+        work.conclude(Outcome.Kind.CLONED);
         pruneAsides(parts.starter.startReplica(work, following, patience()));
         return "bootstrapped from " + (leader ? "leader" : "replica") + " '" + source.name() + "'";
     }
@@ -385,6 +386,7 @@ final class Operations {
             rejoin.keepDivergedWal(work, upstream);
             rejoin.replaceData(work, upstream, copying, mayRemove);
         }
+        work.conclude(Outcome.Kind.CLONED);
         pruneAsides(parts.starter.startReplica(work, following, patience()));
         return "reinitialized from '" + upstream.name() + "'";
     }

@@ -29,6 +29,9 @@ matriarch_witness: false
 matriarch_scope: main
 # Networks and hosts that may connect to PostgreSQL, including HAProxy's.
 matriarch_clients: []
+# The most WAL that replication slots may retain, such as 50GB; -1 for no limit.
+# If it is empty, a quarter of the data volume of the first database node.
+matriarch_max_slot_wal_keep_size: ""
 # Further arguments of matriarch setup, such as [--proxy, db.example.org, --data-dir, /srv/postgres/main].
 matriarch_setup_options: []
 # Where the first database node keeps the CA keys and passwords, for matriarch node and matriarch rotate.

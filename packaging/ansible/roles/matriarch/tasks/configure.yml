@@ -22,6 +22,9 @@
           {% for client in matriarch_clients %} --client {{ client | quote }} {% endfor %}
           {% if matriarch_backup %} --backup {{ matriarch_backup | quote }} {% endif %}
           {% if matriarch_backup_passphrase %} --backup-passphrase-file - {% endif %}
+          {% if matriarch_max_slot_wal_keep_size %}
+          --max-slot-wal-keep-size={{ matriarch_max_slot_wal_keep_size | string | quote }}
+          {% endif %}
           {{ matriarch_setup_options | map('quote') | join(' ') }}
         stdin: |-
           {{ matriarch_s3_key | trim }}

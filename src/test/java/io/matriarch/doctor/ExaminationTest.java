@@ -108,7 +108,10 @@ class ExaminationTest {
         all.put(Check.TTL_RULE, new Fault(WARNING, "at least loop_wait + 2 * retry_timeout, which is 50", p -> p.config.put("retry_timeout", 20)));
         all.put(Check.SLOT_RETAINS, new Fault(CRITICAL, "retains 70 GB of WAL; the disk has 56 GB of free space",
                 p -> p.plant("a", "server.slots.0.retained", 70 * GIB)));
-        all.put(Check.SLOT_UNBOUNDED, new Fault(WARNING, "max_slot_wal_keep_size is -1", p -> p.plant("a", "server.slots.0.logical", true)));
+        all.put(Check.SLOT_UNBOUNDED, new Fault(WARNING, "max_slot_wal_keep_size is -1", p -> {
+            p.plant("a", "server.settings.max_slot_wal_keep_size", "-1");
+            p.plant("a", "server.slots.0.logical", true);
+        }));
         all.put(Check.SLOT_RECREATED, new Fault(CRITICAL, "slot feed was created again on a",
                 p -> p.logicalSlots = LogicalSlotsTest.RECREATED));
         all.put(Check.DISK_DATA, new Fault(CRITICAL, "has 1.9 GB of 93 GB free", p -> p.plant("b", "disks.volumes.0.free", 2_000_000_000L)));
@@ -375,12 +378,13 @@ class ExaminationTest {
     }
 
     @Test
-    void theSlotOfAnAbsentMemberIsNotUnbounded() {
+    void theSlotOfAnAbsentMemberIsOnlyAHint() {
         Patient patient = new Patient();
+        patient.plant("a", "server.settings.max_slot_wal_keep_size", "-1");
         patient.plant("a", "server.slots.0.name", "d");
-        assertEquals(List.of("a"), membersWith(Check.SLOT_UNBOUNDED, patient));
+        assertEquals(List.of("warning slot-unbounded a"), patient.summary());
         patient.retainedSlots = List.of("d");
-        assertEquals(List.of(), patient.examine());
+        assertEquals(List.of("hint slot-unbounded a"), patient.summary());
     }
 
     @Test
@@ -467,6 +471,7 @@ class ExaminationTest {
     @Test
     void theAdviceForASlotNeitherIsUndoneByTheAgentsNorInvalidatesIt() {
         Patient patient = new Patient();
+        patient.plant("a", "server.settings.max_slot_wal_keep_size", "-1");
         patient.plant("a", "server.slots.0.name", "feed");
         patient.plant("a", "server.slots.0.active", false);
         patient.plant("a", "server.slots.0.retained", 120 * GIB);

@@ -50,7 +50,7 @@ final class Patient {
             {"program": "0.1.0",
              "server": {"running": true, "version": 150004, "programs": "15.4",
                "settings": {"max_connections": "100", "max_worker_processes": "8", "max_wal_senders": "10", "max_prepared_transactions": "0",
-                 "max_locks_per_transaction": "64", "max_replication_slots": "10", "max_slot_wal_keep_size": "-1", "superuser_reserved_connections": "3",
+                 "max_locks_per_transaction": "64", "max_replication_slots": "10", "max_slot_wal_keep_size": "23000", "superuser_reserved_connections": "3",
                  "shared_buffers": "16384", "work_mem": "4096", "data_checksums": "on", "wal_log_hints": "on", "wal_segment_size": "16777216",
                  "tcp_keepalives_idle": "7200", "restores": "off"},
                "slots": [{"name": "b", "active": true, "retained": 100, "status": "reserved"}],

@@ -19,6 +19,7 @@ class RetainedWalTest {
     }
 
     private void fill(long free) {
+        patient.plant("a", "server.settings.max_slot_wal_keep_size", "1200");
         for (String volume : List.of("disks.volumes.0.", "disks.volumes.1.")) {
             patient.plant("a", volume + "free", free);
             patient.plant("a", volume + "total", 4_800L << 20);

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ class DoctorIT {
         try (RunningCluster running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(),
                 AgentLaunch.find(usual.account(), dir, text -> { }), usual.network(), usual.replication(), ""), agent -> { })) {
             running.writeSlowly();
+            running.changeConfig(Map.of("postgresql", Map.of("parameters", Map.of("max_slot_wal_keep_size", "1GB"))));
             LocalAgent node = running.replica();
             awaitNoFinding(running, node);
             assertQueriesNeedNoEnvironment(node, running.primary());

@@ -51,6 +51,8 @@ final class WalChecks {
     private static void slot(ClusterFacts cluster, MemberName member, Slot slot, Optional<Volume> disk, Findings found) {
         Remedy drop = cure(cluster, member, slot);
         Optional<MemberName> user = user(cluster, slot);
+        long limit = slotLimit(cluster.server(member).orElseThrow());
+        boolean nearLimit = limit > 0 && slot.retained() > limit / 4 * 3;
         if (slot.status().equals("lost") && user.isPresent()) {
             if (cluster.leader().equals(Optional.of(member)) && !isStranded(cluster, user.get())) { // else that is said, with its position
                 lost(cluster, user.get(), member + " has removed the WAL that the slot " + slot.name() + " retained for this replica: ", found);
@@ -59,7 +61,7 @@ final class WalChecks {
             found.add(Check.WAL_GONE, Severity.CRITICAL, member, "The WAL that the slot " + slot.name()
                     + " needs has been removed: its client cannot continue.",
                     drop);
-        } else if (slot.retained() > MUCH) {
+        } else if (slot.retained() > MUCH || nearLimit) {
             Optional<Duration> full = disk.flatMap(Volume::secondsToFull).map(Duration::ofSeconds).filter(left -> left.compareTo(SOON) < 0);
             boolean tight = disk.filter(volume -> volume.free() < slot.retained()).isPresent();
             String keeps = "The slot " + slot.name() + " retains " + Words.bytes(slot.retained()) + " of WAL"
@@ -67,6 +69,9 @@ final class WalChecks {
             if (full.isPresent() || tight) {
                 found.add(Check.SLOT_RETAINS, Severity.CRITICAL, member, keeps + "; the disk has " + Words.bytes(disk.get().free()) + " of free space"
                         + full.map(left -> ", and will be full in about " + Words.time(left)).orElse("") + ".", drop);
+            } else if (nearLimit) {
+                found.add(Check.SLOT_RETAINS, Severity.WARNING, member, keeps + ". PostgreSQL invalidates it beyond "
+                        + Words.bytes(limit) + " (max_slot_wal_keep_size).", drop);
             } else if (!slot.active()) {
                 found.add(Check.SLOT_RETAINS, Severity.WARNING, member, keeps + ".", drop);
             }
@@ -124,13 +129,27 @@ final class WalChecks {
         Set<String> own = cluster.view().members().keySet().stream().map(SlotName::of).collect(Collectors.toSet());
         Optional<Slot> foreign = server.slots().stream().filter(slot -> slot.logical()
                 || (!own.contains(slot.name()) && !cluster.view().status().retainSlots().contains(slot.name()))).findFirst();
-        if (foreign.isPresent() && !server.replica() && server.number("max_slot_wal_keep_size").filter(size -> size < 0).isPresent()) {
-            long retained = server.slots().stream().mapToLong(Slot::retained).max().orElse(0); // a lower limit would invalidate that slot
-            long gigabytes = disk.map(volume -> ((retained + volume.free() / 2) >> 30) + 1).orElse(100 + (retained >> 30));
+        long limit = slotLimit(server);
+        long retained = server.slots().stream().mapToLong(Slot::retained).max().orElse(0); // a lower limit would invalidate that slot
+        long gigabytes = disk.map(volume -> ((retained + volume.free() / 2) >> 30) + 1).orElse(100 + (retained >> 30));
+        Remedy fit = Remedy.run("Set a limit that fits on the disk",
+                "matriarch edit-config -p max_slot_wal_keep_size=" + gigabytes + "GB");
+        boolean unlimited = limit < 0 && !server.replica();
+        if (unlimited && foreign.isPresent()) {
             found.add(Check.SLOT_UNBOUNDED, Severity.WARNING, member, "max_slot_wal_keep_size is -1: if the slot " + foreign.get().name()
-                    + " becomes inactive, the WAL that it retains fills the disk.",
-                    Remedy.run("Set a limit that fits on the disk", "matriarch edit-config -p max_slot_wal_keep_size=" + gigabytes + "GB"));
+                    + " becomes inactive, the WAL that it retains fills the disk.", fit);
+        } else if (unlimited && !server.slots().isEmpty()) {
+            found.add(Check.SLOT_UNBOUNDED, Severity.HINT, member,
+                    "max_slot_wal_keep_size is -1: a replica that stops receiving WAL can fill the disk.", fit);
+        } else if (disk.isPresent() && disk.get().total() > 0 && limit >= disk.get().total()) {
+            found.add(Check.SLOT_UNBOUNDED, Severity.HINT, member, "max_slot_wal_keep_size is " + Words.bytes(limit)
+                    + ", but the WAL volume has only " + Words.bytes(disk.get().total()) + ".", fit);
         }
+    }
+
+    /** Returns {@code max_slot_wal_keep_size} in bytes: negative for no limit, and 0 if it is unknown. */
+    private static long slotLimit(ServerFacts server) {
+        return server.number("max_slot_wal_keep_size").orElse(0L) * Words.MIB;
     }
 
     private static void archiving(ClusterFacts cluster, MemberName member, Archiver archiver, Findings found) {

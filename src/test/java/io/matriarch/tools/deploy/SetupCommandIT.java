@@ -9,6 +9,7 @@ import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Network;
 import io.matriarch.config.RouterConfig;
+import io.matriarch.config.UnitText;
 import io.matriarch.contract.FreeAddresses;
 import io.matriarch.tls.CertificateNames;
 import io.matriarch.tls.TestCertificates;
@@ -223,5 +224,32 @@ class SetupCommandIT {
         assertEquals(1, world.run("", "setup", "--dir", none.toString(), "--node", "a=10.0.0.1", "--scope", "a/b"));
         assertTrue(world.err().contains("scope"), world.err());
         assertTrue(Files.notExists(none));
+    }
+
+    private Optional<String> slotLimit(String... options) {
+        List<String> setup = List.of("setup", "--force", "--dir", directory.resolve("made").toString(), "--node",
+                "a=10.0.0.11", "--data-dir", directory.resolve("not/yet").toString());
+        String[] arguments = Stream.concat(setup.stream(), Stream.of(options)).toArray(String[]::new);
+        assertEquals(0, world.run("", arguments), world::err);
+        return SetupBackup.earlier(directory.resolve("made"))
+                .get("bootstrap.dcs.postgresql.parameters.max_slot_wal_keep_size");
+    }
+
+    @Test
+    void limitsTheWalOfSlotsInNewClustersOnly() throws Exception {
+        long quarter = Files.getFileStore(directory).getTotalSpace() / 4 >> 20;
+        long megabytes = UnitText.parse(slotLimit().orElseThrow(), "MB").orElseThrow();
+        assertTrue(megabytes <= quarter && megabytes > quarter * 0.9, megabytes + " of " + quarter);
+        assertEquals(Optional.of("-1"), slotLimit("--max-slot-wal-keep-size", "-1"));
+        assertEquals(Optional.of("7GB"), slotLimit("--max-slot-wal-keep-size", "7GB"));
+        assertEquals(Optional.of("7GB"), slotLimit());
+        Path file = directory.resolve("made/a/matriarch.yml");
+        Files.writeString(file, Files.readString(file).replaceAll(".*max_slot_wal_keep_size.*\n", ""));
+        assertEquals(Optional.empty(), slotLimit());
+        for (String wrong : List.of("50", "0GB", "5gb", "9999TB")) {
+            assertEquals(2, world.run("", "setup", "--dir", directory.resolve("no").toString(), "--node", "a=10.0.0.11",
+                    "--max-slot-wal-keep-size", wrong), wrong);
+        }
+        assertEquals(2, world.run("", "setup", "--check", "--max-slot-wal-keep-size", "5GB"));
     }
 }

@@ -71,6 +71,9 @@ public final class SetupCommand implements Callable<Integer> {
     private SetupPaths paths;
 
     @Mixin
+    private SetupSlotLimit slotLimit;
+
+    @Mixin
     private VersionConsent consent;
 
     @Option(names = "--scope", paramLabel = "NAME", description = "Name of the PostgreSQL cluster. Default: main")
@@ -129,6 +132,10 @@ public final class SetupCommand implements Callable<Integer> {
             throw new UsageError("--standby-of needs --node. The new site is configured like the existing one, so the other options may only be --witness,"
                     + " --client, --proxy, --dir, --force and those of --send.");
         }
+        if (slotLimit.isGiven() && (adopt.isPresent() || check || standbyOf.isPresent())) {
+            throw new UsageError(SetupSlotLimit.OPTION + " is only for a new cluster. In an existing one, run:"
+                    + " matriarch edit-config -p max_slot_wal_keep_size=SIZE");
+        }
         if (check) {
             Set<String> hosts = witnesses.stream().flatMap(typed -> node("--witness", typed).hosts().stream()).collect(Collectors.toSet());
             return new SetupCheck(root, hosts).run(root.file());
@@ -161,7 +168,9 @@ public final class SetupCommand implements Callable<Integer> {
         SetupBackup.Sections backups = backup.sections(directory, root.context().environment(), terminal);
         Platform platform = Platform.local();
         Path data = paths.dataDirectory(SetupBackup.earlier(directory), platform);
-        terminal.print(steps.written(files.write(plan, data), data));
+        SetupSlotLimit.Choice limit = slotLimit.choose(SetupBackup.earlier(directory), data);
+        terminal.print(steps.written(files.write(plan, data, limit.value()), data));
+        terminal.print(limit.remark());
         backups.write(directory, plan);
         terminal.print(backups.advice(directory.resolve(plan.nodes().get(0).name()).resolve("matriarch.yml")));
         if (send) {

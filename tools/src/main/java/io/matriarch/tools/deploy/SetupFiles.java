@@ -64,8 +64,11 @@ final class SetupFiles {
     }
 
     /** Writes the files, and tells whether the passwords are those of before. */
-    boolean write(ClusterPlan plan, Path dataDirectory) {
-        return write(plan, Optional.empty(), Optional.empty(), (node, text) -> new YamlEdit(text).setPath(SetupPaths.DATA_DIR, dataDirectory).text());
+    boolean write(ClusterPlan plan, Path dataDirectory, Optional<String> slotLimit) {
+        return write(plan, Optional.empty(), Optional.empty(), (node, text) -> {
+            YamlEdit file = new YamlEdit(text).setPath(SetupPaths.DATA_DIR, dataDirectory);
+            return (slotLimit.isPresent() ? file.set(SetupSlotLimit.KEY, slotLimit.get()) : file).text();
+        });
     }
 
     /** Writes the files for the adoption of a data directory, or rewrites those of an earlier attempt. */

@@ -123,7 +123,8 @@ final class StandbySiteSetup {
         }
         terminal.line("This cluster now admits the new nodes, and names them in other_site.");
         if (StandbySiteFiles.usesSlots(dynamic)) {
-            terminal.line("Its slot " + StandbySiteFiles.SLOT + " keeps all WAL until they stream, so start them soon."
+            terminal.line("Its slot " + StandbySiteFiles.SLOT + " retains WAL until they stream, up to"
+                    + " max_slot_wal_keep_size, so start them soon."
                     + " To give the site up: matriarch edit-config -s slots." + StandbySiteFiles.SLOT
                     + "=null -s other_site=null");
         }

@@ -152,7 +152,8 @@
               <execution><id>postgresql-19</id><goals><goal>integration-test</goal></goals>
                 <configuration><skipTests>${skip.newest}</skipTests><groups>any() | none()</groups>
                   <forkCount>2</forkCount><reportNameSuffix>postgresql-19</reportNameSuffix>
-                  <test>VersionDifferencesIT,ServerParameterTest,LongWalIT,ClosedStandbyIT,WalTailIT,NextLogIT,
+                  <test>AdviceSqlIT,
+                    VersionDifferencesIT,ServerParameterTest,LongWalIT,ClosedStandbyIT,WalTailIT,NextLogIT,
                     LostCommitsIT,ComparisonIT,HandOverIT#aQuery*,CrashHandoverIT#inAsynchronous*,RestoreIT#aDropped*</test>
                   <environmentVariables>
                     <PATH>${project.build.directory}/postgresql-19/bin:${project.build.directory}/pgbackrest/usr/bin:${env.PATH}</PATH>

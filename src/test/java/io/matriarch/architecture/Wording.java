@@ -74,7 +74,7 @@ final class Wording {
     }
 
     /** Returns the string literals, one on each line. A literal without a space is a name, not a message. */
-    private static String literals(String source) {
+    static String literals(String source) {
         return TOKEN.matcher(source.replaceAll("\"\\s*\\n\\s*\\+ \"", "")).results().map(MatchResult::group)
                 .filter(token -> token.startsWith("\"") && token.contains(" ")).collect(Collectors.joining("\n"));
     }

@@ -113,7 +113,7 @@ final class FailoverChecks {
             if (server.replica() && server.isOn("replay_paused")) {
                 found.add(Check.REPLAY_PAUSED, Severity.WARNING, name, "WAL replay is paused, with " + Words.bytes(server.unreplayed())
                         + " received and not replayed: queries return old data, and WAL accumulates.",
-                        Remedy.query("", cluster.cluster(), name, "SELECT pg_wal_replay_resume()"));
+                        Remedy.query("", cluster.cluster(), name, AdviceSql.RESUME_REPLAY));
             } else if (server.applyDelay().isPresent()) {
                 found.add(Check.FAILOVER_REPLAY, Severity.HINT, name, "recovery_min_apply_delay is " + Words.time(server.applyDelay().get())
                         + ", so this replica lags by that time. After a restart it receives no WAL until it has replayed what it has.",
@@ -122,7 +122,7 @@ final class FailoverChecks {
                 found.add(Check.FAILOVER_REPLAY, Severity.WARNING, name, "This replica has " + Words.bytes(server.unreplayed())
                         + " of WAL to replay before it can be promoted, which takes about " + Words.time(takes) + ".",
                         Remedy.query("Find out what delays the replay", cluster.cluster(), name,
-                                "SELECT pid, query FROM pg_stat_activity WHERE state <> 'idle' ORDER BY xact_start"));
+                                AdviceSql.ACTIVE_QUERIES));
             }
         });
     }

@@ -31,18 +31,19 @@ public final class OverrideChecks {
         String overridden = "postgresql." + override.key() + " is overridden ";
         String here = overridden + "on " + member + " by ";
         String target = Words.shell(cluster) + " " + Words.shell(member);
-        String reset = " RESET " + quoted(override.key().substring(override.key().indexOf('.') + 1));
+        String scope = AdviceSql.scope(override.role(), override.database());
+        String setting = AdviceSql.identifier(override.key().substring(override.key().indexOf('.') + 1));
         return switch (override.source()) {
             case SettingOverride.ALTER_SYSTEM -> finding(Severity.WARNING, member,
                     here + "ALTER SYSTEM (postgresql.auto.conf).",
-                    Remedy.run("Reset it, and reload", query(cluster, member, "ALTER SYSTEM" + reset) + " && "
-                            + query(cluster, member, "SELECT pg_reload_conf()")));
+                    Remedy.run("Reset it, and reload", query(cluster, member, AdviceSql.RESET_SYSTEM, setting) + " && "
+                            + query(cluster, member, AdviceSql.RELOAD)));
             case SettingOverride.COMMAND_LINE -> finding(Severity.WARNING, member,
                     here + "the command line of the running server.",
                     Remedy.run("Let the agent restart it", "matriarch restart " + target));
             case SettingOverride.CATALOG -> finding(Severity.HINT, member,
-                    overridden + "by " + statement(override) + " SET.",
-                    Remedy.query("Unless that is intended", cluster, member, statement(override) + reset));
+                    overridden + "by ALTER " + scope + " SET.",
+                    Remedy.query("Unless that is intended", cluster, member, AdviceSql.RESET_DEFAULT, scope, setting));
             case SettingOverride.LOCAL -> finding(Severity.HINT, member, here + "its local configuration.",
                     Remedy.run("Unless that is intended, change or remove postgresql." + override.place()
                             + " in the agent's file or conf.d, and reload", "matriarch reload " + target).on(member));
@@ -55,20 +56,7 @@ public final class OverrideChecks {
         return new Finding(Check.CONFIG_OVERRIDDEN, severity, Optional.of(member), meaning, remedy);
     }
 
-    private static String query(String cluster, MemberName member, String sql) {
-        return Remedy.query("", cluster, member, sql).text();
-    }
-
-    private static String statement(SettingOverride override) {
-        boolean allDatabases = override.database().isEmpty();
-        if (override.role().isEmpty()) {
-            return allDatabases ? "ALTER ROLE ALL" : "ALTER DATABASE " + quoted(override.database());
-        }
-        String role = "ALTER ROLE " + quoted(override.role());
-        return allDatabases ? role : role + " IN DATABASE " + quoted(override.database());
-    }
-
-    private static String quoted(String identifier) {
-        return '"' + identifier.replace("\"", "\"\"") + '"';
+    private static String query(String cluster, MemberName member, AdviceSql sql, Object... arguments) {
+        return Remedy.query("", cluster, member, sql, arguments).text();
     }
 }

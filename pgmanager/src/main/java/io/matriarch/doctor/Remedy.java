@@ -28,7 +28,8 @@ public record Remedy(String step, Optional<String> command, Optional<MemberName>
     }
 
     /** Returns a remedy whose command runs one SQL statement on a member. */
-    public static Remedy query(String step, String cluster, MemberName member, String sql) {
+    public static Remedy query(String step, String cluster, MemberName member, AdviceSql advice, Object... arguments) {
+        String sql = advice.text(arguments);
         boolean doubleQuotes = sql.contains("'") && sql.chars().noneMatch(c -> "\"$`\\!".indexOf(c) >= 0);
         return run(step, "matriarch query " + Words.shell(cluster) + " --member " + Words.shell(member) + " --superuser --strict --command "
                 + (doubleQuotes ? '"' + sql + '"' : Words.shell(sql)));

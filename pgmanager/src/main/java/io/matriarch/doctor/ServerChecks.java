@@ -62,7 +62,7 @@ final class ServerChecks {
         if (most > 0 && server.clients() * PERCENT >= most * NEARLY_ALL) {
             found.add(Check.CONNECTIONS, Severity.WARNING, name, server.clients() + " of " + most + " connections are in use.",
                     Remedy.query("List the connections", cluster.cluster(), name,
-                            "SELECT usename, state, count(*) FROM pg_stat_activity GROUP BY 1, 2 ORDER BY 3 DESC"));
+                            AdviceSql.CONNECTIONS));
         }
     }
 
@@ -79,8 +79,8 @@ final class ServerChecks {
             found.add(Check.XID_AGE, database.age() > TOO_OLD ? Severity.CRITICAL : Severity.WARNING, leader, "The transaction ID age of database "
                     + database.name() + " is "
                     + database.age() / 1_000_000 + " million; at 2100 million, PostgreSQL refuses writes to prevent wraparound.",
-                    "In that database: VACUUM (FREEZE, VERBOSE); to find what blocks it: SELECT pid, backend_xmin FROM pg_stat_activity ORDER BY"
-                    + " age(backend_xmin) DESC");
+                    "In that database: " + AdviceSql.FREEZE.text() + "; to find what blocks it: "
+                    + AdviceSql.OLDEST_SNAPSHOTS.text());
         }
     }
 
@@ -91,8 +91,9 @@ final class ServerChecks {
             found.add(Check.COLLATION, Severity.CRITICAL, name, "The indexes of database " + database.name() + " were built with version "
                     + database.recorded()
                     + " of its collation, but the system now has " + database.actual() + ": queries may miss rows.",
-                    "In that database: REINDEX DATABASE CONCURRENTLY; ALTER DATABASE \"" + database.name().replace("\"", "\"\"")
-                    + "\" REFRESH COLLATION VERSION");
+                    "In that database, one statement at a time: "
+                    + AdviceSql.REINDEX_DATABASE.text(AdviceSql.identifier(database.name())) + "; "
+                    + AdviceSql.REFRESH_COLLATION.text(AdviceSql.identifier(database.name())));
         }
     }
 

@@ -43,18 +43,11 @@ final class SyncChecks {
         if (!WEAK_COMMITS.contains(setting.value().toLowerCase(Locale.ROOT)) || (server.replica() && !ofServer)) {
             return;
         }
-        String anyRole = setting.database().isEmpty() ? "ROLE ALL" : "";
-        String role = setting.role().isEmpty() ? anyRole : "ROLE " + identifier(setting.role());
-        String database = setting.database().isEmpty() ? "" : "DATABASE " + identifier(setting.database());
-        String target = role.isEmpty() || database.isEmpty() ? role + database : role + " IN " + database;
+        String target = AdviceSql.scope(setting.role(), setting.database());
         found.add(Check.SYNC_COMMIT, Severity.WARNING, member, "synchronous_commit is " + setting.value() + " for " + (ofServer ? "this server" : target)
                 + ", so such commits do not wait until a standby has flushed them, and a failover can lose them.", ofServer
                 ? "Set synchronous_commit to on, in postgresql.parameters or wherever pg_file_settings shows it"
-                : "Unless that is intended, run in SQL: ALTER " + target + " RESET synchronous_commit");
-    }
-
-    private static String identifier(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
+                : "Unless that is intended, run in SQL: " + AdviceSql.RESET_DEFAULT.text(target, "synchronous_commit"));
     }
 
     private static void missing(ClusterFacts cluster, Findings found) {

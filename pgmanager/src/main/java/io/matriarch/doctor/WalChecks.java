@@ -92,7 +92,7 @@ final class WalChecks {
             return Remedy.of("The slot belongs to an absent member. Start that member, unless it was removed; the agents drop the slot after member_slots_ttl");
         }
         if (slot.active()) {
-            return Remedy.query("Find out why its client is behind", cluster.cluster(), member, "SELECT * FROM pg_stat_replication");
+            return Remedy.query("Find out why its client is behind", cluster.cluster(), member, AdviceSql.STANDBYS);
         }
         boolean isCopy = !cluster.view().isLockedBy(member) && (slot.kept() || SlotSettings.of(cluster.dynamic()).permanent().containsKey(slot.name()));
         if (isCopy && !slot.status().equals("lost")) {
@@ -110,7 +110,7 @@ final class WalChecks {
                 return Remedy.run(step, "matriarch edit-config -s " + Words.shell(key + "." + slot.name() + "=null"));
             }
         }
-        return Remedy.query(step, cluster.cluster(), member, "SELECT pg_drop_replication_slot(" + Words.literal(slot.name()) + ")");
+        return Remedy.query(step, cluster.cluster(), member, AdviceSql.DROP_SLOT, Words.literal(slot.name()));
     }
 
     /** A replica with a {@code restore_command} may get from the archive what its slot has lost. */
@@ -160,14 +160,14 @@ final class WalChecks {
                 + ", and WAL is retained until it succeeds." + BackupChecks.timeLeft(cluster, member),
                     managed ? Remedy.run("Check that the backup repository is reachable and has free space. The PostgreSQL log has the error; see also",
                             "matriarch backup list") : Remedy.query("Correct archive_command; the PostgreSQL log has its error. To see the command", cluster.cluster(), member,
-                            "SHOW archive_command"));
+                            AdviceSql.ARCHIVE_COMMAND));
     }
 
     private static void stalled(ClusterFacts cluster, MemberName member, Archiver archiver, Findings found) {
         found.add(Check.ARCHIVE_FAILS, Severity.CRITICAL, member, "WAL has waited for the archiver for " + Words.time(Duration.ofSeconds(archiver.stalled()))
                 + " without an error: archive_command hangs or is empty, and WAL is retained." + BackupChecks.timeLeft(cluster, member),
                 Remedy.query("Check the archive, and kill a call that hangs; PostgreSQL repeats it. To see the command", cluster.cluster(), member,
-                        "SHOW archive_command"));
+                        AdviceSql.ARCHIVE_COMMAND));
     }
 
     private static void gap(ClusterFacts cluster, MemberName member, ArchiveFacts backlog, Findings found) {

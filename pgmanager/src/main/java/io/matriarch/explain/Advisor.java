@@ -4,6 +4,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Operations.Source;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.UpgradeOperation;
+import io.matriarch.doctor.AdviceSql;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.Remedy;
@@ -130,7 +131,7 @@ final class Advisor {
                     ? new Advice(Kind.SAVE_ROWS, member, Optional.empty(), Optional.empty(), Optional.empty()) : WAIT);
             case UNCHECKED -> steps.add(Advice.of(Kind.RUN_DOCTOR, "matriarch doctor"));
             case REPLAY_PAUSED -> member.ifPresent(name -> steps.add(new Advice(Kind.RESUME_REPLAY, member,
-                    Remedy.query("", seen.cluster(), name, "SELECT pg_wal_replay_resume()").command(), Optional.empty(), Optional.empty())));
+                    Remedy.query("", seen.cluster(), name, AdviceSql.RESUME_REPLAY).command(), Optional.empty(), Optional.empty())));
             case KEEPS_DATA -> member.filter(name -> mayFinishRestore())
                     .ifPresent(name -> steps.add(Advice.about(Kind.FINISH_RESTORE, name, "matriarch restore finish", Optional.empty())));
             case KEEPS_OLD_VERSION -> member.filter(name -> seen.current() && seen.primary().isPresent())

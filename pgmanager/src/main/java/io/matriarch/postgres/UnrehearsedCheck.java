@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.UpgradeOperation.Order;
+import io.matriarch.doctor.AdviceSql;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,15 +12,17 @@ import java.util.List;
  */
 enum UnrehearsedCheck {
     CLOSED_DATABASES("SELECT datname FROM pg_database WHERE NOT datallowconn AND datname <> 'template0'",
-            "pg_upgrade must connect to the database %s. Run ALTER DATABASE ... ALLOW_CONNECTIONS true, or drop it."),
+            "pg_upgrade must connect to the database %s. Run "
+            + AdviceSql.ALLOW_CONNECTIONS.outline() + ", or drop it."),
     INVALID_DATABASES("SELECT datname FROM pg_database WHERE datconnlimit = -2",
             "The database %s is invalid, because its DROP DATABASE was interrupted. Drop it again."),
     OPEN_TEMPLATE("SELECT datname FROM pg_database WHERE datallowconn AND datname = 'template0'",
-            "pg_upgrade refuses a %s that allows connections. Run ALTER DATABASE template0 ALLOW_CONNECTIONS false."),
+            "pg_upgrade refuses a %s that allows connections. Run " + AdviceSql.CLOSE_TEMPLATE.text() + "."),
     MISSING_TEMPLATE("VALUES ('template0'), ('template1') EXCEPT SELECT datname::text FROM pg_database",
             "pg_upgrade needs the database %s. Create it again."),
     INSTALL_USER("SELECT rolname FROM pg_roles WHERE oid = 10 AND NOT (rolsuper AND rolcanlogin)",
-            "pg_upgrade must connect as %s, the role that has run initdb. Run ALTER ROLE ... LOGIN SUPERUSER."),
+            "pg_upgrade must connect as %s, the role that has run initdb. Run "
+            + AdviceSql.MAKE_SUPERUSER.outline() + "."),
     PREPARED_TRANSACTIONS("SELECT gid FROM pg_prepared_xacts",
             "pg_upgrade refuses prepared transactions: %s. Commit them or roll them back."),
     MISSING_ORIGINS("SELECT subname FROM pg_subscription s"
@@ -34,7 +37,7 @@ enum UnrehearsedCheck {
             + " JOIN pg_attribute parent ON parent.attrelid = inhparent AND parent.attnum > 0 AND parent.attnotnull"
             + " JOIN pg_attribute child ON child.attrelid = inhrelid AND child.attname = parent.attname"
             + " WHERE NOT child.attnotnull",
-            "The column %s lacks the NOT NULL of its parent. Run ALTER TABLE ... ALTER COLUMN ... SET NOT NULL."),
+            "The column %s lacks the NOT NULL of its parent. Run " + AdviceSql.SET_NOT_NULL.outline() + "."),
     /** pg_upgrade has no such check: it leaves these tables out, or empty. */
     TABLES_IN_SYSTEM_SCHEMAS("SELECT format('%I.%I', nspname, relname) FROM pg_class c JOIN pg_namespace n"
             + " ON n.oid = relnamespace WHERE CASE WHEN c.oid >= 16384 AND relkind IN ('r', 'm') AND (nspname IN"
@@ -47,7 +50,7 @@ enum UnrehearsedCheck {
     FORGOTTEN_TRANSACTIONS("SELECT datname FROM pg_database, pg_control_checkpoint()"
             + " WHERE age(datfrozenxid) > age(oldest_xid) OR mxid_age(datminmxid) > mxid_age(oldest_multi_xid)",
             "The database %s may have older transaction IDs than the control file knows. Check it with pg_amcheck,"
-            + " and run VACUUM FREEZE in it.");
+            + " and run " + AdviceSql.FREEZE.text() + " in it.");
 
     private static final int ENFORCES_INHERITED_NOT_NULL = 18;
     private static final int CHECKS_NAMES_AND_HORIZONS = 19;

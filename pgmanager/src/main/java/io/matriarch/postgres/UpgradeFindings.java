@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.UpgradeOperation.Order;
 import io.matriarch.cluster.UpgradeOperation.Report;
+import io.matriarch.doctor.AdviceSql;
 import io.matriarch.ha.SlotName;
 import io.matriarch.postgres.UpgradeInventory.Subscription;
 import java.math.BigInteger;
@@ -133,8 +134,8 @@ final class UpgradeFindings {
                         + " on its publisher, and wait until they have all arrived.");
             } else {
                 remark("The subscription " + name + " comes back disabled. Keep its publisher's writes stopped until"
-                        + " you have run ALTER SUBSCRIPTION ... ENABLE and ... REFRESH PUBLICATION WITH"
-                        + " (copy_data = false).");
+                        + " you have run " + AdviceSql.ENABLE_SUBSCRIPTION.outline() + " and "
+                        + AdviceSql.REFRESH_SUBSCRIPTION.outline() + ".");
             }
         }
     }

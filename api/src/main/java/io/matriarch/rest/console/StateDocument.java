@@ -6,6 +6,7 @@ import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Tags;
+import io.matriarch.doctor.AdviceSql;
 import io.matriarch.explain.Assessment;
 import io.matriarch.explain.Assessment.Situation;
 import io.matriarch.explain.AssessmentDocument;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -125,7 +127,7 @@ public final class StateDocument {
             Stream.of("noloadbalance", "nosync", "nostream").filter(tag -> DynamicConfig.isOn(member.record().tags().get(tag)))
                     .forEach(tag -> left.add("tag " + tag + " on " + name));
             if (Optional.ofNullable(snapshot.answers().get(name)).filter(MemberAnswer::isReplayPaused).isPresent()) {
-                left.add("replay paused on " + name + ", until select pg_wal_replay_resume()");
+                left.add("replay paused on " + name + ", until " + AdviceSql.RESUME_REPLAY.text().toLowerCase(Locale.ROOT));
             }
         });
         return left;

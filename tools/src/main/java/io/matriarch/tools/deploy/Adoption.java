@@ -11,13 +11,14 @@ import io.matriarch.config.PostgresqlConfig.Authentication;
 import io.matriarch.dcs.ExistingPrimary;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
+import io.matriarch.doctor.AdviceSql;
 import io.matriarch.platform.Family;
 import io.matriarch.platform.Platform;
 import io.matriarch.platform.Platform.Feature;
-import io.matriarch.tools.deploy.ClusterNode.Kind;
-import io.matriarch.tools.cli.Waiting.Pending;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.Waiting;
+import io.matriarch.tools.cli.Waiting.Pending;
+import io.matriarch.tools.deploy.ClusterNode.Kind;
 import io.matriarch.tools.setup.ClusterPlan;
 import io.matriarch.tools.setup.LoginRules;
 import io.matriarch.tools.setup.Machine.Listening;
@@ -165,7 +166,7 @@ final class Adoption {
         }
         if (!tables.isEmpty()) {
             procedure.note("Unlogged tables keep their rows now, but every failover or switchover empties them, and resets unlogged sequences. To prevent"
-                    + " that, use ALTER TABLE ... SET LOGGED:" + tables);
+                    + " that, use " + AdviceSql.SET_LOGGED.outline() + ":" + tables);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.doctor.AdviceSql;
 import io.matriarch.tools.setup.ShellWord;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -106,7 +107,7 @@ record FormerStartup(Path dataDirectory, String binDir, Optional<Path> startConf
                 + String.join("", memberSlots.stream().map(slot -> " pg_replslot/" + slot).toList())
                 + " && cp -a --remove-destination " + word(saved()) + "/data/* ."
                 + on + start()
-                + on + psql + " -c " + ShellWord.of(AdoptedServer.DROP_ROLES) + " -c 'SELECT slot_name FROM pg_replication_slots'"
+                + on + psql + " -c " + ShellWord.of(AdoptedServer.DROP_ROLES) + " -c '" + AdviceSql.SLOTS.text() + "'"
                 + "\nIf that lists the slot of a node that was added later, drop it with pg_drop_replication_slot(), or it fills the disk."
                 + " If you archive WAL, take a new base backup: the archive lacks what the cluster has sent elsewhere."
                 + (unit.isEmpty() && startConf.isEmpty() ? " Start the server with the environment that it had." : "");

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.doctor.AdviceSql;
 import io.matriarch.platform.Family;
 import io.matriarch.platform.Platform;
 import io.matriarch.tools.cli.CtlError;
@@ -33,7 +34,7 @@ record LocalServer(Path dataDirectory) {
             boolean hasClusters = Platform.local().family() == Family.DEBIAN;
             throw new CtlError(name + (hasClusters ? " is neither a cluster that pg_lsclusters lists nor" : " is not")
                     + " a data directory that this user can read. Run the command as root on the server's machine. To find the directory, run:"
-                    + " runuser -u postgres -- psql -c 'SHOW data_directory'");
+                    + " runuser -u postgres -- psql -c '" + AdviceSql.DATA_DIRECTORY.text() + "'");
         }
         String version = ClusterDirectory.read(data.resolve("PG_VERSION")).strip();
         if (!version.matches("\\d{2,3}") || Integer.parseInt(version) < OLDEST_VERSION) {

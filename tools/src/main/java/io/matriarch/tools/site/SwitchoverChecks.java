@@ -2,6 +2,7 @@ package io.matriarch.tools.site;
 
 import io.matriarch.cluster.SiteChange;
 import io.matriarch.config.HumanUnits;
+import io.matriarch.doctor.AdviceSql;
 import io.matriarch.ha.StandbyCluster;
 import io.matriarch.site.Sighting;
 import io.matriarch.site.SiteStatus;
@@ -61,7 +62,7 @@ record SwitchoverChecks(SiteStatus here, SiteStatus there) {
         SiteStatus.Server standby = there.server().orElseThrow();
         if (standby.delayed()) {
             return Optional.of("the other site replays WAL with a delay, or its replay is paused. Remove"
-                    + " recovery_min_apply_delay there, or run SELECT pg_wal_replay_resume() on its leader");
+                    + " recovery_min_apply_delay there, or run " + AdviceSql.RESUME_REPLAY.text() + " on its leader");
         }
         if (isNotFollowed()) {
             return Optional.of("the other site does not follow timeline " + here.server().orElseThrow().timeline()

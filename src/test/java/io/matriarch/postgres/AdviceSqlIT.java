@@ -3,9 +3,13 @@ package io.matriarch.postgres;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.matriarch.doctor.AdviceSql;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -58,5 +62,18 @@ class AdviceSqlIT extends TwoMembers {
             }
         }
         assertEquals(List.of(), failures);
+        if (recordsCollations) {
+            followTheManual();
+        }
+    }
+
+    private void followTheManual() throws IOException, SQLException {
+        a.sql("CREATE DATABASE shop");
+        a.sql("CREATE TABLE customers (name text UNIQUE)");
+        List<String> blocks = Pattern.compile("(?s)```sql(.*?)```")
+                .matcher(Files.readString(Path.of("packaging/docs/os-upgrade.md"))).results()
+                .map(block -> block.group(1)).toList();
+        assertEquals("customers_name_key", a.ask(blocks.get(0)));
+        a.sql(blocks.get(1));
     }
 }

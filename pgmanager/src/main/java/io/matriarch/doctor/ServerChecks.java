@@ -113,7 +113,8 @@ final class ServerChecks {
                 found.add(Check.COLLATION, Severity.CRITICAL, "The members collate strings with different versions of " + library.getValue() + " ("
                         + pairs(versions)
                         + "): after a failover, indexes can miss rows and allow duplicates.",
-                        "Upgrade all nodes to the same operating system release before the next switchover");
+                        "Give the members that differ from the primary the tags nofailover and noloadbalance, and"
+                        + " follow os-upgrade.md in the manual");
             }
         }
     }

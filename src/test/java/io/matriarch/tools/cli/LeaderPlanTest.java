@@ -26,7 +26,10 @@ class LeaderPlanTest {
     @BeforeEach
     void allAnswer() {
         world.allAnswer();
-        world.replies.put("a/doctor", new MemberApi.Reply(200, "{\"facts\": {\"server\": {\"transactions\": []}}}"));
+        for (String member : List.of("a", "b", "c")) {
+            world.replies.put(member + "/doctor",
+                    new MemberApi.Reply(200, "{\"facts\": {\"server\": {\"running\": true, \"transactions\": []}}}"));
+        }
     }
 
     private String refusal(String... arguments) {

@@ -67,6 +67,8 @@ final class FakeDeployment implements Hosts, ClusterControl {
     /** How often the member key of c is still seen after its agent has stopped. */
     int readsUntilExpiry;
     /** Replicas that do not replay a change of the passwords. */
+    /** The version of glibc on the nodes that do not have 2.36. */
+    final Map<String, String> glibc = new TreeMap<>();
     final Set<String> behind = new HashSet<>();
     final Map<String, PostgresState> states = new TreeMap<>();
     final StringWriter out = new StringWriter();
@@ -162,6 +164,9 @@ final class FakeDeployment implements Hosts, ClusterControl {
     @Override
     public Optional<String> query(ClusterNode node, String script) {
         attempt(node, script);
+        if (script.contains("GNU_LIBC_VERSION")) {
+            return Optional.of("glibc " + glibc.getOrDefault(node.name(), "2.36") + "\nICU 72\n");
+        }
         if (script.startsWith("cat")) {
             return Optional.of(files.get(node.name()));
         }
@@ -270,6 +275,9 @@ final class FakeDeployment implements Hosts, ClusterControl {
     @Override
     public String sql(HostPort server, Credentials login, String database, String sql) {
         String name = name(server);
+        if (sql.contains("pg_collation")) {
+            return "glibc " + glibc.getOrDefault(name, "2.36");
+        }
         if (Stream.concat(login.password().stream(), login.alternate().stream()).noneMatch(password -> password.reveal().equals(passwords.get(name)))) {
             if (!behind.contains(name)) {
                 passwords.put(name, passwords.get(world.leader.orElseThrow()));

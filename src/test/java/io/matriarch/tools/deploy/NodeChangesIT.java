@@ -226,4 +226,20 @@ class NodeChangesIT {
         assertEquals(before, cluster.config);
         assertEquals(Set.of("a", "b", "c"), cluster.peers.keySet());
     }
+
+    @Test
+    void warnsOfAnotherCollationVersionInThePlanAndAfterTheClone() throws Exception {
+        ClusterCertificates.create(directory).node("a", List.of("10.0.0.1"), List.of(), 1);
+        FakeDeployment cluster = cluster(0);
+        var add = change(changes -> changes.add(FakeDeployment.node("d"), ClusterNode.Kind.VOTER, true));
+        cluster.run(true, add);
+        assertFalse(cluster.out.toString().contains("collation"), cluster.out::toString);
+        cluster.glibc.put("d", "2.41");
+        String warning = "Warning: d has the collation version 2.41 of glibc, and a has 2.36.";
+        cluster.run(true, add);
+        assertTrue(cluster.out.toString().contains(warning), cluster.out::toString);
+        cluster.run(false, add);
+        String output = cluster.out.toString();
+        assertTrue(output.lastIndexOf(warning) > output.lastIndexOf("cloned the primary"), output);
+    }
 }

@@ -64,7 +64,8 @@ final class LeaderChange {
 
     private Plan plan(PlanGround ground, Request request) {
         List<JournalEvent> events = EventsOfMembers.read(session, ground.view(), session.api(), Optional.empty());
-        Plan plan = LeaderPlan.of(ground, request.action(), request.body(), events);
+        Plan plan = CollationPlan.addTo(LeaderPlan.of(ground, request.action(), request.body(), events), session,
+                ground);
         boolean stopsPrimaryNow = request.at().isEmpty() && !ClusterMode.of(ground.view()).standby();
         return stopsPrimaryNow ? new CutSessions(session, ground.view()).addTo(plan) : plan;
     }

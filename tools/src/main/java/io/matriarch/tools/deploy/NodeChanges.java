@@ -119,6 +119,7 @@ final class NodeChanges {
                     : Waiting.pending(added.name() + " has not joined the Raft group"));
             if (!added.isWitness()) {
                 deployment.awaitStreaming(added);
+                new NodeCollations(deployment, added).ofServers(primary).forEach(procedure::followUp);
             }
         });
     }
@@ -142,6 +143,8 @@ final class NodeChanges {
         if (deployment.hosts().query(added, requirements).isEmpty()) {
             procedure.step("Check the requirements on " + added.name(), () -> deployment.hosts().run(added, requirements));
         }
+        live.ifPresent(found -> new NodeCollations(deployment, added).ofMachines(found.node(), needs.orElseThrow())
+                .forEach(procedure::note));
         Optional<Inheritance> inheritance = live.map(found -> new Inheritance(deployment, found, added));
         inheritance.ifPresent(files -> files.describe(procedure));
         if (live.isEmpty() && !added.isWitness()) {

@@ -40,7 +40,9 @@ class FormerServiceTest {
                 """);
         assertEquals(List.of("[Unit]", "After=usr-local-pgsql-data.mount", "After=usr-local-pgsql.mount",
                 "After=usr-local.mount", "After=usr.mount", "After=wal\\x20100\\x25.mount",
-                "RequiresMountsFor=\"/var/lib/matriarch/raft\"", "[Service]", "ReadWritePaths=\"-/usr/local/pgsql\"",
+                "RequiresMountsFor=\"/var/lib/matriarch/raft\"", "Wants=usr-local-pgsql-data.mount",
+                "Wants=usr-local-pgsql.mount", "Wants=usr-local.mount", "Wants=usr.mount",
+                "Wants=wal\\x20100\\x25.mount", "[Service]", "ReadWritePaths=\"-/usr/local/pgsql\"",
                 "LimitSTACK=33554432", "LimitMEMLOCK=infinity"), dropIn.text().lines().skip(1).toList());
     }
 }

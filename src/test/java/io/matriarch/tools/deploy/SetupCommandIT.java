@@ -122,7 +122,7 @@ class SetupCommandIT {
                 "for host in 1 3; do tar -itvf \"$0.root@203.0.113.$host\"; done | sed -n 's,/[^ ]* .* , ,; /yml/p'", ssh.toString()));
         String dropIn = TestCertificates.run("sh", "-c", "tar -xvvOf \"$0.root@203.0.113.1\" 2>&1", ssh.toString());
         assertTrue(dropIn.matches("(?s)-rw-r--r-- root/root .* systemd/system/matriarch.service.d/matriarch-mounts.conf"
-                + ".*\nAfter=var-lib.mount\n.*RequiresMountsFor=\"" + MountOrder.USUAL_RAFT + "\"\n"), dropIn);
+                + ".*\nAfter=var-lib.mount\n.*RequiresMountsFor=\"" + MountOrder.USUAL_RAFT + "\"\n.*"), dropIn);
 
         String partly = TestCertificates.run("sh", "-c", setup + "--force --node m=203.0.113.2 2>&1 || echo \"failed with $?\"", matriarch, directory.toString());
         assertTrue(partly.contains("no route\nSent to w"), partly);

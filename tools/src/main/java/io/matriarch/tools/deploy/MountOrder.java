@@ -18,12 +18,13 @@ record MountOrder(Path raft, Collection<Path> directories) {
     /** Where the configuration that {@code setup} writes has the Raft log. */
     static final Path USUAL_RAFT = Path.of("/var/lib/matriarch/raft");
 
-    /** Names a mount unit for each parent directory. An order after a unit that does not exist has no effect. */
+    /** Names a mount unit for each parent directory. A unit that does not exist has no effect. */
     List<String> directives() {
         Set<String> lines = new TreeSet<>();
         for (Path directory : directories) {
             for (Path at = directory.normalize(); at.isAbsolute() && at.getParent() != null; at = at.getParent()) {
                 lines.add("After=" + unit(at));
+                lines.add("Wants=" + unit(at)); // mounts one with noauto
             }
         }
         lines.add("RequiresMountsFor=" + ServiceDropIn.quoted(raft.toString()));

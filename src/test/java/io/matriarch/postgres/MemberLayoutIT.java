@@ -71,7 +71,7 @@ class MemberLayoutIT extends TwoMembers {
         for (Operation start : List.of(new Operation.StartPrimary(START),
                 new Operation.StartReplica(Optional.empty(), START))) {
             String outcome = a.run(start, () -> true).message();
-            assertTrue(outcome.startsWith("the tablespace " + space + " has no directory PG_"), outcome);
+            assertTrue(outcome.contains("mkdir -p -m 700 " + files + " "), outcome);
         }
         Files.move(ofAnotherVersion, files);
         a.mustRun(new Operation.StartPrimary(START));

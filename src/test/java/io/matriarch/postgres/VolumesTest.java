@@ -37,6 +37,7 @@ class VolumesTest {
         Files.writeString(data.resolve("PG_VERSION"), "18\n");
         Files.createSymbolicLink(data.resolve("pg_wal"), Path.of("../../wal/main"));
         Files.createSymbolicLink(data.resolve("pg_tblspc/7"), root.resolve("space/main"));
+        Files.createFile(root.resolve("wal/main/old"));
         survey = survey(() -> Set.copyOf(mounted));
         survey.record();
     }
@@ -85,6 +86,7 @@ class VolumesTest {
         survey.record();
         assertEquals(Optional.empty(), survey.absent());
         survey.passOnWalLocation();
+        Files.delete(root.resolve("wal/main/old"));
         assertEquals(Optional.of("--waldir=" + root.resolve("wal/main")),
                 new WalLocation(new DataDirectory(data)).option(List.of()));
         unmount("space");
@@ -154,17 +156,31 @@ class VolumesTest {
         WalLocation location = new WalLocation(new DataDirectory(data));
         location.note();
         assertEquals(root.resolve("wal/main") + "\n", Files.readString(root.resolve("data/main.waldir")));
-        Path old = Files.createFile(root.resolve("wal/main/old"));
+        Path old = root.resolve("wal/main/old");
         Files.delete(data.resolve("pg_wal"));
         Files.createFile(Files.createDirectory(data.resolve("pg_wal")).resolve("new"));
         location.restore(false);
         location.note();
         assertTrue(WalLocation.problem(data).orElseThrow().note().isPresent());
 
-        Files.delete(old);
+        Files.move(old, Files.createDirectory(root.resolve("wal/main/.incoming")).resolve("of-a-killed-copy"));
         location.restore(true);
         assertEquals(root.resolve("wal/main/new"), data.resolve("pg_wal/new").toRealPath());
         assertEquals(Optional.empty(), WalLocation.problem(data));
+    }
+
+    @Test
+    void aCloneWritesNoWalBelowABareMountPoint() throws IOException {
+        WalLocation location = new WalLocation(new DataDirectory(data));
+        location.note();
+        unmount("wal");
+        location.note();
+        Files.delete(data.resolve("pg_wal"));
+        Files.createDirectory(data.resolve("pg_wal"));
+        location.restore(true);
+        assertEquals(List.of(), DataDirectory.entries(root.resolve("wal")));
+        Files.createDirectory(root.resolve("wal/main"));
+        assertEquals(Optional.empty(), location.option(List.of()));
     }
 
     @Test

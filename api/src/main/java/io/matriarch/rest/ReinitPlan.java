@@ -69,7 +69,7 @@ public final class ReinitPlan {
         for (MemberName name : made) {
             remarks.add(oldData(name, disks(facts.get(name)).flatMap(DiskFacts::room), isSuperseded(ground, name)));
             disks(facts.get(name)).flatMap(DiskFacts::walLink).ifPresent(link -> remarks.add(name
-                    + " cannot keep pg_wal in " + link.target() + " unless that is empty: the WAL goes to the data"
+                    + " cannot keep pg_wal in " + link.target() + ": the WAL goes to the data"
                     + " volume, or the clone is refused if waldir names that directory. See matriarch doctor."));
         }
         if (!busy.isEmpty()) {

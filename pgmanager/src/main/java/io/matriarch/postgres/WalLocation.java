@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,8 +46,8 @@ public final class WalLocation {
             return location.read(DISPLACED).map(place -> new DiskFacts.WalLink(place.toString(), note));
         }
         Path place = OuterDirectories.end(location.wal);
-        boolean renamable = !Mounts.isMountPoint(place) && Files.isWritable(place.getParent());
-        return renamable ? Optional.empty() : Optional.of(new DiskFacts.WalLink(place.toString(), Optional.empty()));
+        boolean reusable = !isEmpty(place) && !Mounts.isMountPoint(place) && Files.isWritable(place.getParent());
+        return reusable ? Optional.empty() : Optional.of(new DiskFacts.WalLink(place.toString(), Optional.empty()));
     }
 
     /** Notes the current location before an operation that may give up the data directory or start a replica. */
@@ -70,8 +69,9 @@ public final class WalLocation {
         }
         Optional<Path> target = VolumeSurvey.target(wal).filter(place -> !place.startsWith(data.realPath()));
         if (target.isPresent()) {
-            DurableFiles.write(data.sibling(NOTED), target.get() + "\n", false);
-            DurableFiles.delete(data.sibling(DISPLACED));
+            boolean lost = isEmpty(target.get()); // a later mount there would hide the WAL of the clone
+            DurableFiles.write(data.sibling(lost ? DISPLACED : NOTED), target.get() + "\n", false);
+            DurableFiles.delete(data.sibling(lost ? NOTED : DISPLACED));
         } else if (Files.isDirectory(wal) && !data.isFreshCopy()) {
             DurableFiles.delete(data.sibling(NOTED)); // the operator has moved it back
         }
@@ -79,15 +79,14 @@ public final class WalLocation {
 
     /** Notes the location that a lost data directory had, unless one is noted. */
     void inherit(Path place) throws IOException {
-        if (wanted().isEmpty()) {
+        if (wanted().isEmpty() && read(DISPLACED).isEmpty()) {
             Files.createDirectories(data.realPath().getParent());
             DurableFiles.write(data.sibling(NOTED), place + "\n", false);
         }
     }
 
     Optional<Path> wanted() throws IOException {
-        Optional<Path> noted = read(NOTED);
-        return noted.isPresent() ? noted : read(DISPLACED);
+        return read(NOTED);
     }
 
     private Optional<Path> read(String suffix) throws IOException {
@@ -109,7 +108,7 @@ public final class WalLocation {
      * @param again whether to try a location that could not be used before; the copy would delay an urgent start
      */
     void restore(boolean again) throws IOException {
-        Optional<Path> place = again || data.isFreshCopy() ? wanted() : read(NOTED);
+        Optional<Path> place = again && wanted().isEmpty() ? read(DISPLACED) : wanted();
         if (place.isEmpty() || !Files.isDirectory(wal, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
@@ -137,21 +136,31 @@ public final class WalLocation {
         return data.sibling("wal-link");
     }
 
+    /** Does not create the directory, which might lie below a bare mount point. */
     private void copyTo(Path place) throws IOException {
-        if (!CopyDirectory.entries(place, "(?!lost\\+found$).*").isEmpty()) {
+        Path incoming = place.resolve(".incoming");
+        Removals.scratch(incoming);
+        if (!isEmpty(place)) {
             throw new DirectoryNotEmptyException(place.toString());
         }
-        if (!Files.isDirectory(place)) {
-            Files.createDirectories(place.getParent());
-            Files.copy(wal, place, StandardCopyOption.COPY_ATTRIBUTES); // only the directory
-            AtomicFile.sync(place.getParent());
+        Files.createDirectory(incoming);
+        try {
+            for (Path file : DataDirectory.below(wal)) {
+                Files.copy(file, incoming.resolve(wal.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+            }
+            for (Path file : DataDirectory.below(incoming)) {
+                AtomicFile.sync(file);
+            }
+            for (Path entry : DataDirectory.entries(incoming)) {
+                Files.move(entry, place.resolve(entry.getFileName()));
+            }
+        } finally {
+            Removals.scratch(incoming);
         }
-        List<Path> written = new ArrayList<>(List.of(place));
-        for (Path file : DataDirectory.below(wal)) {
-            written.add(Files.copy(file, place.resolve(wal.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES));
-        }
-        for (Path file : written) {
-            AtomicFile.sync(file);
-        }
+        AtomicFile.sync(place);
+    }
+
+    private static boolean isEmpty(Path place) throws IOException {
+        return CopyDirectory.entries(place, "(?!lost\\+found$).*").isEmpty();
     }
 }

@@ -61,7 +61,7 @@ final class DiskLook {
         }
         return new DiskFacts(volumes, founded ? oldest(data.resolve("pg_wal")) : "", "", raft.isPresent() ? syncMillis(raft.get()) : Optional.empty(),
                 Optional.empty(), Tablespaces.missing(data).stream().map(Path::toString).toList(),
-                founded ? WalLocation.problem(data) : Optional.empty());
+                WalLocation.problem(data));
     }
 
     private Volume volume(String holds, Path directory) throws IOException {

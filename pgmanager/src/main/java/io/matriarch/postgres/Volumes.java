@@ -44,7 +44,7 @@ public final class Volumes implements AutoCloseable {
         this.hanging = hanging;
     }
 
-    /** @param source the file or directory that the configuration was read from */
+    /** Returns the volumes of a member whose configuration was read from {@code source}, a file or directory. */
     public static Volumes of(AgentConfig config, Optional<Path> source, Map<String, String> environment) {
         Optional<Path> raft = raftDirectory(config);
         String name = (config.scope() + "." + config.name()).replaceAll("[^\\w.-]", "_") + ".volumes";

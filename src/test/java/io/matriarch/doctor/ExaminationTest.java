@@ -474,7 +474,7 @@ class ExaminationTest {
         patient.plant("a", "server.settings.max_slot_wal_keep_size", "-1");
         patient.plant("a", "server.slots.0.name", "feed");
         patient.plant("a", "server.slots.0.active", false);
-        patient.plant("a", "server.slots.0.retained", 120 * GIB);
+        List.of("a", "b", "c").forEach(member -> patient.plant(member, "server.slots.0.retained", 120 * GIB));
         patient.config.put("slots", Map.of("feed", Map.of("type", "physical")));
         String findings = patient.examine().toString();
         assertTrue(findings.contains("slots.feed=null") && findings.contains("max_slot_wal_keep_size=148GB"), findings);
@@ -487,5 +487,12 @@ class ExaminationTest {
         patient.plant("a", "server.clients", 95);
         patient.plant("a", "agent.open", "a:8008");
         assertEquals(List.of(Check.REST_OPEN, Check.CONNECTIONS, Check.ASYNC_LOSS), patient.examine().stream().map(Finding::check).toList());
+    }
+
+    @Test
+    void anotherCollationVersionIsAWarningIfOnlyColumnsMayUseIt() {
+        Patient patient = new Patient();
+        patient.plant("c", "server.collations.i", "153.128");
+        assertEquals(List.of("warning collation"), patient.summary());
     }
 }

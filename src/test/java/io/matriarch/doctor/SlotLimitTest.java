@@ -33,4 +33,14 @@ class SlotLimitTest {
         patient.plant("a", "server.slots.0.retained", 800L << 20);
         assertEquals(List.of("warning slot-retains a"), patient.summary());
     }
+
+    @Test
+    void theAdviceForASmallReplicaInvalidatesNoSlotOfThePrimary() {
+        patient.plant("b", "disks.volumes.1.total", 20L << 30);
+        patient.plant("b", "disks.volumes.1.free", 10L << 30);
+        patient.assertSays("max_slot_wal_keep_size=6GB");
+        patient.plant("a", "server.slots.0.retained", 15L << 30);
+        assertEquals(List.of("hint slot-unbounded b"), patient.summary());
+        assertEquals("", patient.commands());
+    }
 }

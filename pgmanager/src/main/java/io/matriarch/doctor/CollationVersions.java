@@ -20,8 +20,8 @@ public final class CollationVersions {
     public static List<String> remarks(MemberName member, ServerFacts its, MemberName primary, ServerFacts model) {
         List<String> remarks = new ArrayList<>(warnings(member, of(its), primary, of(model)));
         if (!remarks.isEmpty() && model.databases().stream().noneMatch(ServerFacts.Database::sortsByLibrary)) {
-            remarks.add("No database has a language's collation as its default, so check the columns and indexes with"
-                    + " COLLATE.");
+            remarks.add("No database has a language's collation as its default, so this concerns C.UTF-8, and"
+                    + " columns and indexes with COLLATE.");
         }
         return remarks;
     }

@@ -109,10 +109,11 @@ final class ServerChecks {
                 used[0] |= server.databases().stream().anyMatch(database -> database.sortsByLibrary() && database.provider()
                         .equals(library.getKey()));
             });
-            if (used[0] && Set.copyOf(versions.values()).size() > 1) {
-                found.add(Check.COLLATION, Severity.CRITICAL, "The members collate strings with different versions of " + library.getValue() + " ("
+            if (Set.copyOf(versions.values()).size() > 1) {
+                found.add(Check.COLLATION, used[0] ? Severity.CRITICAL : Severity.WARNING,
+                        "The members collate strings with different versions of " + library.getValue() + " ("
                         + pairs(versions)
-                        + "): after a failover, indexes can miss rows and allow duplicates.",
+                        + "): after a failover, indexes that use it can miss rows and allow duplicates.",
                         "Give the members that differ from the primary the tags nofailover and noloadbalance, and"
                         + " follow os-upgrade.md in the manual");
             }

@@ -9,6 +9,8 @@ import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.SlotName;
 import io.matriarch.ha.SlotSettings;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +73,7 @@ final class WalChecks {
                         + full.map(left -> ", and will be full in about " + Words.time(left)).orElse("") + ".", drop);
             } else if (nearLimit) {
                 found.add(Check.SLOT_RETAINS, Severity.WARNING, member, keeps + ". PostgreSQL invalidates it beyond "
-                        + Words.bytes(limit) + " (max_slot_wal_keep_size).", drop);
+                        + Words.bytes(limit) + ", unless you raise max_slot_wal_keep_size with edit-config.", drop);
             } else if (!slot.active()) {
                 found.add(Check.SLOT_RETAINS, Severity.WARNING, member, keeps + ".", drop);
             }
@@ -130,10 +132,8 @@ final class WalChecks {
         Optional<Slot> foreign = server.slots().stream().filter(slot -> slot.logical()
                 || (!own.contains(slot.name()) && !cluster.view().status().retainSlots().contains(slot.name()))).findFirst();
         long limit = slotLimit(server);
-        long retained = server.slots().stream().mapToLong(Slot::retained).max().orElse(0); // a lower limit would invalidate that slot
-        long gigabytes = disk.map(volume -> ((retained + volume.free() / 2) >> 30) + 1).orElse(100 + (retained >> 30));
-        Remedy fit = Remedy.run("Set a limit that fits on the disk",
-                "matriarch edit-config -p max_slot_wal_keep_size=" + gigabytes + "GB");
+        Remedy fit = fittingLimit(cluster);
+        boolean exceedsVolume = disk.isPresent() && disk.get().total() > 0 && limit >= disk.get().total();
         boolean unlimited = limit < 0 && !server.replica();
         if (unlimited && foreign.isPresent()) {
             found.add(Check.SLOT_UNBOUNDED, Severity.WARNING, member, "max_slot_wal_keep_size is -1: if the slot " + foreign.get().name()
@@ -141,10 +141,33 @@ final class WalChecks {
         } else if (unlimited && !server.slots().isEmpty()) {
             found.add(Check.SLOT_UNBOUNDED, Severity.HINT, member,
                     "max_slot_wal_keep_size is -1: a replica that stops receiving WAL can fill the disk.", fit);
-        } else if (disk.isPresent() && disk.get().total() > 0 && limit >= disk.get().total()) {
+        } else if (exceedsVolume && !server.slots().isEmpty()) {
             found.add(Check.SLOT_UNBOUNDED, Severity.HINT, member, "max_slot_wal_keep_size is " + Words.bytes(limit)
                     + ", but the WAL volume has only " + Words.bytes(disk.get().total()) + ".", fit);
         }
+    }
+
+    /** The limit applies to all members: it must fit on each disk, and invalidate no slot anywhere. */
+    private static Remedy fittingLimit(ClusterFacts cluster) {
+        List<Long> retained = new ArrayList<>(List.of(0L));
+        List<Long> capacities = new ArrayList<>();
+        cluster.servers((name, server) -> {
+            long own = server.slots().stream().mapToLong(Slot::retained).max().orElse(0);
+            retained.add(own);
+            cluster.members().get(name).disks().flatMap(disks -> disks.volume(DiskFacts.WAL))
+                    .filter(volume -> !server.slots().isEmpty())
+                    .ifPresent(volume -> capacities.add(own + volume.free() / 2));
+        });
+        long needed = Collections.max(retained);
+        if (cluster.leader().flatMap(cluster::server).filter(ServerFacts::answers).isEmpty() || capacities.isEmpty()) {
+            return Remedy.of("Set max_slot_wal_keep_size to fit on each disk, and above what any slot retains");
+        }
+        if (Collections.min(capacities) < needed) {
+            return Remedy.of("A limit that fits on each disk would invalidate a slot that retains "
+                    + Words.bytes(needed) + ". Let its client catch up first, or enlarge the smallest WAL volume");
+        }
+        return Remedy.run("Set a limit that fits on the disk",
+                "matriarch edit-config -p max_slot_wal_keep_size=" + ((Collections.min(capacities) >> 30) + 1) + "GB");
     }
 
     /** Returns {@code max_slot_wal_keep_size} in bytes: negative for no limit, and 0 if it is unknown. */

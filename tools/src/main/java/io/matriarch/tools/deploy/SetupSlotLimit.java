@@ -50,7 +50,7 @@ final class SetupSlotLimit {
         }
         String value = megabytes < ROUNDED_FROM_MB ? megabytes + "MB" : (megabytes >> 10) + "GB";
         return new Choice(Optional.of(value), "Replication slots may retain " + value + " of WAL, a quarter of this"
-                + " machine's volume for " + existing + ".\nIf the nodes' volumes differ, repeat the command with"
-                + " --force " + OPTION + " SIZE.\n\n");
+                + " machine's volume for " + existing + ".\nIf the nodes' volumes differ, run once the cluster is up:"
+                + " matriarch edit-config -p max_slot_wal_keep_size=SIZE\n\n");
     }
 }

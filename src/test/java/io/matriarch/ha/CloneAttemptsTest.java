@@ -79,4 +79,28 @@ class CloneAttemptsTest {
                 settings.sync = new SyncSettings(SyncSettings.Mode.QUORUM, true, 1, -1));
         assertEquals(Rule.CLONE, afterThreeFailures(Kind.WAL_REMOVED));
     }
+
+    @Test
+    void aSuspendedReplicaFollowsAnotherSource() {
+        for (int i = 0; i < 3; i++) {
+            afterACloneThatIsLeftBehind();
+        }
+        s.settings = s.settings.with(settings -> settings.replicatefrom = Optional.of(Situation.C));
+        assertEquals(Rule.FOLLOW, tick());
+    }
+
+    @Test
+    void theFirstCloneOfAStandbyClusterDoesNotEndInRestartsOfTheAgent() {
+        Optional<StandbyCluster> remote = StandbyCluster.of(Map.of("standby_cluster", Map.of("host", "far")));
+        s.postgres = Situation.nothingYet().postgres;
+        s.settings = Situation.nothingYet().settings.with(settings -> settings.standby = remote);
+        s.members.clear();
+        s.nobodyLeads().initialize = Optional.empty();
+        tick();
+        assertEquals(Rule.BOOTSTRAP_STANDBY_LEADER, tick());
+        s.initialize = Optional.of("");
+        assertEquals(Rule.BOOTSTRAP_STANDBY_LEADER, end(new Operation.Bootstrap(remote), false, Kind.WAL_REMOVED));
+        assertEquals(Rule.BOOTSTRAP_STANDBY_LEADER, end(new Operation.Bootstrap(remote), false, Kind.WAL_REMOVED));
+        assertEquals(Rule.CLONES_SUSPENDED, end(new Operation.Bootstrap(remote), false, Kind.WAL_REMOVED));
+    }
 }

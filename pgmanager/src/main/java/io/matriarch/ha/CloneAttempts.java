@@ -26,13 +26,19 @@ public record CloneAttempts(int count, Revision config, Optional<MemberName> lea
         Optional<MemberName> leaderNow = f.otherLeader().or(() -> leader);
         boolean hasChanged = !configNow.equals(config) || !leaderNow.equals(leader);
         int next = hasChanged || hasCaughtUp(f) ? 0 : count;
-        if (f.ended(Operation.CloneFrom.class) || f.ended(Operation.Reinitialize.class)) {
+        if (f.ended(Operation.CloneFrom.class) || f.ended(Operation.Reinitialize.class) || isOutlastedBootstrap(f)) {
             Kind kind = f.ended().flatMap(LongTaskStatus::outcome).orElseThrow().kind();
             if (kind == Kind.CLONED || kind == Kind.WAL_REMOVED) {
                 next++;
             }
         }
         return next == 0 ? NONE : new CloneAttempts(next, configNow, leaderNow);
+    }
+
+    /** Checks whether the first clone of a standby cluster has just outlasted the WAL of the other site. */
+    static boolean isOutlastedBootstrap(Facts f) {
+        return f.failed(Operation.Bootstrap.class)
+                && f.ended().flatMap(LongTaskStatus::outcome).orElseThrow().kind() == Kind.WAL_REMOVED;
     }
 
     /** A WAL receiver says that it streams before its source has refused, so the position must agree. */
@@ -49,8 +55,8 @@ public record CloneAttempts(int count, Revision config, Optional<MemberName> lea
             return Optional.empty();
         }
         String reason = "automatic clones are suspended: " + count + " in a row have outlasted the WAL that the source"
-                + " retains. Raise max_slot_wal_keep_size with 'matriarch edit-config', or run 'matriarch reinit'"
-                + " when there are fewer writes";
+                + " retains. Raise max_slot_wal_keep_size " + (f.leader().isEmpty() ? "there, and restart this agent"
+                : "with 'matriarch edit-config', or run 'matriarch reinit' when there are fewer writes");
         return Optional.of(Facts.noting(f.decide(Rule.CLONES_SUSPENDED, reason, Facts.CALM),
                 List.of(Decision.Note.warning(reason))));
     }
@@ -60,6 +66,7 @@ public record CloneAttempts(int count, Revision config, Optional<MemberName> lea
         boolean hasStandby = f.view().flatMap(ClusterView::sync).stream().flatMap(key -> key.standbys().stream())
                 .filter(name -> !name.equals(f.me())).flatMap(name -> f.member(name).stream())
                 .anyMatch(member -> member.record().replicationState().equals(Optional.of("streaming")));
-        return f.settings().sync().isOn() && f.settings().sync().strict() && !hasStandby;
+        return f.settings().sync().isOn() && f.settings().sync().strict() && !hasStandby
+                && f.standbyCluster().isEmpty();
     }
 }

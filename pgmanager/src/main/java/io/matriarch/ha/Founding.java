@@ -24,7 +24,8 @@ final class Founding {
 
     /** A bootstrap that has ended. */
     static Optional<Decision> afterBootstrap(Facts f) {
-        if (f.failed(Operation.Bootstrap.class)) {
+        // An exit would forget the count of such clones, and the kept claim stops other members from making more.
+        if (f.failed(Operation.Bootstrap.class) && !CloneAttempts.isOutlastedBootstrap(f)) {
             return Optional.of(f.decide(Rule.BOOTSTRAP_FAILED,
                     "removing initialize key after failed attempt to bootstrap the cluster", Facts.CALM,
                     new Effect.WithdrawInitialize(), new Effect.Exit(1, "Failed to bootstrap cluster")));
@@ -142,6 +143,10 @@ final class Founding {
                 return f.decide(Rule.WAIT_FOR_DATA, "waiting for members that may have data", Facts.SOON);
             }
             boolean standby = f.standbyCluster().isPresent();
+            Optional<Decision> suspension = CloneAttempts.suspension(f);
+            if (standby && suspension.isPresent()) {
+                return suspension.get();
+            }
             return f.decide(standby ? Rule.BOOTSTRAP_STANDBY_LEADER : Rule.BOOTSTRAP,
                     "trying to bootstrap a new " + (standby ? "standby leader" : "cluster"), Facts.SOON,
                     f.memory().with(m -> {

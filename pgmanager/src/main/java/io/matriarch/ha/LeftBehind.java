@@ -43,7 +43,12 @@ final class LeftBehind {
         boolean isDue = f.memory().upkeep().leftBehind().filter(gap -> f.now().since(gap.since()).compareTo(patience(f)) >= 0).isPresent();
         Optional<Decision> suspension = CloneAttempts.suspension(f);
         if (isDue && suspension.isPresent()) {
-            return suspension;
+            if (!Upstreams.isFollowed(f, Following.wanted(f, leader))) {
+                return Optional.empty(); // the new source may have the WAL
+            }
+            Decision waits = suspension.get();
+            Decision upkeep = Following.upkeep(f, waits.rule(), waits.reason(), waits.next());
+            return Optional.of(Facts.noting(upkeep, waits.notes()));
         }
         Optional<String> sure = missing(f).filter(found -> isDue && !f.paused() && !isHeld(f)).filter(found -> Following.wanted(f, leader)
                 .filter(source -> f.ended().orElseThrow().operation() instanceof Operation.Follow follow

@@ -78,10 +78,19 @@ final class SupersededData {
         if (f.seen().upgrade().spent()) {
             return Optional.of(step(f, Rule.UPGRADE_REPLACES, "removing the old data", Kind.REMOVE));
         }
+        Optional<Decision> suspension = CloneAttempts.suspension(f);
+        if (suspension.isPresent()) {
+            return primary(f).flatMap(source -> orderedBaseBackup(f, source)).or(() -> suspension);
+        }
         // Any other method might bring a backup of the replaced data.
         return Optional.of(primary(f).map(source -> UpgradeRules.begin(f, Rule.UPGRADE_REPLACES,
                 "taking a base backup from " + source.name(), new Operation.Reinitialize(source, true, true)))
                 .orElseGet(() -> UpgradeRules.waits(f, "waiting for a primary to clone")));
+    }
+
+    private static Optional<Decision> orderedBaseBackup(Facts f, Upstream source) {
+        return OperatorRequests.reinitialize(f, source.name()).map(order -> f.decide(order.rule(), order.reason(),
+                order.next(), order.memory(), new Effect.Begin(new Operation.Reinitialize(source, true, true))));
     }
 
     private static Optional<Decision> withoutLock(Facts f) {

@@ -98,9 +98,13 @@ final class Operations {
         }
         Optional<UpstreamServer> remote = standby.get().upstream().map(this::upstream);
         ConfigurationFiles.Source following = remote.isPresent() ? remote.get().source() : ConfigurationFiles.Source.NOBODY;
-        parts.creation.run(work, remote, settings.get());
+        OperationRunner.Steps copy = w -> {
+            parts.creation.run(w, remote, settings.get());
+            return remote.map(r -> "bootstrapped clone from " + r).orElse("bootstrapped (without leader)");
+        };
+        String outcome = remote.isPresent() ? OutlastedClone.watch(work, remote.get(), copy) : copy.run(work);
         parts.starter.startReplica(work, following, patience());
-        return remote.map(r -> "bootstrapped clone from " + r).orElse("bootstrapped (without leader)");
+        return outcome;
     }
 
     private String promote(Work work, Timeline granted) throws OperationFailedException {

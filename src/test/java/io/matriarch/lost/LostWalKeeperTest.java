@@ -54,7 +54,7 @@ class LostWalKeeperTest implements LostWalKeeper.Server {
 
     @Test
     void theNextAgentReportsOnceAndRemovesTheWalAfterAWeek() throws IOException {
-        agent().keep(WAL, segments, List.of());
+        agent().keep(WAL, segments, List.of(), 100);
         agent().attend();
         now = now.plus(Duration.ofDays(7));
         agent().attend();
@@ -71,7 +71,7 @@ class LostWalKeeperTest implements LostWalKeeper.Server {
     @Test
     void aLateCopyReadsDeletedFilesAndDoesNotTrustThem() throws IOException {
         List<Runnable> late = new ArrayList<>();
-        new LostWalKeeper(this, () -> now, late::add).keep(WAL, segments, List.of());
+        new LostWalKeeper(this, () -> now, late::add).keep(WAL, segments, List.of(), 100);
         Files.delete(segments.get(2L));
         late.get(0).run();
         assertEquals("x".repeat(8) + "\0".repeat(8), Files.readString(kept().wal().resolve("segment2")));
@@ -87,7 +87,7 @@ class LostWalKeeperTest implements LostWalKeeper.Server {
         open = false;
         records.add(0, insert(7));
         LostWalKeeper keeper = agent();
-        keeper.keep(WAL, segments, List.of());
+        keeper.keep(WAL, segments, List.of(), 100);
         assertTrue(keeper.attend());
         assertEquals(List.of(), events);
 
@@ -100,20 +100,40 @@ class LostWalKeeperTest implements LostWalKeeper.Server {
 
     @Test
     void aCopyLeavesMostOfTheFreeSpace() throws IOException {
-        assertEquals(1L << 30, WalCopy.allowance(0, 1L << 40));
-        assertEquals(0, WalCopy.allowance(4L << 30, 1L << 40));
-        assertEquals(0, WalCopy.allowance(100, 300));
+        assertEquals(1L << 30, WalCopy.allowance(0, 1L << 40, 0));
+        assertEquals(0, WalCopy.allowance(4L << 30, 1L << 40, 0));
+        assertEquals(0, WalCopy.allowance(100, 300, 0));
         try (WalCopy copy = new WalCopy(new KeptWal(parent.resolve("main.lost/a"), WAL))) {
-            copy.open(segments, List.of(), WalCopy.allowance(0, 100));
+            copy.open(segments, List.of(), WalCopy.allowance(0, 100, 0));
             copy.run();
         }
         assertEquals(List.of(kept().wal().resolve("segment1")), KeptWal.entries(kept().wal()));
         assertEquals(Optional.of(Gap.SIZE_LIMIT), kept().manifest().gap());
+        assertEquals(WAL.end(), agent().keptEnd(WAL, SEGMENT));
+        assertEquals(Lsn.ZERO, agent().keptEnd(WAL, 2 * SEGMENT), "space was freed");
+        assertEquals(25, WalCopy.allowance(0, 400, 350), "a clone still fits");
+    }
+
+    @Test
+    void aCopyWithoutAManifestIsAnEvent() throws IOException {
+        Files.createDirectories(parent.resolve("main.lost/20261201T100000.000Z"));
+        LostWalKeeper keeper = agent();
+        keeper.attend();
+        keeper.attend();
+        assertEquals(List.of("LOST_WAL_NOT_KEPT"), events.stream().map(DataEvents.Event::name).toList());
+    }
+
+    @Test
+    void withoutWalBeforeTheForkTheTablesAreUncertain() {
+        CommitTally tally = new CommitTally(WAL.fork());
+        List.of(insert(7), commit(7)).forEach(tally);
+        assertTrue(tally.report(new KeptWal(parent, WAL), List.of()).otherTables());
     }
 
     @Test
     void tooManyOpenTransactionsMakeOnlyTheTablesUncertain() {
         CommitTally tally = new CommitTally(WAL.fork());
+        tally.accept(new WalRecord(Lsn.ZERO, 0xD118, -1, 0, 0, ByteBuffer.allocate(0), 0));
         IntStream.rangeClosed(1, CommitTally.MOST_TRACKED + 1).forEach(xid -> tally.accept(insert(xid)));
         tally.accept(commit(1));
         LostCommits report = tally.report(new KeptWal(parent, WAL), List.of());

@@ -181,11 +181,12 @@ class LostCommitsIT {
         UpstreamServer.Identity other =
                 new UpstreamServer(b.asUpstream(), settings, new PgPass(a.home.resolve("pgpass"))).identify();
         Work work = new Work(new Operation.StartReplica(Optional.empty(), START), TestMember.now(), () -> true);
+        DivergedWal.Occasion plain = new DivergedWal.Occasion(false, false, false);
         try (DivergedWal diverged = new DivergedWal(data, null, hanging::add)) {
-            assertTimeout(Duration.ofSeconds(2), () -> diverged.keep(work, control.read().orElseThrow(), other, false));
+            assertTimeout(Duration.ofSeconds(2), () -> diverged.keep(work, control.read().orElseThrow(), other, plain));
             new CrashRecovery(data, control, new ConfigurationFiles(data, a.config.configDir(), p -> p), programs)
                     .run(work, settings);
-            diverged.keep(work, control.read().orElseThrow(), other, false);
+            diverged.keep(work, control.read().orElseThrow(), other, plain);
             assertEquals(1, hanging.size(), "another attempt needs no other copy");
         }
         Files.createFile(KeptWal.home(data.path()));

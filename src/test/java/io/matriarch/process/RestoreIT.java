@@ -54,6 +54,7 @@ class RestoreIT {
             backedUp.awaitReplicas(2);
             backedUp.succeed("restore", "finish", "--force");
             backedUp.await("the kept data is removed", () -> backedUp.leftovers().isEmpty());
+            assertFalse(backedUp.logs().contains("copied the WAL after the fork"), "an operator gave that WAL up");
             backedUp.succeed("backup", "test");
             backedUp.succeed("backup", "list");
             assertFalse(backedUp.logs().contains(BackedUpCluster.PASSPHRASE));

@@ -29,7 +29,8 @@ final class HostEvents {
     }
 
     List<Measurement> measurements(Instant now) {
-        return List.of(Measurement.of(Measurement.Metric.LOST_TRANSACTIONS, LostCommits.recent(journal.events(), now)));
+        long lost = LostCommits.recent(journal.events(), now);
+        return List.of(Measurement.of(Measurement.Metric.LOST_TRANSACTIONS, (double) lost));
     }
 
     void touchedData(DataEvents.Event act) {

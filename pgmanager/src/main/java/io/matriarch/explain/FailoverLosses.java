@@ -122,8 +122,10 @@ public final class FailoverLosses {
         boolean isKept = now.isBefore(lost.expiry());
         lines.add("  WAL     " + (isKept ? "in " + lost.directory() + " until " : "expired on ")
                 + time.format(lost.expiry()));
-        if (isKept && lost.wal().keptTo().compareTo(lost.wal().fork()) > 0) {
-            lines.add("  Rows    with managed backups: matriarch restore --beside --lost-commits --member "
+        if (isKept) {
+            String condition = lost.wal().gap().isPresent() ? ", if their archive has the missing WAL" : "";
+            lines.add("  Rows    with managed backups" + condition
+                    + ": matriarch restore --beside --lost-commits --member "
                     + report.member() + " --timeline " + lost.wal().timeline());
         }
     }

@@ -66,7 +66,8 @@ final class CommitTally implements Consumer<WalRecord> {
         int xid = record.ended(subtransaction -> relations.addAll(close(subtransaction)));
         relations.addAll(close(xid));
         relations.forEach(relation -> add(changed, relation));
-        if (relations.isEmpty() || beganBeforeFork(xid) || !record.isWhole()) {
+        boolean mayHaveBegunEarlier = newestBeforeFork == 0 || beganBeforeFork(xid);
+        if (relations.isEmpty() || mayHaveBegunEarlier || !record.isWhole()) {
             sawAllChanges = false;
         }
     }

@@ -89,11 +89,20 @@ public final class LostWalKeeper implements AutoCloseable {
         }
     }
 
+    /** Returns how many bytes a copy may take, if a clone of this size follows. */
+    public long allowance(long cloneBytes) throws IOException {
+        Path home = KeptWal.home(server.dataDirectory());
+        long free = (Files.exists(home) ? home : home.getParent()).toFile().getUsableSpace();
+        return WalCopy.allowance(usedBytes(), free, cloneBytes);
+    }
+
     /** Returns the end of the WAL of the same fork that need not be copied again; zero if there is none. */
-    public Lsn keptEnd(Manifest wanted) throws IOException {
+    public Lsn keptEnd(Manifest wanted, long allowance) throws IOException {
         List<Manifest> known = new ArrayList<>(copying.values());
         for (KeptWal kept : KeptWal.list(server.dataDirectory())) {
-            if (!kept.manifest().gap().equals(Optional.of(Gap.INTERRUPTED))) {
+            boolean moreFitsNow = kept.manifest().gap().equals(Optional.of(Gap.SIZE_LIMIT))
+                    && WalCopy.fittingSegments(allowance, wanted.segmentBytes()) > KeptWal.entries(kept.wal()).size();
+            if (!moreFitsNow && !kept.manifest().gap().equals(Optional.of(Gap.INTERRUPTED))) {
                 known.add(kept.manifest());
             }
         }
@@ -107,14 +116,13 @@ public final class LostWalKeeper implements AutoCloseable {
      * @param segments by their numbers
      * @return a latch that opens when the copy is durable or has failed
      */
-    public CountDownLatch keep(Manifest manifest, NavigableMap<Long, Path> segments, List<Path> histories)
-            throws IOException {
+    public CountDownLatch keep(Manifest manifest, NavigableMap<Long, Path> segments, List<Path> histories,
+            long allowance) throws IOException {
         Path home = KeptWal.home(server.dataDirectory());
         KeptWal kept = new KeptWal(home.resolve(ID_FORMAT.format(manifest.keptAt())), manifest);
         WalCopy copy = new WalCopy(kept);
         try {
-            long free = (Files.exists(home) ? home : home.getParent()).toFile().getUsableSpace();
-            copy.open(segments, histories, WalCopy.allowance(usedBytes(), free));
+            copy.open(segments, histories, allowance);
         } catch (IOException e) {
             copy.close();
             throw e;
@@ -200,13 +208,19 @@ public final class LostWalKeeper implements AutoCloseable {
         ready.removeAll(copying.keySet());
         ready.removeIf(directory -> reported.contains(directory) || Files.exists(directory.resolve(REPORT)));
         for (KeptWal kept : KeptWal.list(server.dataDirectory())) {
-            if (ready.contains(kept.directory())) {
+            if (ready.remove(kept.directory())) {
                 boolean isOpen = server.isOpen();
                 boolean isOverdue = clock.instant().isAfter(kept.manifest().keptAt().plus(TO_REJOIN));
                 if (isOpen || (isOverdue && !unnamed.containsKey(kept.directory()))) {
                     report(kept);
                 }
                 waits |= !isOpen || !isOverdue;
+            }
+        }
+        for (Path directory : ready) {
+            if (Files.isDirectory(directory) && reported.add(directory)) {
+                DataEvents.record("LOST_WAL_NOT_KEPT", "a copy of the WAL after a fork has no readable manifest, so its"
+                        + " commits are unknown", Map.of("path", directory.toString()));
             }
         }
         return waits;
@@ -217,7 +231,7 @@ public final class LostWalKeeper implements AutoCloseable {
         CommitTally tally = isNew ? new CommitTally(found.manifest().fork()) : unnamed.get(found.directory());
         KeptWal kept = isNew ? read(found, tally) : found;
         try {
-            LostCommits report = tally.report(kept, TableNames.of(tally.relations(), server));
+            LostCommits report = tally.report(kept, TableNames.of(tally.relations(), kept.manifest().fork(), server));
             announce(report);
             unnamed.remove(kept.directory());
             reported.add(kept.directory());

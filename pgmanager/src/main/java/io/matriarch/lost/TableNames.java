@@ -1,5 +1,6 @@
 package io.matriarch.lost;
 
+import io.matriarch.cluster.Lsn;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -21,7 +22,8 @@ final class TableNames {
     private static final Logger LOG = LoggerFactory.getLogger(TableNames.class);
     /** The SQLSTATE classes of a lost connection, a conflict with recovery, a lack of resources and a shutdown. */
     private static final Pattern TRANSIENT = Pattern.compile("08|40|53|57");
-    private static final String DATABASES = "SELECT oid::int, datname FROM pg_catalog.pg_database WHERE datallowconn";
+    private static final String DATABASES = "SELECT oid::int, datname, pg_catalog.pg_last_wal_replay_lsn()"
+            + " FROM pg_catalog.pg_database WHERE datallowconn";
     /** A TOAST table counts as its owner, an index as its table, and the system catalogs as one. Locks no table. */
     private static final String NAMES = """
             SELECT quote_ident(current_database()) || '.' || quote_ident(n.nspname) || '.'
@@ -38,8 +40,9 @@ final class TableNames {
     private TableNames() {
     }
 
-    /** Fails if the server does not answer. A relation that it cannot name keeps its number. */
-    static List<String> of(List<WalRecord.Relation> relations, LostWalKeeper.Server server) throws SQLException {
+    /** Fails if the server does not answer or has not reached the fork. An unknown relation keeps its number. */
+    static List<String> of(List<WalRecord.Relation> relations, Lsn fork, LostWalKeeper.Server server)
+            throws SQLException {
         if (relations.isEmpty()) {
             return List.of();
         }
@@ -48,6 +51,10 @@ final class TableNames {
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(DATABASES)) {
             while (rows.next()) {
+                String replayed = rows.getString(3);
+                if (replayed != null && Lsn.parse(replayed).compareTo(fork) < 0) {
+                    throw new SQLException("replay has not reached the fork", "55000");
+                }
                 databases.put(rows.getInt(1), rows.getString(2));
             }
         }

@@ -40,16 +40,21 @@ final class WalCopy implements Closeable {
         this.gap = kept.manifest().gap();
     }
 
-    /** Returns how many bytes another copy may take. */
-    static long allowance(long used, long free) {
-        return Math.min(MOST_BYTES, Math.min(MOST_BYTES_OF_ALL, (used + free) / SHARE_OF_FREE_SPACE) - used);
+    /** Returns how many bytes another copy may take. A clone that fits without it must still fit. */
+    static long allowance(long used, long free, long cloneBytes) {
+        long share = Math.min(MOST_BYTES, Math.min(MOST_BYTES_OF_ALL, (used + free) / SHARE_OF_FREE_SPACE) - used);
+        return cloneBytes < free ? Math.min(share, (free - cloneBytes) / 2) : share;
+    }
+
+    static long fittingSegments(long allowance, int segmentBytes) {
+        return Math.min(MOST_SEGMENTS, allowance / segmentBytes);
     }
 
     /** Opens as many segments as fit, the earliest first, and the history files. */
     void open(NavigableMap<Long, Path> segments, List<Path> histories, long allowance) throws IOException {
         int size = kept.manifest().segmentBytes();
         for (Map.Entry<Long, Path> segment : segments.entrySet()) {
-            if (sources.size() >= Math.min(MOST_SEGMENTS, allowance / size)) {
+            if (sources.size() >= fittingSegments(allowance, size)) {
                 gap = Optional.of(gap.orElse(Gap.SIZE_LIMIT));
                 break;
             }

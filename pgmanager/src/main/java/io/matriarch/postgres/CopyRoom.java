@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.doctor.CloneRoom;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.lost.KeptWal;
 import io.matriarch.removal.MountTable;
 import io.matriarch.removal.Proof;
 import io.matriarch.removal.Removals;
@@ -78,10 +79,15 @@ final class CopyRoom {
     static Optional<String> obstacle(DataDirectory dataDirectory, long needed, long free) {
         return free > needed ? Optional.empty() : Optional.of("a base backup next to the current data needs " + HumanUnits.size(needed)
                 + ", but only " + HumanUnits.size(free) + " are free: free some space, or stop the agent and remove " + dataDirectory.path()
-                + " or an earlier data directory with the suffix .aside-N");
+                + " or an earlier data directory with the suffix .aside-N" + keptWal(dataDirectory));
     }
 
-    private static long size(Path directory) throws IOException {
+    private static String keptWal(DataDirectory dataDirectory) {
+        Path home = KeptWal.home(dataDirectory.realPath());
+        return Files.exists(home) ? ". The WAL of lost commits in " + home + " can be moved to another volume" : "";
+    }
+
+    static long size(Path directory) throws IOException {
         long bytes = directory.toFile().length(); // 0 for a file that a running server has just removed
         if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -29,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +39,9 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DivergedWal.class);
     private static final Duration LONGEST_DELAY = Duration.ofMillis(900);
+    /** For the segment of the fork, even if a slow disk has used up that delay. */
+    private static final Duration HEAD_START = Duration.ofMillis(100);
+    private static final int MOST_PROBES = 256;
     private static final Duration QUESTION = Duration.ofSeconds(10);
     private static final long POLL_MILLIS = 10;
     private static final int MOST_HISTORY_FILES = 100;
@@ -48,6 +53,10 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
 
     /** The last timeline that two histories share, and where they part. */
     record Fork(Timeline timeline, Lsn position) {
+    }
+
+    /** Why the WAL goes: whether the timelines are twins, a clone follows, and the source is another site. */
+    record Occasion(boolean twin, boolean clones, boolean otherSite) {
     }
 
     DivergedWal(DataDirectory data, LocalSql sql, Executor copier) {
@@ -62,14 +71,15 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
     }
 
     /** Fails only if the work is cancelled. A slow copy continues in the background. */
-    void keep(Work work, ControlFile.Contents control, UpstreamServer.Identity other, boolean twin)
+    void keep(Work work, ControlFile.Contents control, UpstreamServer.Identity other, Occasion occasion)
             throws OperationFailedException {
         if (data.isFreshCopy() || data.isHalfRewound()) {
             return; // its WAL is another server's
         }
         long deadline = System.nanoTime() + LONGEST_DELAY.toNanos();
         try {
-            CountDownLatch copy = begin(control, other, twin);
+            CountDownLatch copy = begin(control, other, occasion);
+            deadline += Math.max(0, System.nanoTime() + HEAD_START.toNanos() - deadline);
             while (System.nanoTime() - deadline < 0 && !copy.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
                 work.goOn();
             }
@@ -92,21 +102,28 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
         }
     }
 
-    private CountDownLatch begin(ControlFile.Contents control, UpstreamServer.Identity other, boolean twin)
+    private CountDownLatch begin(ControlFile.Contents control, UpstreamServer.Identity other, Occasion occasion)
             throws IOException {
         WalOnDisk.End end = new WalOnDisk(data.path()).find(control)
                 .orElseThrow(() -> new IOException("the end of the local WAL is unknown"));
         UpstreamServer.Identity own = new UpstreamServer.Identity(control.data().systemIdentifier(), end.timeline(),
                 end.position(), false, data.history(end.timeline()).orElse(TimelineHistory.ABSENT));
-        Fork fork = fork(own, other, twin).orElseThrow(() -> new IOException("no common timeline is known"));
+        Fork fork = fork(own, other, occasion.twin())
+                .orElseThrow(() -> new IOException("no common timeline is known"));
         if (fork.position().compareTo(end.position()) >= 0) {
             return new CountDownLatch(0);
         }
         WalSegments segments = new WalSegments(data.path(), control.walSegmentBytes());
+        if (!occasion.otherSite() && isRestoreOrUndo(fork, own, other, segments)) {
+            LOG.info("not keeping the WAL after {}: a restore or its undo gave it up", fork.position());
+            return new CountDownLatch(0);
+        }
         long first = fork.position().value() / segments.bytes();
         long last = (end.position().value() - 1) / segments.bytes();
         NavigableMap<Long, Path> files = new TreeMap<>();
-        for (long number : segments.filled().subMap(first, last + 1).keySet()) {
+        Collection<Long> numbers = last - first < MOST_PROBES ? LongStream.rangeClosed(first, last).boxed().toList()
+                : segments.filled().subMap(first, last + 1).keySet();
+        for (long number : numbers) {
             Lsn lastByte = segments.lastByteOf(number);
             if (segments.isFilled(own.timelineAt(lastByte), number)) {
                 files.put(number, segments.wal().resolve(segments.nameAt(own.timelineAt(lastByte), lastByte)));
@@ -115,13 +132,28 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
         Manifest manifest = new Manifest(own.systemIdentifier(), Instant.now().truncatedTo(ChronoUnit.MILLIS),
                 fork.timeline(), fork.position(), end.timeline(), end.position(), fork.position(), segments.bytes(),
                 files.size() > last - first ? Optional.empty() : Optional.of(Gap.RECYCLED));
-        if (isKept(manifest, segments)) {
+        long allowance = keeper.allowance(occasion.clones() ? CopyRoom.size(data.realPath().resolve("base")) : 0);
+        if (isKept(manifest, segments, allowance)) {
             return new CountDownLatch(0);
         }
         keeper.start();
         return keeper.keep(manifest, files, newestFirst(own).stream().limit(MOST_HISTORY_FILES)
                 .map(timeline -> segments.wal().resolve(WalSegments.historyName(timeline.value())))
-                .filter(Files::exists).toList());
+                .filter(Files::exists).toList(), allowance);
+    }
+
+    /** Checks whether a restore began one of the two timelines that leave the fork. */
+    private static boolean isRestoreOrUndo(Fork fork, UpstreamServer.Identity own, UpstreamServer.Identity other,
+            WalSegments segments) throws IOException {
+        String ownFile = DurableFiles.read(segments.wal().resolve(WalSegments.historyName(own.timeline().value())));
+        return leavesByRestore(fork, other, other.historyFile())
+                || (ownFile != null && leavesByRestore(fork, own, ownFile));
+    }
+
+    private static boolean leavesByRestore(Fork fork, UpstreamServer.Identity server, String historyFile) {
+        Timeline next = server.timelineAt(fork.position());
+        return !next.equals(fork.timeline()) && RestoreMark.in(historyFile, next).isPresent()
+                && !historyFile.contains(RestoreMark.ofRebuild(next));
     }
 
     /** Finds the fork. With {@code twin}, two promotions gave their timelines one number, and perhaps one history. */
@@ -143,8 +175,8 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
     }
 
     /** Checks whether an earlier attempt has kept all commits. Its crash recovery may have added checkpoints. */
-    private boolean isKept(Manifest wanted, WalSegments segments) throws IOException {
-        Lsn kept = keeper.keptEnd(wanted);
+    private boolean isKept(Manifest wanted, WalSegments segments, long allowance) throws IOException {
+        Lsn kept = keeper.keptEnd(wanted, allowance);
         long added = wanted.end().value() - kept.value();
         if (added <= 0 || !kept.isKnown() || added > 2L * segments.bytes()) {
             return added <= 0;

@@ -109,7 +109,9 @@ final class Rejoin {
                 data.checkpoint(), upstream.name(), other.timeline(), verdict);
         if (verdict == Divergence.Verdict.NEED || verdict == Divergence.Verdict.TWIN) {
             awaitSubstitute(work, upstream);
-            diverged.keep(work, contents, other, verdict == Divergence.Verdict.TWIN);
+            boolean twin = verdict == Divergence.Verdict.TWIN;
+            boolean clones = twin || parts.rewind().obstacle(settings.get(), data).isPresent();
+            diverged.keep(work, contents, other, occasion(twin, clones));
         }
         if (verdict == Divergence.Verdict.NEED) {
             bringBack(work, upstream, source, data);
@@ -118,10 +120,14 @@ final class Rejoin {
                     other.timeline(), upstream.name());
             replaceData(work, source, settings.get());
         } else if (replica && comparison.hasWalOutside(contents, other)) {
-            diverged.keep(work, contents, other, false);
+            diverged.keep(work, contents, other, occasion(false, false));
             new AbandonedWal(parts.dataDirectory(), contents).removeOutside(other);
         }
         return verdict != Divergence.Verdict.UNDECIDED || !mayConfirmCommits(source);
+    }
+
+    private DivergedWal.Occasion occasion(boolean twin, boolean clones) {
+        return new DivergedWal.Occasion(twin, clones, settings.get().standbyCluster().isPresent());
     }
 
     /** Keeps what the stopped data has beyond the history of the server from which it is to be reinitialized. */
@@ -139,7 +145,7 @@ final class Rejoin {
             Divergence.Verdict verdict = comparison.ofStopped(contents.get(), source, other);
             boolean twin = verdict == Divergence.Verdict.TWIN;
             if (twin || verdict == Divergence.Verdict.NEED || comparison.hasWalOutside(contents.get(), other)) {
-                diverged.keep(work, contents.get(), other, twin);
+                diverged.keep(work, contents.get(), other, occasion(twin, true));
             }
         } catch (IOException e) {
             diverged.notKept(contents.get(), e); // damaged data is a reason to reinitialize

@@ -54,8 +54,14 @@ final class UpstreamServer {
      * What the server says of itself.
      *
      * @param history of its timeline; absent on timeline 1
+     * @param historyFile the same with its comments
      */
-    record Identity(String systemIdentifier, Timeline timeline, Lsn position, boolean inRecovery, TimelineHistory history) {
+    record Identity(String systemIdentifier, Timeline timeline, Lsn position, boolean inRecovery,
+            TimelineHistory history, String historyFile) {
+
+        Identity(String system, Timeline timeline, Lsn position, boolean inRecovery, TimelineHistory history) {
+            this(system, timeline, position, inRecovery, history, "");
+        }
 
         /** The timeline on which it has what follows a position. */
         Timeline timelineAt(Lsn point) {
@@ -103,13 +109,15 @@ final class UpstreamServer {
             }
             boolean inRecovery = !Connections.isWritable(connection); // pg_is_in_recovery() cannot be called here
             TimelineHistory history = TimelineHistory.ABSENT;
+            String file = "";
             if (timeline > 1) {
                 try (ResultSet row = statement.executeQuery("TIMELINE_HISTORY " + timeline)) {
                     row.next();
-                    history = DataDirectory.parseHistory(new String(row.getBytes("content"), StandardCharsets.UTF_8));
+                    file = new String(row.getBytes("content"), StandardCharsets.UTF_8);
+                    history = DataDirectory.parseHistory(file);
                 }
             }
-            return new Identity(system, new Timeline(timeline), position, inRecovery, history);
+            return new Identity(system, new Timeline(timeline), position, inRecovery, history, file);
         } catch (SQLException e) {
             throw new OperationFailedException("cannot ask " + this + ": " + e.getMessage(), e);
         }

@@ -10,6 +10,7 @@ import io.matriarch.ha.Tick;
 import io.matriarch.postgres.AmcheckRun.Relation;
 import io.matriarch.postgres.AmcheckRun.Result;
 import io.matriarch.postgres.AmcheckRun.Verdict;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
@@ -40,7 +41,7 @@ class AmcheckRunTest implements AmcheckRun.Copy {
 
     @Override
     public List<Relation> after(RelationId id) throws SQLException {
-        if (id.database() == unreadable) {
+        if (id.database() == unreadable && id.relation() > 0) {
             throw new SQLException("no answer");
         }
         return LongStream.rangeClosed(1, 60).map(n -> id.database() * 100 + n)
@@ -125,11 +126,34 @@ class AmcheckRunTest implements AmcheckRun.Copy {
     }
 
     @Test
+    void aDatabaseKeepsItsFlawUntilAllOfItCanBeListed() throws Exception {
+        unreadable = 1;
+        assertEquals(List.of("unknown one"), run(10));
+        assertEquals(List.of("unknown one"), run(10));
+    }
+
+    @Test
+    void errorsOfManyRelationsDoNotEndTheRun() throws Exception {
+        LongStream.rangeClosed(101, 130).forEach(oid -> results.put(oid, Result.SQL_ERROR));
+        assertEquals(30, run(1000).size());
+        assertEquals(90, state.checked());
+    }
+
+    @Test
+    void aCopyThatCannotBePreparedIsAFlawUntilOneCan() throws Exception {
+        state = AmcheckRun.unprepared(state, new SQLException("ERROR: could not open file \"global/1262\"", "58P01"));
+        state = AmcheckRun.unprepared(state, new IOException("no space"));
+        assertEquals(List.of(true, false), state.flaws().stream().map(Flaw::damaged).toList());
+        unreadable = -1;
+        assertEquals(List.of(), run(10));
+    }
+
+    @Test
     void anErrorIsDamageOnlyIfItSaysSo() {
         Map.of("ERROR:  XX002: item order invariant violated", Result.DAMAGED,
                 "ERROR:  58P01: could not open file \"base/5/16384\": No such file", Result.DAMAGED,
-                "ERROR:  58P01: could not access file \"$libdir/postgis\": No such file", Result.FAILED,
-                "ERROR:  53200: out of memory", Result.FAILED,
+                "ERROR:  58P01: could not access file \"$libdir/postgis\": No such file", Result.SQL_ERROR,
+                "ERROR:  53200: out of memory", Result.SQL_ERROR,
                 "server closed the connection unexpectedly", Result.FAILED)
                 .forEach((line, result) -> assertEquals(result,
                         Amcheck.verdict(new Programs.Result(2, "btree index \"a.b.c\":\n    " + line, "")).result()));

@@ -32,9 +32,7 @@ final class Amcheck implements AmcheckRun.Copy {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Pattern ERROR = Pattern.compile("(?m)^ +(?:ERROR|FATAL|PANIC): +(\\w{5}): (.*)");
     private static final Pattern HEAP_REPORT = Pattern.compile("\", (block \\d+.*):\\R +(.*)");
-    /** A library that is not installed has the same SQLSTATE as a missing file of the data. */
-    private static final Pattern MISSING_FILE =
-            Pattern.compile("could not (open file \"(base|global|pg_tblspc)/|access status of transaction)");
+    private static final int HAS_UNIQUE_CHECK = 17;
     private static final String NAME = "format('%I.%I.%I', current_database(), nspname, relname)";
     /** Unlogged relations are empty in a copy. A quoted pattern has no wildcards. */
     private static final String RELATIONS = "SELECT c.oid, " + NAME + """
@@ -160,6 +158,9 @@ final class Amcheck implements AmcheckRun.Copy {
         List<String> arguments = new ArrayList<>(List.of("--host=" + target.libpqHost(), "--port=" + target.port(),
                 "--username=" + target.login().username(), "--no-password", "--verbose", "--heapallindexed",
                 "--on-error-stop", "--no-dependent-indexes", "--no-dependent-toast"));
+        if (programs.binaries().majorVersion() >= HAS_UNIQUE_CHECK) {
+            arguments.add("--checkunique");
+        }
         relations.forEach(relation -> arguments.add("--relation=" + relation.pattern()));
         String database = databases.get(relations.get(0).id().database());
         arguments.add("dbname='" + database.replace("\\", "\\\\").replace("'", "\\'") + "'");
@@ -173,12 +174,11 @@ final class Amcheck implements AmcheckRun.Copy {
         }
         Matcher error = ERROR.matcher(result.output());
         if (error.find()) {
-            boolean lacksFile = error.group(1).equals("58P01") && MISSING_FILE.matcher(error.group(2)).lookingAt();
-            if (lacksFile || AmcheckRun.isCorruption(error.group(1))) {
+            if (AmcheckRun.isCorruption(error.group(1), error.group(2))) {
                 return damage(error.group(2));
             }
             // the error of an index expression may quote a row, which does not belong in the store
-            return new Verdict(Result.FAILED, "SQLSTATE " + error.group(1) + "; see the agent's log");
+            return new Verdict(Result.SQL_ERROR, "SQLSTATE " + error.group(1) + "; see the agent's log");
         }
         Matcher heap = HEAP_REPORT.matcher(result.output());
         if (heap.find()) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** Decides which relations one restore test checks within its time limit, and what the results mean. No I/O. */
 final class AmcheckRun {
@@ -22,12 +23,16 @@ final class AmcheckRun {
     private static final long BATCH_BYTES = 256L << 20;
     /** A batch gets this fraction of the limit, which leaves time to find the relation that is slow. */
     private static final int BATCH_SHARE = 10;
+    /** A library that is not installed has the same SQLSTATE as a missing file of the data. */
+    private static final Pattern MISSING_FILE =
+            Pattern.compile("could not (open file \"(base|global|pg_tblspc)/|access status of transaction)");
 
     /** A table or an index. The name is qualified by the database, the pattern only by the schema. */
     record Relation(RelationId id, String name, String pattern, long bytes) {
     }
 
-    enum Result { SOUND, DAMAGED, FAILED, TIMED_OUT }
+    /** {@code SQL_ERROR} concerns one relation; after {@code FAILED} the program or the server may be broken. */
+    enum Result { SOUND, DAMAGED, SQL_ERROR, FAILED, TIMED_OUT }
 
     record Verdict(Result result, String detail) {
     }
@@ -78,6 +83,17 @@ final class AmcheckRun {
         return new AmcheckState(took, checked, resumeAfter, List.copyOf(flaws), Optional.empty());
     }
 
+    /** Returns the state after a copy could not be prepared. The next run that can prepare one removes this flaw. */
+    static AmcheckState unprepared(AmcheckState before, Exception cause) {
+        boolean damaged = cause instanceof SQLException sql && isCorruption(sql.getSQLState(), sql.getMessage());
+        Flaw flaw = new Flaw(new RelationId(0, 0), "the copy", damaged, String.valueOf(cause.getMessage()));
+        List<Flaw> all = new ArrayList<>(before.flaws());
+        all.removeIf(known -> known.id().equals(flaw.id()) && known.damaged() == damaged);
+        all.add(flaw);
+        return new AmcheckState(Duration.ZERO, 0, before.resumeAfter(), List.copyOf(all),
+                Optional.of("the copy cannot be prepared"));
+    }
+
     private Duration left() {
         return limit.minus(clock.get().since(began));
     }
@@ -89,6 +105,9 @@ final class AmcheckRun {
             return;
         }
         try {
+            if (flaw.id().relation() == 0 && !isListedOrGone(flaw.id())) {
+                return;
+            }
             Optional<Relation> relation = copy.find(flaw);
             flaws.remove(flaw);
             if (relation.isEmpty()) {
@@ -101,6 +120,15 @@ final class AmcheckRun {
         } catch (SQLException e) {
             note(new Flaw(flaw.id(), flaw.name(), false, e.getMessage()));
         }
+    }
+
+    /** Lists a whole database. Returns false if half of the time is over before that is done. */
+    private boolean isListedOrGone(RelationId database) throws SQLException {
+        List<Relation> page = copy.databases().containsKey(database.database()) ? copy.after(database) : List.of();
+        while (!page.isEmpty() && left().compareTo(limit.dividedBy(2)) > 0) {
+            page = copy.after(page.get(page.size() - 1).id());
+        }
+        return page.isEmpty();
     }
 
     /** Goes from the start to the last database, and from the first one to the start. Returns false if it stops. */
@@ -135,14 +163,15 @@ final class AmcheckRun {
             return false;
         } catch (SQLException e) {
             note(new Flaw(new RelationId(after.database(), 0), copy.databases().get(after.database()),
-                    isCorruption(e.getSQLState()), e.getMessage()));
+                    isCorruption(e.getSQLState(), e.getMessage()), e.getMessage()));
             return true;
         }
     }
 
-    /** Checks for the SQLSTATEs data_corrupted and index_corrupted. */
-    static boolean isCorruption(String state) {
-        return "XX001".equals(state) || "XX002".equals(state);
+    /** Checks for the SQLSTATEs data_corrupted and index_corrupted, and for a missing file of the data. */
+    static boolean isCorruption(String state, String message) {
+        boolean lacksFile = "58P01".equals(state) && MISSING_FILE.matcher(message).find();
+        return lacksFile || "XX001".equals(state) || "XX002".equals(state);
     }
 
     private boolean mayContinue() {

@@ -171,7 +171,7 @@ final class RestoredCopy {
             recovery.startSealed();
             return new Amcheck(server, programs, () -> new Tick(System.nanoTime())).run(before, limit);
         } catch (OperationFailedException | IOException | SQLException e) {
-            return before.prevented("the copy cannot be prepared: " + e.getMessage());
+            return AmcheckRun.unprepared(before, e);
         }
     }
 

@@ -61,6 +61,8 @@ class LostBranchTest {
     @Test
     void aGapIsReportedUnlessTheArchiveFillsIt() throws Exception {
         LostBranch branch = choose(ONE, kept(ONE, 700));
+        assertTrue(branch.route("get").restoreCommand().startsWith("get ||"), "a kept segment may be cut short");
+        assertTrue(choose(TWO, kept(TWO, 700)).route("get").restoreCommand().startsWith("if test"));
         assertEquals(new Lsn(700), branch.route("get").end());
         assertTrue(branch.remarks(new Lsn(700)).get(0).contains("INCOMPLETE"));
         assertTrue(branch.remarks(END).get(0).contains("has all"));

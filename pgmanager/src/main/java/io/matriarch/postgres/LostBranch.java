@@ -19,8 +19,9 @@ import java.util.Optional;
  *
  * @param end    where the member's WAL ended
  * @param others the other timelines of which the member keeps WAL
+ * @param archiveFirst whether a kept segment may be cut short, and the archive's is known to be of the same history
  */
-record LostBranch(KeptWal kept, Lsn end, Backup backup, List<Timeline> others) {
+record LostBranch(KeptWal kept, Lsn end, Backup backup, List<Timeline> others, boolean archiveFirst) {
 
     /**
      * Chooses the WAL and the backup.
@@ -53,7 +54,8 @@ record LostBranch(KeptWal kept, Lsn end, Backup backup, List<Timeline> others) {
                     + " timeline " + manifest.timeline() + " in the archive may be another server's");
         }
         return new LostBranch(best, newest.get().end().max(manifest.end()), backupBefore(manifest, catalog),
-                timelines.stream().filter(timeline -> !timeline.equals(manifest.timeline())).toList());
+                timelines.stream().filter(timeline -> !timeline.equals(manifest.timeline())).toList(),
+                manifest.gap().isPresent() && !isUsedByCluster(manifest, catalog));
     }
 
     private static Lsn keptEnd(Manifest manifest) {
@@ -79,7 +81,8 @@ record LostBranch(KeptWal kept, Lsn end, Backup backup, List<Timeline> others) {
     /** Returns a route that fails unless replay passes the fork and reaches the end of what was kept. */
     CopyRecovery.Route route(String fromArchive) {
         String file = PgBackRestConfig.shell(List.of(kept.wal().toString())) + "/%f";
-        String command = "if test -f " + file + "; then cp " + file + " \"%p\"; else " + fromArchive + "; fi";
+        String command = archiveFirst ? fromArchive + " || cp " + file + " \"%p\""
+                : "if test -f " + file + "; then cp " + file + " \"%p\"; else " + fromArchive + "; fi";
         Lsn required = keptEnd(kept.manifest()).max(new Lsn(kept.manifest().fork().value() + 1));
         return new CopyRecovery.Route(Target.LOST_COMMITS, kept.manifest().timeline(), command, backup.startLsn(),
                 required);

@@ -114,7 +114,8 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
             return new CountDownLatch(0);
         }
         WalSegments segments = new WalSegments(data.path(), control.walSegmentBytes());
-        if (!occasion.otherSite() && isRestoreOrUndo(fork, own, other, segments)) {
+        boolean wasPrimary = !Rewind.wasReplica(control.data()) || new OwnTimelineFile(data).names(end.timeline());
+        if (!occasion.otherSite() && isRestoreOrUndo(fork, own, other, segments, wasPrimary)) {
             LOG.info("not keeping the WAL after {}: a restore or its undo gave it up", fork.position());
             return new CountDownLatch(0);
         }
@@ -132,7 +133,7 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
         Manifest manifest = new Manifest(own.systemIdentifier(), Instant.now().truncatedTo(ChronoUnit.MILLIS),
                 fork.timeline(), fork.position(), end.timeline(), end.position(), fork.position(), segments.bytes(),
                 files.size() > last - first ? Optional.empty() : Optional.of(Gap.RECYCLED));
-        long allowance = keeper.allowance(occasion.clones() ? CopyRoom.size(data.realPath().resolve("base")) : 0);
+        long allowance = keeper.allowance(occasion.clones() || manifest.gap().isPresent() ? cloneBytes() : 0);
         if (isKept(manifest, segments, allowance)) {
             return new CountDownLatch(0);
         }
@@ -142,11 +143,23 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
                 .filter(Files::exists).toList(), allowance);
     }
 
-    /** Checks whether a restore began one of the two timelines that leave the fork. */
+    private long cloneBytes() {
+        try {
+            return CopyRoom.size(data.realPath().resolve("base"));
+        } catch (IOException e) {
+            LOG.warn("cannot measure the tables; reserving no space for their clone: {}", e.toString());
+            return 0;
+        }
+    }
+
+    /**
+     * Checks whether a restore began one of the two timelines that leave the fork. A primary that was lost before the
+     * restore may have commits that the data for its undo lacks.
+     */
     private static boolean isRestoreOrUndo(Fork fork, UpstreamServer.Identity own, UpstreamServer.Identity other,
-            WalSegments segments) throws IOException {
+            WalSegments segments, boolean wasPrimary) throws IOException {
         String ownFile = DurableFiles.read(segments.wal().resolve(WalSegments.historyName(own.timeline().value())));
-        return leavesByRestore(fork, other, other.historyFile())
+        return (!wasPrimary && leavesByRestore(fork, other, other.historyFile()))
                 || (ownFile != null && leavesByRestore(fork, own, ownFile));
     }
 

@@ -24,7 +24,8 @@ record ReportedLosses(List<LostCommits> reports, Instant origin) {
         Map<List<Object>, Long> counted = new HashMap<>();
         int expected = 0;
         for (Ledger.Commit commit : lost) {
-            if (reports.stream().anyMatch(report -> spans(report, commit) && report.wal().gap().isPresent())) {
+            List<LostCommits> spanning = reports.stream().filter(report -> spans(report, commit)).toList();
+            if (spanning.stream().anyMatch(report -> report.wal().gap().isPresent())) {
                 continue;
             }
             List<LostCommits> covering = reports.stream().filter(report -> covers(report, commit)).toList();
@@ -33,6 +34,9 @@ record ReportedLosses(List<LostCommits> reports, Instant origin) {
             }
             covering.forEach(report -> counted.merge(report.wal().branch(), report.transactions(), Math::max));
             expected++;
+        }
+        if (expected < lost.size()) {
+            System.out.println((lost.size() - expected) + " of " + lost.size() + " lost commits lie in missing WAL");
         }
         long reported = counted.values().stream().mapToLong(Long::longValue).sum();
         return reported >= expected ? Optional.empty()

@@ -176,7 +176,7 @@ final class BackupChecks {
                     + " of the tables and indexes of a restored backup. The primary probably has it too.",
                     Remedy.run("Repair them as backup.md describes, and repeat the restore test. To list them", LIST));
         } else if (wanted && !state.flaws().isEmpty()) {
-            found.add(Check.AMCHECK, Severity.WARNING, "pg_amcheck has failed or run out of time on some tables or"
+            found.add(Check.AMCHECK, Severity.WARNING, "pg_amcheck could not check some or all tables and"
                     + " indexes, so it is unknown whether they are damaged.", Remedy.run("To list them", LIST));
         } else if (wanted && state.obstacle().isPresent()) {
             found.add(Check.AMCHECK, Severity.HINT, "The last restore test could not run pg_amcheck, so it is unknown"

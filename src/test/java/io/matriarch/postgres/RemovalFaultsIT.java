@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RestoreOperation.Order;
+import io.matriarch.cluster.RestoreOperation.Target;
+import io.matriarch.cluster.RestoreOperation.TargetKind;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.config.CustomMethod;
 import io.matriarch.config.ReplicaMethods;
 import io.matriarch.config.ServerHooks;
@@ -301,6 +305,21 @@ class RemovalFaultsIT {
 
         assertTrue(refusal.getMessage().contains("data that is kept"), refusal::getMessage);
         assertTrue(Files.exists(own.resolve(FakeData.TABLE)));
+    }
+
+    @Test
+    void aSecondRestoreLeavesWhatTheFirstDidNotChange() throws Exception {
+        last(live.path());
+        RestoreSite site = member.postgres.restoreSite().orElseThrow();
+        site.files();
+        assertTrue(run(new Operation.RestoreStep(Operation.RestoreStep.Kind.GIVE_UP, "r1", Timeline.UNKNOWN)));
+
+        site.prepare("r2", new Order(new Target(TargetKind.LATEST, ""), Timeline.UNKNOWN, "", new MemberName("b"),
+                true, false, false));
+        awaitWorker("restore");
+
+        assertTrue(hasTable(LAST));
+        assertTrue(site.files().copy().orElseThrow().error().orElseThrow().contains("last copy"));
     }
 
     @Test

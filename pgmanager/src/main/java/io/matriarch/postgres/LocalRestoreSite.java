@@ -199,7 +199,14 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
 
     private void make(String id, Order order) {
         Marker marker = new Marker(id, order.target().kind() == TargetKind.KEPT ? KEPT + order.target().value() : order.overOwnData() ? OWN : NEXT_TO);
+        boolean isReplicaData = false;
         try {
+            isReplicaData = holdsReplicaData(id);
+            if (isReplicaData) {
+                throw new OperationFailedException(directory().data() + " has this replica's data from before an"
+                        + " aborted restore, and may be its last copy. Stop the agent, move it back to " + live.path()
+                        + " or to another place, and remove " + directory().home());
+            }
             if (marker().filter(earlier -> !earlier.place.equals(marker.place)).isPresent()) {
                 remove();
             }
@@ -214,10 +221,22 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
         } catch (OperationFailedException | IOException | RuntimeException e) {
             String error = e instanceof OperationFailedException ? e.getMessage() : e.toString();
             LOG.error("restore {}: {}", id, error);
-            show(new Copy(id, order.overOwnData(), State.FAILED, Optional.empty(), Optional.of(error), Optional.empty()));
+            show(new Copy(id, order.overOwnData() || isReplicaData, State.FAILED, Optional.empty(), Optional.of(error),
+                    Optional.empty()));
         } finally {
             activity = Optional.empty();
         }
+    }
+
+    /** Checks whether an earlier restore has left a replica's data as it was. */
+    private boolean holdsReplicaData(String id) throws IOException {
+        Path control = directory().data().resolve("global/pg_control");
+        return marker().filter(earlier -> !earlier.id.equals(id)).isPresent() && Files.exists(control)
+                && Files.exists(replicaControl()) && Files.mismatch(control, replicaControl()) < 0;
+    }
+
+    private Path replicaControl() {
+        return directory().home().resolve("replica-control");
     }
 
     private void refuseMisplaced(Marker marker) throws OperationFailedException, IOException {
@@ -302,6 +321,9 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
         remove();
         mark(new Marker(id, OWN));
         new CopyConfiguration(directory(), directory().data(), programs).save();
+        if (OldData.control(live.path()).isPresent()) {
+            Files.copy(live.path().resolve("global/pg_control"), replicaControl());
+        }
         live.unmarkRewind();
         return "the replica's data is now in " + DurableFiles.move(live.realPath(), directory().data());
     }

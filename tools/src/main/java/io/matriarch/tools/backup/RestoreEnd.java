@@ -38,7 +38,8 @@ final class RestoreEnd {
         Order order = seen.order();
         session.terminal().line("Success: " + (order.beside() ? "" : "the restore is aborted, and the cluster keeps its data. ") + order.member()
                 + (order.target().kind() == TargetKind.KEPT ? " still keeps the previous data." : order.overOwnData()
-                        ? " removes the copy, and is cloned again if it has given up its data." : " removes the copy."));
+                        ? " removes the copy, and is cloned again if it has given up its data. Without a primary, what"
+                        + " a failed restore has left stays in DATA_DIR.restore/data." : " removes the copy."));
     }
 
     void finish(boolean force) {

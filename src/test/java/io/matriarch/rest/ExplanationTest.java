@@ -349,7 +349,7 @@ class ExplanationTest {
         event("03:04:31", "node2", "LEADING", "is the primary: writes are accepted", Map.of());
         List<String> lines = ExplanationOfPast.failover(seen(), 1);
         assertEquals(List.of("Why not node3: unknown.",
-                "Why node1 was replaced: node1 handed the leader lock to another member, which then lost it."), lines.subList(lines.size() - 3, lines.size() - 1));
+                "Why node1 was replaced: node1 handed the leader lock to another member, which then lost it."), lines.subList(lines.size() - 4, lines.size() - 2));
     }
 
     @Test
@@ -364,6 +364,8 @@ class ExplanationTest {
                 Why not node3: it was at 0/2FAF000, and node2 took the lock first.
                 Why node1 was replaced: node1 stopped renewing the leader lock for an unknown reason.
                 At least 128 bytes of WAL are lost, with any commits in them: replication is asynchronous.
+                The former primary has reported no WAL after the fork. If it has any, an agent of 0.3.0 or later \
+                reports it after rejoining.
                 """, String.join("\n", ExplanationOfPast.failover(seen(), 1)) + "\n");
         assertEquals(List.of("The members' event journals record no earlier leader change. To list all timelines: matriarch history main"),
                 ExplanationOfPast.failover(seen(), 2));

@@ -178,6 +178,13 @@ class MemberCommandsTest {
     }
 
     @Test
+    void aFailedCloneIsNotCalledCompleted() {
+        world.reply = new MemberApi.Reply(200, "{\"state\": \"stopped\"}");
+        world.run("", "reinit", "batman", "b", "--force", "--wait");
+        assertTrue(afterTable().contains("PostgreSQL is not known to run there"), afterTable());
+    }
+
+    @Test
     void reinitWaitsUntilTheReplicaIsBack() {
         world.reply = new MemberApi.Reply(200, "{\"state\": \"running\"}");
         assertEquals(0, world.run("", "reinit", "batman", "b", "--force", "--from-leader", "--wait"));

@@ -51,6 +51,8 @@ public final class ReinitPlan {
                 return Plan.refused("member " + name + " does not respond", steps);
             } else if (isSuperseded(ground, name) && isUpgradeAtWork) {
                 return Plan.refused(name + " has the data of another major version; see 'matriarch upgrade show'", steps);
+            } else if (disks(facts.get(name)).flatMap(DiskFacts::absent).isPresent()) {
+                return Plan.refused(name + " waits for a volume; see matriarch doctor", steps);
             } else if (COPYING.equals(document.get("state")) && !force) {
                 busy.add(name);
             } else {

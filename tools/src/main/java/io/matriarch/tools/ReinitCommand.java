@@ -11,10 +11,12 @@ import io.matriarch.tools.cli.ServerAnswer;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.cli.YamlText;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -92,6 +94,7 @@ final class ReinitCommand extends PatroniCommand implements Callable<Integer> {
 
     private static void await(Terminal terminal, MemberOrder order, List<Member> waitedFor) {
         List<Member> left = new ArrayList<>(waitedFor);
+        Set<Member> idle = new HashSet<>();
         String shown = "";
         while (!left.isEmpty()) {
             String who = String.join(", ", left.stream().map(m -> m.name().value()).toList());
@@ -102,8 +105,13 @@ final class ReinitCommand extends PatroniCommand implements Callable<Integer> {
             Pause.millis(POLL_MILLIS);
             for (Member member : List.copyOf(left)) {
                 MemberApi.Reply status = order.send(member, "GET", "patroni", Map.of());
-                if (!(YamlText.parse(status.text()) instanceof Map<?, ?> document) || !"creating replica".equals(document.get("state"))) {
-                    terminal.line("Reinitialize is completed on: " + member.name());
+                Object state = YamlText.parse(status.text()) instanceof Map<?, ?> told ? told.get("state") : null;
+                boolean runs = "running".equals(state) || "starting".equals(state);
+                if ("creating replica".equals(state)) {
+                    idle.remove(member);
+                } else if (runs || !idle.add(member)) { // once may be the moment between two steps
+                    terminal.line(runs ? "Reinitialize is completed on: " + member.name() : "Reinitialize has ended on "
+                            + member.name() + ", but PostgreSQL is not known to run there; see that agent's log");
                     left.remove(member);
                 }
             }

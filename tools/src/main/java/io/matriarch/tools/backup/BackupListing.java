@@ -65,7 +65,9 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
         }
         state.catalog().flatMap(BackupText::ofEarlierData).ifPresent(lines::add);
         state.lastBackup().filter(last -> last.error().isPresent()).ifPresent(last -> lines.add("Last backup: " + text(last)));
-        lines.add("Last restore test: " + state.lastTest().map(BackupListing::text).orElse("none"));
+        boolean isDamaged = state.amcheck().filter(found -> !found.damaged().isEmpty()).isPresent();
+        lines.add("Last restore test: " + state.lastTest().map(BackupListing::text).orElse("none")
+                + (isDamaged ? "; pg_amcheck has found DAMAGE" : ""));
         if (!state.proof().equals(state.lastTest())) {
             lines.add("Last successful test: " + state.proof().map(BackupListing::text).orElse("none"));
         }

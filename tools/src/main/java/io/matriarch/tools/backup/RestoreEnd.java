@@ -34,7 +34,8 @@ final class RestoreEnd {
             }
             return restore.with(next -> next.step = Step.ABORTED);
         });
-        session.note("restore", "restore " + seen.id() + " aborted", Map.of("id", seen.id()));
+        session.note("restore", "restore " + seen.id() + (seen.order().beside() ? " ended" : " aborted"),
+                Map.of("id", seen.id()));
         Order order = seen.order();
         session.terminal().line("Success: " + (order.beside() ? "" : "the restore is aborted, and the cluster keeps its data. ") + order.member()
                 + (order.target().kind() == TargetKind.KEPT ? " still keeps the previous data." : order.overOwnData()

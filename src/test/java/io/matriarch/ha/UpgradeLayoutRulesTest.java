@@ -116,6 +116,18 @@ class UpgradeLayoutRulesTest {
         }
     }
 
+    @Test
+    void dataThatCannotBeSetAsideIsAProblemUntilAnOperatorOrdersItsRemoval() {
+        Situation blocked = Situation.following().failures(1, Situation.NOW.plus(Duration.ofSeconds(5)));
+        Decision waits = SupersededData.setAside(new Facts(blocked.seen(), blocked.memory), "");
+        assertTrue(waits.problem().orElseThrow().contains("matriarch reinit"));
+        assertEquals(List.of(), waits.effects());
+
+        blocked.intent = new OperatorIntent(false, Optional.empty(),
+                Optional.of(new OperatorIntent.Reinitialize(1, false, false)), false);
+        assertEquals(Rule.REINITIALIZE, SupersededData.setAside(new Facts(blocked.seen(), blocked.memory), "").rule());
+    }
+
     static Stream<Arguments> changesOfTheFollower() {
         return Stream.of(Arguments.of(Map.of(), Map.of("site", "east"), "synchronous_cross_site"),
                 Arguments.of(Map.of("nosync", true), Map.of(), "nosync"),

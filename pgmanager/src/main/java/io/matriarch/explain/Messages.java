@@ -124,7 +124,8 @@ public final class Messages {
             case RESTORES_IN_PLACE -> name + " is not a replica now: it has given up its data for the copy of a restore.";
             case KEEPS_DATA -> name + " is not a replica now: it keeps the data from before the restore, which leaves no room for a clone.";
             case KEEPS_OLD_VERSION -> name + " is not a replica now: it keeps the old major version, so that the upgrade can be undone.";
-            case OTHER_VERSION -> name + " is not a replica yet: its data is of the major version that the cluster has left.";
+            case OTHER_VERSION -> name + " is not a replica yet: its data is of the major version that the cluster has left."
+                    + " If a clone does not fit next to it, it stays until matriarch reinit removes it.";
             case UNCHECKED -> "The checks of " + name + " gave no result, so a full or hanging disk cannot be ruled out" + error + ".";
         };
     }

@@ -28,7 +28,8 @@ public record Decision(Rule rule, String reason, List<Effect> effects, HaMemory 
     /** What is wrong with the data of this member, so that it neither leads nor follows until somebody has seen to it. */
     public Optional<String> problem() {
         return switch (rule) {
-            case WRONG_CLUSTER, DATA_UNREADABLE, DATA_DAMAGED, AHEAD_OF_PRIMARY, CLONES_SUSPENDED -> Optional.of(reason);
+            case WRONG_CLUSTER, DATA_UNREADABLE, DATA_DAMAGED, AHEAD_OF_PRIMARY, CLONES_SUSPENDED,
+                    UPGRADE_KEEPS_IN_PLACE -> Optional.of(reason);
             default -> Optional.empty();
         };
     }

@@ -195,6 +195,8 @@ public enum Rule {
     REPLACE_LEFT_BEHIND,
     /** Several clones in a row have outlasted the WAL that the source retains: wait for an operator. */
     CLONES_SUSPENDED,
+    /** Data that an upgrade or its undo has given up stays in the data directory, and blocks the clone. */
+    UPGRADE_KEEPS_IN_PLACE,
     /** The replica has more WAL than its primary on the same timeline: raise an alarm and keep the data. */
     AHEAD_OF_PRIMARY,
     /** The primary has logical slots that this replica is to have too. */

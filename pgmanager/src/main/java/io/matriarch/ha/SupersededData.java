@@ -144,8 +144,13 @@ final class SupersededData {
                     f.memory().with(memory -> memory.upkeep.reinitializeTried = order.get().id()),
                     new Effect.Begin(new UpgradeStep(Kind.REPLACE, f.seen().upgrade().id(), source)));
         }
-        boolean isRetry = f.memory().backoff().failures() > 0; // which is no new event
-        return step(f, isRetry ? Rule.UPGRADE_WAITS : Rule.UPGRADE_REPLACES, reason, Kind.SET_ASIDE);
+        Decision attempt = step(f, Rule.UPGRADE_REPLACES, reason + ", if a clone fits next to it", Kind.SET_ASIDE);
+        if (f.memory().backoff().failures() == 0) {
+            return attempt;
+        }
+        return new Decision(Rule.UPGRADE_KEEPS_IN_PLACE, "the data that the cluster has given up cannot be kept next to"
+                + " a clone; free some space, or remove that data with 'matriarch reinit'", attempt.effects(),
+                attempt.memory(), Facts.CALM);
     }
 
     /** Checks whether an upgrade still decides what happens to the local data. */

@@ -22,6 +22,9 @@ import java.util.function.Function;
 /** Whether the disk of a data directory has room for its successor beside it. A full one would stop everything else that writes there. */
 final class CopyRoom {
 
+    /** Three segments of the usual size: even the clone of an idle server needs some WAL. */
+    private static final long FIRST_WAL = 48L << 20;
+
     private CopyRoom() {
     }
 
@@ -73,7 +76,7 @@ final class CopyRoom {
         if (!Files.isDirectory(tables)) {
             return Optional.empty();
         }
-        return obstacle(dataDirectory, size(tables), Files.getFileStore(tables).getUsableSpace());
+        return obstacle(dataDirectory, size(tables) + FIRST_WAL, Files.getFileStore(tables).getUsableSpace());
     }
 
     static Optional<String> obstacle(DataDirectory dataDirectory, long needed, long free) {

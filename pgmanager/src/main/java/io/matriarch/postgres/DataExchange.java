@@ -148,7 +148,9 @@ record DataExchange(UpgradeHome home) {
 
     /** Goes by the marker on the disk, not by the phase that the rules have seen. */
     private Proof spent() throws IOException {
-        Proof replaced = OldData.replacedBy(live().realPath(), "the cluster has given it up in a major upgrade");
+        String version = new DataDirectory(home.oldData()).majorVersion().map(major -> " " + major).orElse("");
+        Proof replaced = OldData.replacedBy(live().realPath(),
+                "it is the former data directory, of PostgreSQL" + version + ", which the cluster has given up");
         return new Proof(replaced.kind(), replaced.reason(), replaced.mounts(), () -> {
             Phase phase = home.marker().map(home::phase).orElse(Phase.NONE);
             if (phase == Phase.INSTALLED) {

@@ -173,6 +173,7 @@ record UpgradeSteps(UpgradeHome home, Operations.Parts parts, Programs programs,
     }
 
     private Optional<String> obstacleToKeeping() throws IOException {
+        Files.deleteIfExists(home.live().path().resolve(CatalogPack.FILE)); // only a follower needed it
         Optional<String> place = home.live().asideObstacle(settings.tools().basebackupOptions());
         return place.isPresent() ? place : CopyRoom.obstacle(home.live());
     }

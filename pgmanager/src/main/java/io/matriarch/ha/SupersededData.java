@@ -148,9 +148,9 @@ final class SupersededData {
         if (f.memory().backoff().failures() == 0) {
             return attempt;
         }
-        return new Decision(Rule.UPGRADE_KEEPS_IN_PLACE, "the data that the cluster has given up cannot be kept next to"
-                + " a clone; free some space, or remove that data with 'matriarch reinit'", attempt.effects(),
-                attempt.memory(), Facts.CALM);
+        return new Decision(Rule.UPGRADE_KEEPS_IN_PLACE, "the data that the cluster has given up could not be moved"
+                + " aside; see the agent's log. If a clone does not fit next to it, 'matriarch reinit' removes it",
+                attempt.effects(), attempt.memory(), Facts.CALM);
     }
 
     /** Checks whether an upgrade still decides what happens to the local data. */

@@ -205,7 +205,7 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
             if (isReplicaData) {
                 throw new OperationFailedException(directory().data() + " has this replica's data from before an"
                         + " aborted restore, and may be its last copy. Stop the agent, move it back to " + live.path()
-                        + " or to another place, and remove " + directory().home());
+                        + " or copy it elsewhere with its tablespaces and WAL, and remove " + directory().home());
             }
             if (marker().filter(earlier -> !earlier.place.equals(marker.place)).isPresent()) {
                 remove();
@@ -322,7 +322,7 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
         mark(new Marker(id, OWN));
         new CopyConfiguration(directory(), directory().data(), programs).save();
         if (OldData.control(live.path()).isPresent()) {
-            Files.copy(live.path().resolve("global/pg_control"), replicaControl());
+            DurableFiles.replace(replicaControl(), Files.readAllBytes(live.path().resolve("global/pg_control")), false);
         }
         live.unmarkRewind();
         return "the replica's data is now in " + DurableFiles.move(live.realPath(), directory().data());

@@ -31,7 +31,7 @@ public final class Chronicle {
             Rule.DATA_UNREADABLE, Rule.DATA_DAMAGED, Rule.PRIMARY_SILENT, Rule.FROZEN_PRIMARY, Rule.NOBODY_ELSE, Rule.PAUSED_PRIMARY,
             Rule.RACE_ASKS, Rule.RACE_NOT_ALLOWED, Rule.RACE_NOT_HEALTHIEST, Rule.RACE_AWAITS_RESUME, Rule.RACE_AWAITS_MEMBERS,
             Rule.RACE_AWAITS_PRIMARY, Rule.RACE_YIELDS, Rule.VOLUME_HANGS, Rule.RESTORE_SUPERSEDED, Rule.UPGRADE_SUPERSEDED,
-            Rule.UPGRADE_ABORTS, Rule.CLONES_SUSPENDED);
+            Rule.UPGRADE_ABORTS, Rule.CLONES_SUSPENDED, Rule.UPGRADE_KEEPS_IN_PLACE);
     private static final Set<Rule> LEADS = EnumSet.of(Rule.LEADING, Rule.LEADING_STANDBY);
 
     private final Map<String, Tick> told = new LinkedHashMap<>();

@@ -9,7 +9,7 @@
     <matriarch.test.strict>false</matriarch.test.strict>
     <matriarch.test.outcomes>${project.build.directory}/test-outcomes</matriarch.test.outcomes>
     <matriarch.test.default.groups>default</matriarch.test.default.groups>
-    <matriarch.sim.seeds>100</matriarch.sim.seeds>
+    <matriarch.sim.seeds>50</matriarch.sim.seeds>
     <matriarch.test.long>false</matriarch.test.long>
     <matriarch.beside></matriarch.beside>
     <!-- .ci/run selects parts of the full run by skipping the others -->

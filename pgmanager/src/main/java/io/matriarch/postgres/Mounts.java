@@ -43,7 +43,7 @@ final class Mounts {
                 all.put(fields[0], new Entry(fields[1], fields[2], Path.of(MountTable.unescape(fields[PLACE - 1])),
                         Path.of(MountTable.unescape(fields[PLACE])), line.contains(" - autofs ")));
             } catch (InvalidPathException e) {
-                continue; // not in this locale's character set, so no directory of the agent is there
+                // not in this locale's character set, so no directory of the agent is there
             }
         }
         Set<Path> volumes = new TreeSet<>();

@@ -237,7 +237,7 @@ class SetupCommandIT {
 
     @Test
     void limitsTheWalOfSlotsInNewClustersOnly() throws Exception {
-        long quarter = Files.getFileStore(directory).getTotalSpace() / 4 >> 20;
+        long quarter = (Files.getFileStore(directory).getTotalSpace() / 4) >> 20;
         long megabytes = UnitText.parse(slotLimit().orElseThrow(), "MB").orElseThrow();
         assertTrue(megabytes <= quarter && megabytes > quarter * 0.9, megabytes + " of " + quarter);
         assertEquals(Optional.of("-1"), slotLimit("--max-slot-wal-keep-size", "-1"));

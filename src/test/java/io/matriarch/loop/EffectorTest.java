@@ -79,6 +79,7 @@ class EffectorTest {
                 new Effect.CollectCuts(new Revision(5), Set.of(Situation.A, Situation.B), 2, Duration.ofMillis(300)),
                 new Effect.Cut(new Revision(7)), new Effect.ForgetCut(), new Effect.WriteSync(SYNC, new Revision(3)),
                 new Effect.DeleteSync(new Revision(3)), new Effect.SetStandbyNames("b"),
+                new Effect.SetStandbySlots(List.of("b")),
                 new Effect.DropScheduledRestart(new ScheduledRestart(Situation.WALL, "", RestartConditions.NONE, Optional.empty(),
                         Optional.empty(), Map.of())),
                 new Effect.RunCallback(io.matriarch.ha.CallbackAction.ON_START, io.matriarch.cluster.PostgresRole.REPLICA),

@@ -113,6 +113,11 @@ final class FakePostgres implements Postgres {
     }
 
     @Override
+    public boolean setStandbySlots(List<String> slots) {
+        return done("setStandbySlots " + slots);
+    }
+
+    @Override
     public boolean releaseStandbyNames() {
         return done("releaseStandbyNames");
     }

@@ -49,6 +49,7 @@ final class DynamicSettings {
         for (String key : List.of("synchronous_mode_strict", "synchronous_private_names", "failsafe_mode", "check_timeline", "pause")) {
             section.flag(key, false);
         }
+        section.flag("manage_synchronized_standby_slots", false);
         synchronousMode();
         syncPlacement();
         memberSlotsTtl();

@@ -155,7 +155,8 @@ public final class ApplicationNames {
         if (now.token().isPresent() || !now.shared().isEmpty() || now.misled()) {
             StandbyNames names = postgres.standbyNames();
             postgres = postgres.withReplicas(postgres.replicas().stream().map(row -> row.named(member(row.applicationName()))).toList())
-                    .withSync(new StandbyNames(plain(names.text()), plain(names.configured()), names.managed()), postgres.cutEpoch());
+                    .withSync(new StandbyNames(plain(names.text()), plain(names.configured()), names.managed(),
+                            names.slots()), postgres.cutEpoch());
         }
         return new Observation(raw.now(), raw.wall(), raw.cluster(), raw.lock(), postgres, raw.peers(), raw.task(), raw.intent(), raw.settings(),
                 raw.memory().with(m -> m.sync.naming = now), raw.cuts(), raw.restore(), raw.upgrade());
@@ -194,7 +195,7 @@ public final class ApplicationNames {
     Decision applied(Decision decision) {
         List<Effect> effects = new ArrayList<>();
         decision.effects().forEach(effect -> effects.add(effect instanceof Effect.SetStandbyNames set
-                ? new Effect.SetStandbyNames(StandbyRule.renamed(set.names(), this::streamsAs)) : effect));
+                ? new Effect.SetStandbyNames(StandbyRule.renamed(set.names(), this::streamsAs), set.slots()) : effect));
         boolean goesOn = effects.stream().noneMatch(effect -> effect instanceof Effect.Fence || effect instanceof Effect.Begin
                 || effect instanceof Effect.SetStandbyNames);
         if (counts(now.shared()) && goesOn) { // before the key is written: the store may not answer while commits go on

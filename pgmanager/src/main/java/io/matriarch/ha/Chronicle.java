@@ -113,6 +113,7 @@ public final class Chronicle {
                 || effect instanceof Effect.WriteOperation || effect instanceof Effect.WriteStatus || effect instanceof Effect.WriteFailsafe || effect instanceof Effect.WriteHistory
                 || effect instanceof Effect.SyncSlots || effect instanceof Effect.ApplySettings || effect instanceof Effect.Nudge
                 || effect instanceof Effect.ResumeReplay || effect instanceof Effect.SetStandbyNames || effect instanceof Effect.ReleaseStandbyNames
+                || effect instanceof Effect.SetStandbySlots
                 || effect instanceof Effect.ArmGuard || effect instanceof Effect.DisarmGuard || effect instanceof Effect.RunCallback
                 || effect instanceof Effect.AskPeers || effect instanceof Effect.UnblockReplay
                 || effect instanceof Effect.WriteLogicalSlots);

@@ -33,6 +33,7 @@ public sealed interface Effect {
         return !(this instanceof WriteStatus || this instanceof WriteFailsafe || this instanceof WriteHistory || this instanceof SyncSlots
                 || this instanceof ApplySettings || this instanceof Nudge || this instanceof ResumeReplay || this instanceof Begin
                 || this instanceof AdoptLeaderLock || this instanceof SetStandbyNames || this instanceof UnblockReplay
+                || this instanceof SetStandbySlots
                 || this instanceof ReleaseStandbyNames || this instanceof ArmGuard || this instanceof DisarmGuard
                 || this instanceof DropScheduledRestart || this instanceof RunCallback || this instanceof Exit
                 || this instanceof PrepareCopy || this instanceof DiscardCopy || this instanceof DiscardKept || this instanceof WriteTimelines
@@ -42,6 +43,7 @@ public sealed interface Effect {
     /** Whether something rests on it that comes after it. A lasting trouble with one of the others must not keep the rest from being done. */
     default boolean isAwaited() {
         return !(this instanceof SyncSlots || this instanceof ApplySettings || this instanceof ArmGuard arm && !arm.awaited()
+                || this instanceof SetStandbySlots
                 || this instanceof DisarmGuard disarm && !disarm.awaited() || this instanceof UnblockReplay
                 || this instanceof WriteTimelines write && !write.awaited() || this instanceof WriteLogicalSlots);
     }
@@ -129,8 +131,19 @@ public sealed interface Effect {
     /**
      * Sets {@code synchronous_standby_names} in place of the user's own value, for the running server and every later
      * start, until it is released; empty for none. Whether it is in effect is observed later.
+     *
+     * @param slots {@code synchronized_standby_slots} for the same reload; absent to leave them as they are
      */
-    record SetStandbyNames(String names) implements Effect {
+    record SetStandbyNames(String names, Optional<List<String>> slots) implements Effect {
+
+        public SetStandbyNames(String names) {
+            this(names, Optional.empty());
+        }
+    }
+
+    /** Sets {@code synchronized_standby_slots} until the names are released. A user's own value overrides it. */
+    @Internal
+    record SetStandbySlots(List<String> slots) implements Effect {
     }
 
     /** Gives {@code synchronous_standby_names} back to the user's own configuration. */

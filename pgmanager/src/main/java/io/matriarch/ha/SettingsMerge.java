@@ -82,7 +82,8 @@ public final class SettingsMerge {
         boolean said = flag(names, true) == flag(names, false);
         return new SyncSettings(mode, flag(dynamic.get("synchronous_mode_strict"), false),
                 (int) DynamicNumber.SYNCHRONOUS_NODE_COUNT.in(dynamic), DynamicNumber.MAXIMUM_LAG_ON_SYNCNODE.in(dynamic),
-                said ? Optional.of(flag(names, false)) : Optional.empty(), SyncPlacement.in(dynamic));
+                said ? Optional.of(flag(names, false)) : Optional.empty(), SyncPlacement.in(dynamic),
+                flag(dynamic.get("manage_synchronized_standby_slots"), false));
     }
 
     private static Map<?, ?> postgresql(Map<String, Object> dynamic) {

@@ -12,10 +12,18 @@ import java.util.Optional;
  * @param privateNames whether members stream under names that only they have from the start; false has them return to their
  *                   plain names once nobody else uses one; empty when they are to keep what they once needed
  * @param placement  at which sites the synchronous standbys are
+ * @param managesSlots whether {@code synchronized_standby_slots} follows the synchronous standbys
  */
-public record SyncSettings(Mode mode, boolean strict, int nodeCount, long maximumLag, Optional<Boolean> privateNames, SyncPlacement placement) {
+public record SyncSettings(Mode mode, boolean strict, int nodeCount, long maximumLag, Optional<Boolean> privateNames, SyncPlacement placement,
+                           boolean managesSlots) {
 
     public static final SyncSettings OFF = new SyncSettings(Mode.OFF, false, 1, -1);
+
+    /** Settings under which logical consumers wait for no standby. */
+    public SyncSettings(Mode mode, boolean strict, int nodeCount, long maximumLag, Optional<Boolean> privateNames,
+                        SyncPlacement placement) {
+        this(mode, strict, nodeCount, maximumLag, privateNames, placement, false);
+    }
 
     /** Settings that ignore sites. */
     public SyncSettings(Mode mode, boolean strict, int nodeCount, long maximumLag, Optional<Boolean> privateNames) {

@@ -28,7 +28,7 @@
  * <li>A replica (whom it follows, and what becomes of one that cannot): {@link Following}, {@link Upstreams}, {@link Upstream},
  * {@link LeftBehind}, {@link CloneAttempts}, {@link AheadOfPrimary}, {@link ArchiveAdvice}, {@link RewindAdvice}
  * <li>Synchronous replication (the sync key and {@code synchronous_standby_names}, one safe step at a time):
- * {@link SyncReplication}, {@link SyncCandidates},
+ * {@link SyncReplication}, {@link SyncCandidates}, {@link StandbySlots},
  * {@link SyncEligibility}, {@link SyncStep}, {@link PrioritySteps}, {@link QuorumSteps},
  * {@link SyncRelease}, {@link StandbyNames}, {@link StandbyRule}, {@link ApplicationNames}, {@link PrivateName}
  * <li>Replication slots: {@link SlotDuty}, {@link SlotCopies}, {@link SlotReport}, {@link WantedSlots}, {@link SlotStep}, {@link SlotName}, {@link SlotState},

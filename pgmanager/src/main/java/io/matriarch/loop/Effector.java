@@ -257,8 +257,13 @@ final class Effector {
             return Optional.of(Outcome.of(ports.postgres().forgetCut(), "the epoch of the last cut is still noted"));
         }
         if (effect instanceof Effect.SetStandbyNames e) {
-            return Optional.of(Outcome.of(ports.postgres().setStandbyNames(e.names()),
-                    "synchronous_standby_names was not written"));
+            boolean written = e.slots().isPresent() ? ports.postgres().setStandbyNames(e.names(), e.slots().get())
+                    : ports.postgres().setStandbyNames(e.names());
+            return Optional.of(Outcome.of(written, "synchronous_standby_names was not written"));
+        }
+        if (effect instanceof Effect.SetStandbySlots e) {
+            return Optional.of(Outcome.of(ports.postgres().setStandbySlots(e.slots()),
+                    "synchronized_standby_slots was not written"));
         }
         if (effect instanceof Effect.ReleaseStandbyNames) {
             return Optional.of(Outcome.of(ports.postgres().releaseStandbyNames(),

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ final class ConfigurationFiles {
     private static final String IDENT = "pg_ident.conf";
     private static final String PATRONIS = "# It will be overwritten by Patroni!";
     private static final String MANAGED_NAMES = "# synchronous_standby_names follows synchronous_mode\n";
+    private static final String MANAGED_SLOTS = "# follows synchronous_standby_names\nsynchronized_standby_slots = ";
     private static final String RECOVERY = "\n# recovery settings\n";
     private static final List<String> RECOVERY_TARGETS = List.of("recovery_target", "recovery_target_lsn",
             "recovery_target_name", "recovery_target_time", "recovery_target_xid");
@@ -330,6 +332,19 @@ final class ConfigurationFiles {
                 ? Optional.ofNullable(SettingsFile.values(text).get(Parameters.STANDBY_NAMES)) : Optional.empty();
     }
 
+    /** Returns the {@code synchronized_standby_slots} that an earlier agent has set. */
+    List<String> standbySlotsOnDisk() throws IOException {
+        String text = DurableFiles.read(main());
+        Matcher line = Pattern.compile(MANAGED_SLOTS + "'([\\w,]+)'").matcher(text == null ? "" : text);
+        return line.find() ? List.of(line.group(1).split(",")) : List.of();
+    }
+
+    /** The line precedes the user's values, which thus take precedence. Before 17 it would prevent the start. */
+    private String standbySlots(ServerSettings settings) {
+        boolean applies = !settings.standbySlots().isEmpty() && dataDirectory.majorVersion().orElse(0) >= 17;
+        return applies ? MANAGED_SLOTS + SettingsFile.quoted(String.join(",", settings.standbySlots())) + "\n" : "";
+    }
+
     /** Whether a parameter is set in one of the files, those of the user too; what these include is not read. */
     boolean mention(ServerSettings settings, String name) {
         Pattern set = Pattern.compile("(?im)^\\s*" + name + "\\b");
@@ -386,7 +401,8 @@ final class ConfigurationFiles {
         all.putAll(controlled);
         all.put("hba_file", inConfigDir(all.getOrDefault("hba_file", HBA)));
         all.put("ident_file", inConfigDir(all.getOrDefault("ident_file", IDENT)));
-        StringBuilder text = new StringBuilder(HEADER).append(archiving(settings)).append("include ")
+        StringBuilder text = new StringBuilder(HEADER).append(archiving(settings))
+                .append(standbySlots(settings)).append("include ")
                 .append(SettingsFile.quoted(settings.customConf().orElse(base().getFileName().toString()))).append("\n\n");
         all.forEach((name, value) -> SettingsFile.append(text, name, value));
         if (settings.standbyNames().isPresent()) {

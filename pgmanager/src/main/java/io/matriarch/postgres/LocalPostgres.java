@@ -86,7 +86,7 @@ public final class LocalPostgres implements Postgres {
         cache = new ConfigCache(dataDirectory);
         files = ConfigurationFiles.judgedBy(programs, dataDirectory, local.configDir().toAbsolutePath().normalize());
         files.renameAsStarted(initial.configBaseName());
-        settings.set(initial.withStandbyNames(standbyNamesOnDisk()));
+        settings.set(withStandbysOnDisk(initial));
         control = new ControlFile(dataDirectory.path(), programs);
         log = new ServerLog(dataDirectory);
         guard = Guard.of(guarding, dataDirectory, programs, log, settings::get, exits::tell);
@@ -207,15 +207,15 @@ public final class LocalPostgres implements Postgres {
     private StandbyNames standbyNames(PostgresStatus status) {
         Optional<String> set = settings.get().standbyNames();
         String effective = status.connectable() ? status.standbyNames().text() : set.orElse("");
-        return new StandbyNames(effective, set.orElse(effective), set.isPresent());
+        return new StandbyNames(effective, set.orElse(effective), set.isPresent(), settings.get().standbySlots());
     }
 
-    private Optional<String> standbyNamesOnDisk() {
+    private ServerSettings withStandbysOnDisk(ServerSettings initial) {
         try {
-            return files.standbyNamesOnDisk();
+            return initial.withStandbyNames(files.standbyNamesOnDisk()).withStandbySlots(files.standbySlotsOnDisk());
         } catch (IOException e) {
             LOG.warn("cannot read {}: {}", files.main(), e.toString());
-            return Optional.empty();
+            return initial;
         }
     }
 
@@ -362,22 +362,39 @@ public final class LocalPostgres implements Postgres {
 
     @Override
     public boolean setStandbyNames(String names) {
-        return standbyNames(Optional.of(names));
+        return setStandbyNames(names, settings.get().standbySlots());
+    }
+
+    @Override
+    public boolean setStandbyNames(String names, List<String> standbySlots) {
+        return standbyNames(Optional.of(names), standbySlots);
+    }
+
+    @Override
+    public boolean setStandbySlots(List<String> standbySlots) {
+        ServerSettings old = settings.get();
+        LOG.info("Assigning synchronized_standby_slots to {}", standbySlots);
+        reloadWanted = true; // an earlier attempt may have written the file, and failed to reload
+        boolean done = apply(old.withStandbySlots(standbySlots));
+        if (!done) {
+            settings.set(old); // so that the next round repeats it
+        }
+        return done;
     }
 
     @Override
     public boolean releaseStandbyNames() {
-        return standbyNames(Optional.empty());
+        return standbyNames(Optional.empty(), List.of());
     }
 
     /** Writes and reloads even when nothing changed: the server may have missed it before. */
-    private boolean standbyNames(Optional<String> names) {
+    private boolean standbyNames(Optional<String> names, List<String> standbySlots) {
         try {
             if (names.isPresent() && dataDirectory.kind() == PostgresStatus.DataDirectory.PRESENT) {
                 files.stripStandbyNames();
             }
             boolean same = settings.get().standbyNames().equals(names) && applied;
-            boolean done = apply(settings.get().withStandbyNames(names));
+            boolean done = apply(settings.get().withStandbyNames(names).withStandbySlots(standbySlots));
             if (done && same && server.postmaster().isPresent()) {
                 server.reload();
             }

@@ -109,6 +109,16 @@ public interface Postgres extends AutoCloseable {
      */
     boolean setStandbyNames(String names);
 
+    /** Sets the names, and {@code synchronized_standby_slots} in the same reload if the server supports it. */
+    default boolean setStandbyNames(String names, List<String> slots) {
+        return setStandbyNames(names);
+    }
+
+    /** Sets {@code synchronized_standby_slots} until the names are released; false if it was not written. */
+    default boolean setStandbySlots(List<String> slots) {
+        return false;
+    }
+
     /** Gives {@code synchronous_standby_names} back to the user's own configuration; false when that could not be written. */
     boolean releaseStandbyNames();
 

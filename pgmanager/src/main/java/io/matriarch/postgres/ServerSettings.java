@@ -20,9 +20,10 @@ import java.util.stream.Stream;
  *
  * @param dynamic      the document of the config key
  * @param standbyNames the value of {@code synchronous_standby_names} that was set in place of the configured one
+ * @param standbySlots the {@code synchronized_standby_slots} that apply unless the user sets that parameter
  */
 record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<String, Object> dynamic,
-                      Optional<String> standbyNames) {
+                      Optional<String> standbyNames, List<String> standbySlots) {
 
     ServerSettings {
         Map<String, Object> given = new java.util.LinkedHashMap<>(dynamic);
@@ -31,11 +32,11 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
     }
 
     ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<String, Object> dynamic) {
-        this(local, scope, me, dynamic, Optional.empty());
+        this(local, scope, me, dynamic, Optional.empty(), List.of());
     }
 
     ServerSettings withLocal(PostgresqlConfig other) {
-        return new ServerSettings(other, scope, me, dynamic, standbyNames);
+        return new ServerSettings(other, scope, me, dynamic, standbyNames, standbySlots);
     }
 
     /** The same where every copy is a base backup. */
@@ -44,11 +45,15 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
     }
 
     ServerSettings withDynamic(Map<String, Object> other) {
-        return new ServerSettings(local, scope, me, other, standbyNames);
+        return new ServerSettings(local, scope, me, other, standbyNames, standbySlots);
     }
 
     ServerSettings withStandbyNames(Optional<String> names) {
-        return new ServerSettings(local, scope, me, dynamic, names);
+        return new ServerSettings(local, scope, me, dynamic, names, standbySlots);
+    }
+
+    ServerSettings withStandbySlots(List<String> slots) {
+        return new ServerSettings(local, scope, me, dynamic, standbyNames, slots);
     }
 
     /** Parameters of the command line, and of the file as far as they count in every role; see {@link Parameters}. */

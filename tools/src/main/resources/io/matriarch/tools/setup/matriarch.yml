@@ -74,6 +74,8 @@ bootstrap:
     ttl: 30
     # off, on or quorum: whether commits wait for a replica. With "off" a failover may lose the last commits.
     synchronous_mode: off
+    # In the synchronous modes, the consumers of failover slots wait for the standbys too (PostgreSQL 17 and later).
+    manage_synchronized_standby_slots: true
     postgresql:
       # Lets an old primary that diverged rejoin without a new base backup.
       use_pg_rewind: true

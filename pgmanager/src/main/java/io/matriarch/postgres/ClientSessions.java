@@ -30,7 +30,10 @@ final class ClientSessions {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSessions.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
-    private static final String SESSIONS = "SELECT pid, " + IS_CLIENT + """
+    /** A session that reads a failover slot by SQL may wait for a standby indefinitely. The drain skips it. */
+    private static final String IS_BLOCKED_CONSUMER =
+            "(coalesce(wait_event, '') = 'WaitForStandbyConfirmation' AND backend_xid IS NULL)";
+    private static final String SESSIONS = "SELECT pid, " + IS_CLIENT + " AND NOT " + IS_BLOCKED_CONSUMER + """
             , state IS NULL OR state = 'starting', (extract(epoch FROM clock_timestamp() - backend_start) * 1000)::bigint, xact_start::text,
               CASE state WHEN 'idle' THEN (extract(epoch FROM clock_timestamp() - state_change) * 1000)::bigint END
             FROM pg_stat_activity""";

@@ -38,6 +38,9 @@ class DynamicCheckTest {
         assertEquals("ttl: 'soon' is not valid", changed("ttl", "soon").get(0).split(";")[0]);
         assertEquals("synchronous_mode: 'perhaps' is not valid; allowed: true, false or quorum", changed("synchronous_mode", "perhaps").get(0));
         assertEquals(1, changed("pause", "maybe").size());
+        assertEquals(1, changed("manage_synchronized_standby_slots", "maybe").size());
+        assertEquals(1, changed("slots", Map.of("s", Map.of("type", "physical", "failover", true))).size());
+        assertEquals(1, changed("slots", Map.of("s", Map.of("database", "d", "plugin", "p", "failover", "x"))).size());
         assertEquals(1, changed("maximum_lag_on_failover", "1MB").size());
         assertEquals(1, changed("synchronous_node_count", 0).size());
         assertEquals("postgresql.parameters.max_connections: '0' is not valid; allowed: a whole number from 1 to 262143",

@@ -185,6 +185,38 @@ class SlotsTest {
                 steps(e.getValue().there))));
     }
 
+    @Test
+    void aCopyGivesWayOnlyWhenThePrimaryHasAFailoverSlot() {
+        assertEquals(List.of(), stepsOfSlot(B, "l1", true, 170_000), "the primary still publishes its position");
+        assertEquals(List.of(), stepsOfSlot(B, "l2", false, 170_000));
+        assertEquals(List.of(), stepsOfSlot(B, "l2", true, 160_000));
+        assertEquals(List.of(), stepsOfSlot(A, "l2", true, 170_000), "the primary's slot has the unread changes");
+        assertEquals(List.of(new SlotStep.Drop("l2", false, SlotStep.Reason.SUPERSEDED)),
+                stepsOfSlot(B, "l2", true, 170_000));
+    }
+
+    @Test
+    void aFailoverSlotIsCreatedFromVersion17On() {
+        assertEquals(List.of(new SlotStep.CreateLogical("l3", LOGICAL, false)), stepsOfSlot(A, "l3", true, 160_000));
+        assertEquals(List.of(new SlotStep.CreateLogical("l3", LOGICAL, false)), stepsOfSlot(A, "l3", false, 170_000));
+        assertEquals(List.of(new SlotStep.CreateLogical("l3", LOGICAL, true)), stepsOfSlot(A, "l3", true, 170_000));
+    }
+
+    /** The member has the ordinary logical slots l1 and l2. */
+    private static List<SlotStep> stepsOfSlot(MemberName me, String name, boolean failover, int version) {
+        Observation seen = facts(me, Map.of("slots", Map.of(name,
+                Map.of("database", "postgres", "plugin", "pgoutput", "failover", failover)))).seen();
+        PostgresStatus postgres = seen.postgres().with(facts -> {
+            facts.serverVersion = version;
+            facts.slotStates = Stream.of("l1", "l2").map(slot ->
+                    new SlotState(slot, Optional.of(LOGICAL), false, false, new Lsn(650), false, false)).toList();
+        });
+        Facts f = new Facts(new Observation(seen.now(), seen.wall(), seen.cluster(), seen.lock(), postgres, Map.of(),
+                Optional.empty(), seen.intent(), seen.settings(), seen.memory()), seen.memory());
+        return SlotDuty.steps(f, WantedSlots.of(f, f.view().orElseThrow())).stream()
+                .filter(step -> step.name().equals(name)).toList();
+    }
+
     private static String steps(List<SlotState> there) {
         Map<String, Object> dynamic = Map.of("slots", PERMANENT, "ignore_slots", List.of(Map.of("name", "mine", "type", "physical"), Map.of("plugin", "wal2json")));
         return steps(facts(B, dynamic), there);

@@ -46,6 +46,9 @@ final class SlotsCheck {
         } else if (type.equalsIgnoreCase("logical") && !described) {
             slot.missing(slot.has("database") ? "plugin" : "database", "database and plugin of a logical slot");
         }
+        if (slot.flag("failover").orElse(false) && type.equalsIgnoreCase("physical")) {
+            slot.bad("failover", "true only for a logical slot");
+        }
     }
 
     void ignored() {

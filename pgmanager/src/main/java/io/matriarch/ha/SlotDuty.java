@@ -101,7 +101,7 @@ final class SlotDuty {
         if (wish.logical().isEmpty()) {
             return Optional.of(new SlotStep.CreatePhysical(name, !UpgradeRules.hasLostReader(f, name)));
         }
-        return Optional.<SlotStep>of(new SlotStep.CreateLogical(name, wish.logical().get()))
+        return Optional.<SlotStep>of(new SlotStep.CreateLogical(name, wish.logical().get(), wantsFailover(f, name)))
                 .filter(s -> primary && f.holds() && !SlotLedger.hasUnrecordedLoss(f, name));
     }
 
@@ -114,7 +114,24 @@ final class SlotDuty {
             return Optional.of(new SlotStep.Drop(slot.name(), false,
                     slot.lost() ? SlotStep.Reason.INVALIDATED : reason));
         }
+        if (!primary && isSuperseded(f, slot, wish)) {
+            return Optional.of(new SlotStep.Drop(slot.name(), false, SlotStep.Reason.SUPERSEDED));
+        }
         return advance(f, slot, wish.target());
+    }
+
+    private static boolean wantsFailover(Facts f, String name) {
+        return f.postgres().serverVersion() >= StandbySlots.FIRST_VERSION
+                && f.settings().options().slots().failover().contains(name);
+    }
+
+    /** The agent's copy is kept until the primary's slot is a failover slot, whose position is not published. */
+    private static boolean isSuperseded(Facts f, SlotState copy, WantedSlots.Slot wish) {
+        if (!wantsFailover(f, copy.name()) || copy.failover() || copy.lost() || f.paused()) {
+            return false;
+        }
+        boolean leaderPublishes = f.otherLeader().isPresent() && f.view().orElseThrow().status().optime().isKnown();
+        return leaderPublishes && wish.target().isEmpty();
     }
 
     /** Moves a slot on that nobody reads from here, a logical one only over what has been replayed. */

@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.config.DynamicNumber;
 import java.time.Duration;
 import java.util.Collections;
@@ -7,7 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -16,9 +19,10 @@ import java.util.regex.Pattern;
  * @param permanent slots that are to be there for ever, by name; logical where it says so
  * @param ignored   slots to leave alone: each one says what the name, the database, the plugin or the type is
  * @param memberTtl how long the slot of a member that is away is kept; zero: not at all
+ * @param failover  the permanent logical slots that are to be failover slots
  */
 public record SlotSettings(Map<String, Optional<LogicalSlot>> permanent, List<Map<String, String>> ignored,
-                           Duration memberTtl) {
+                           Duration memberTtl, Set<String> failover) {
 
     public static final SlotSettings NONE = new SlotSettings(Map.of(), List.of(), DynamicNumber.MEMBER_SLOTS_TTL.secondsIn(Map.of()));
 
@@ -29,6 +33,13 @@ public record SlotSettings(Map<String, Optional<LogicalSlot>> permanent, List<Ma
     public SlotSettings {
         permanent = Collections.unmodifiableMap(new TreeMap<>(permanent));
         ignored = List.copyOf(ignored);
+        failover = Set.copyOf(failover);
+    }
+
+    /** Settings without failover slots. */
+    public SlotSettings(Map<String, Optional<LogicalSlot>> permanent, List<Map<String, String>> ignored,
+                        Duration memberTtl) {
+        this(permanent, ignored, memberTtl, Set.of());
     }
 
     public static SlotSettings of(Map<String, Object> dynamic) {
@@ -40,7 +51,14 @@ public record SlotSettings(Map<String, Optional<LogicalSlot>> permanent, List<Ma
                 .ifPresent(s -> permanent.put(String.valueOf(name), s.logical)));
         List<Map<String, String>> ignored = dynamic.get("ignore_slots") instanceof List<?> list
                 ? list.stream().filter(m -> m instanceof Map<?, ?>).map(m -> texts((Map<?, ?>) m)).toList() : List.of();
-        return new SlotSettings(permanent, ignored, DynamicNumber.MEMBER_SLOTS_TTL.secondsIn(dynamic));
+        Set<String> failover = new TreeSet<>();
+        permanent.forEach((name, logical) -> {
+            if (logical.isPresent() && section.get(name) instanceof Map<?, ?> entry
+                    && DynamicConfig.isOn(entry.get("failover"))) {
+                failover.add(name);
+            }
+        });
+        return new SlotSettings(permanent, ignored, DynamicNumber.MEMBER_SLOTS_TTL.secondsIn(dynamic), failover);
     }
 
     private record Wish(Optional<LogicalSlot> logical) {

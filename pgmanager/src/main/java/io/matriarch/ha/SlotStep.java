@@ -22,7 +22,12 @@ public sealed interface SlotStep {
         }
     }
 
-    record CreateLogical(String name, LogicalSlot logical) implements SlotStep {
+    /** @param failover whether PostgreSQL copies it to the replicas, and holds its consumer back */
+    record CreateLogical(String name, LogicalSlot logical, boolean failover) implements SlotStep {
+
+        public CreateLogical(String name, LogicalSlot logical) {
+            this(name, logical, false);
+        }
     }
 
     /** @param unknown whether nobody wants a slot of this name, rather than another one */
@@ -40,6 +45,7 @@ public sealed interface SlotStep {
         INVALIDATED("PostgreSQL has invalidated it"),
         REDEFINED("its type, database or plugin differs from the configuration"),
         FORMER_PRIMARY("a former primary's failover slot blocks the copy from the new primary"),
+        SUPERSEDED("it has failover: true, and this copy blocks the one that PostgreSQL makes"),
         HOLDS_XMIN("it is unused here, and holds back vacuum"),
         UNRESERVED("it retains no WAL, so it cannot be advanced"),
         WAL_MISSING("this copy needs WAL that is gone");

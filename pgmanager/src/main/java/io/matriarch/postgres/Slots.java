@@ -81,7 +81,7 @@ final class Slots implements AutoCloseable {
                 call(connection, "SELECT pg_create_physical_replication_slot(?, " + s.reserves() + ")", step.name());
                 LOG.info("created replication slot '{}'", step.name());
             } else if (step instanceof SlotStep.CreateLogical s) {
-                create(s.name(), s.logical());
+                create(s.name(), s.logical(), s.failover());
             } else if (step instanceof SlotStep.Drop s) {
                 call(connection, "SELECT pg_drop_replication_slot(?)", s.name());
                 LOG.info(s.unknown() ? "Dropped unknown replication slot '{}'" : "dropped replication slot '{}', to be recreated", s.name());
@@ -112,9 +112,10 @@ final class Slots implements AutoCloseable {
         }
     }
 
-    private void create(String name, LogicalSlot logical) throws SQLException {
+    private void create(String name, LogicalSlot logical, boolean failover) throws SQLException {
         try (Connection inDatabase = sql.open(logical.database(), TO_ANSWER)) {
-            call(inDatabase, "SELECT pg_create_logical_replication_slot(?, ?)", name, logical.plugin());
+            String option = failover ? ", failover => true" : "";
+            call(inDatabase, "SELECT pg_create_logical_replication_slot(?, ?" + option + ")", name, logical.plugin());
             LOG.info("created logical replication slot '{}' in database {}", name, logical.database());
         }
     }

@@ -2,14 +2,48 @@ package io.matriarch.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SyncState;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A slot with {@code failover = true} survives only if the replicas synchronize it. */
 class FailoverSlotTest {
 
     private final Patient patient = new Patient();
+
+    private void synchronous(String standbySlots) {
+        patient.config.put("synchronous_mode", "on");
+        patient.sync = Optional.of(new SyncState(Optional.of(new MemberName("a")), 0, Set.of(new MemberName("b")),
+                new Revision(3)));
+        patient.plant("a", "server.settings.synchronized_standby_slots", standbySlots);
+    }
+
+    @Test
+    void consumersThatWaitForNoStandbyAreReported() {
+        synchronous("");
+        assertEquals(List.of(), patient.summary());
+        patient.plant("a", "server.slots", List.of(Map.of("name", "feed", "logical", true, "kept", true)));
+        assertEquals(List.of("warning slots-logical a"), patient.summary());
+        patient.assertSays("manage_synchronized_standby_slots=true");
+        patient.plant("a", "server.settings.synchronized_standby_slots", "b");
+        assertEquals(List.of(), patient.summary());
+    }
+
+    @Test
+    void aPermanentSlotThatWasNotConvertedIsReported() {
+        synchronous("b");
+        patient.plant("a", "server.slots", List.of(Map.of("name", "feed", "logical", true, "active", true)));
+        patient.config.put("slots", Map.of("feed", Map.of("database", "shop", "plugin", "pgoutput")));
+        assertEquals(List.of("hint slots-logical a"), patient.summary());
+        patient.config.put("slots", Map.of("feed", Map.of("database", "shop", "plugin", "pgoutput", "failover", true)));
+        assertEquals(List.of("warning slots-logical a"), patient.summary());
+        patient.assertSays("is not a failover slot");
+    }
 
     @Test
     void bothSettingsAreNeededOnEveryCandidate() {

@@ -27,7 +27,8 @@ final class ServerLook {
              'settings', (SELECT jsonb_object_agg(name, setting) FROM pg_settings WHERE name IN ('max_connections', 'max_worker_processes',
                'max_wal_senders', 'max_prepared_transactions', 'max_locks_per_transaction', 'max_replication_slots', 'max_slot_wal_keep_size',
                'superuser_reserved_connections', 'shared_buffers', 'work_mem', 'data_checksums', 'wal_log_hints', 'wal_segment_size',
-               'tcp_keepalives_idle', 'recovery_min_apply_delay', 'sync_replication_slots', 'hot_standby_feedback'))
+               'tcp_keepalives_idle', 'recovery_min_apply_delay', 'sync_replication_slots', 'hot_standby_feedback',
+               'synchronized_standby_slots'))
               || jsonb_build_object('restores', CASE current_setting('restore_command') WHEN '' THEN 'off' ELSE 'on' END,
                 'commits_wait', CASE WHEN EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep'
                   AND query_start < clock_timestamp() - interval '10 s') THEN 'on' ELSE 'off' END,

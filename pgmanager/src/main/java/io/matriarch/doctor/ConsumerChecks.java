@@ -1,0 +1,55 @@
+package io.matriarch.doctor;
+
+import io.matriarch.cluster.DynamicConfig;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.ha.SlotSettings;
+import java.util.List;
+
+/** Whether logical consumers wait for the synchronous standbys, as they can from PostgreSQL 17 on. */
+final class ConsumerChecks {
+
+    private static final String PARAMETER = "synchronized_standby_slots";
+    private static final String KEY = "manage_" + PARAMETER;
+    private static final String RISK = " can receive commits that a failover discards, and then skip later ones.";
+
+    private ConsumerChecks() {
+    }
+
+    static void look(ClusterFacts cluster, Findings found) {
+        if (cluster.primary().isEmpty() || cluster.view().members().size() < 2) {
+            return;
+        }
+        ServerFacts primary = cluster.primary().get();
+        MemberName leader = cluster.leader().orElseThrow();
+        List<ServerFacts.Slot> slots = primary.slots().stream().filter(ServerFacts.Slot::logical).toList();
+        String list = primary.settings().get(PARAMETER); // absent before 17, and from older agents
+        if (slots.isEmpty() || list == null) {
+            return;
+        }
+        if (list.isEmpty() && SyncChecks.isWanted(cluster)) {
+            emptyList(cluster, leader, found);
+        }
+        SlotSettings settings = SlotSettings.of(cluster.dynamic());
+        for (ServerFacts.Slot slot : slots) {
+            boolean requested = settings.failover().contains(slot.name());
+            boolean wouldHelp = SyncChecks.isWanted(cluster) && settings.permanent().containsKey(slot.name());
+            if (!slot.kept() && (requested || wouldHelp)) {
+                found.add(Check.SLOTS_LOGICAL, requested ? Severity.WARNING : Severity.HINT, leader,
+                        "The logical slot " + slot.name() + " is not a failover slot, so its consumer" + RISK,
+                        "Convert it without dropping it: see \"Permanent failover slots\" in slots.md");
+            }
+        }
+    }
+
+    private static void emptyList(ClusterFacts cluster, MemberName leader, Findings found) {
+        String meaning = PARAMETER + " is empty, so logical consumers" + RISK;
+        boolean hasStandby = cluster.view().sync().filter(key -> !key.standbys().isEmpty()).isPresent();
+        if (!DynamicConfig.isOn(cluster.dynamic().get(KEY))) {
+            found.add(Check.SLOTS_LOGICAL, Severity.WARNING, leader, meaning,
+                    Remedy.run("matriarch edit-config -s " + KEY + "=true"));
+        } else if (hasStandby) {
+            found.add(Check.SLOTS_LOGICAL, Severity.WARNING, leader, meaning,
+                    "Remove your own value of it, which pg_file_settings shows, and leave postgresql.use_slots on");
+        }
+    }
+}

@@ -43,6 +43,7 @@ final class ChaosCluster implements AutoCloseable {
     private final Clients clients;
     private final Thread onExit = new Thread(this::remove);
     private Optional<SlowLink> link = Optional.empty();
+    private Optional<Subscriber> subscriber = Optional.empty();
     private volatile boolean closed;
 
     ChaosCluster(Mode mode, Options options) throws IOException {
@@ -70,6 +71,10 @@ final class ChaosCluster implements AutoCloseable {
         if (options.hasBackups()) {
             repository.serve(plan);
         }
+        if (Subscriber.takesPart(mode, options, layout)) {
+            Subscriber.configure(plan);
+            subscriber = Optional.of(new Subscriber(this));
+        }
         plan.prefix.addAll(account.prefix());
         plan.preparations.forEach(Runnable::run);
         HttpClient http = TlsChoices.trusting(plan.restAuthority).version(HttpClient.Version.HTTP_1_1)
@@ -93,6 +98,9 @@ final class ChaosCluster implements AutoCloseable {
                 + " from pg_stat_replication where state = 'streaming'"));
         await("the schema", this::createSchema);
         standbyCluster.forEach(Node::heal);
+        if (subscriber.isPresent()) {
+            subscriber.get().start(dir);
+        }
         clients.start();
         if (options.hasBackups()) {
             await("the first backup", () -> primary()
@@ -182,6 +190,10 @@ final class ChaosCluster implements AutoCloseable {
         return repository;
     }
 
+    Optional<Subscriber> subscriber() {
+        return subscriber;
+    }
+
     Timeline timeline() {
         return timeline;
     }
@@ -224,6 +236,7 @@ final class ChaosCluster implements AutoCloseable {
             Files.write(kept.resolve(node.name() + "-state.txt"), List.of(node.rest().get("/patroni").text(),
                     node.rest().get("/cluster").text(), String.join("\n", node.namespace().titles()), files));
         }
+        copy(dir.resolve(Subscriber.LOG), kept.resolve(Subscriber.LOG));
         copy(dir.resolve("s3.log"), kept.resolve("s3.log"));
     }
 
@@ -242,6 +255,7 @@ final class ChaosCluster implements AutoCloseable {
                 node.powerOff();
                 node.sql().close();
             }
+            subscriber.ifPresent(server -> server.sql().close());
             repository.stop();
         } finally {
             link.ifPresent(SlowLink::close);

@@ -60,6 +60,7 @@ final class Clients implements AutoCloseable {
     private volatile String lastPrimary;
     private volatile boolean paused;
     private volatile boolean closed;
+    private volatile boolean consuming = true;
 
     Clients(List<Node> nodes, Ledger ledger, Timeline timeline) {
         this.nodes = nodes;
@@ -156,13 +157,17 @@ final class Clients implements AutoCloseable {
         return nodes.stream().filter(node -> node.host().equals(host)).findFirst().orElseThrow().name();
     }
 
+    void stopConsumer() {
+        consuming = false;
+    }
+
     /** Reads the logical slot on the primary, so that the slot and its copies advance. */
     private void consume() {
         String changes = "select (select count(*) from pg_logical_slot_get_changes('" + ChaosPlan.LOGICAL_SLOT
                 + "', null, null)) where not pg_is_in_recovery()";
         List<Server> servers = nodes.stream()
                 .map(node -> new Server(node.host(), ChaosPlan.POSTGRES_PORT, ChaosPlan.SUPERUSER)).toList();
-        while (!closed) {
+        while (!closed && consuming) {
             servers.forEach(server -> server.ask(changes));
             Await.pause(2000);
         }

@@ -62,6 +62,7 @@ final class Inspection {
             found.addAll(archiving());
             cluster.clients().pause();
             found.addAll(equalRows());
+            found.addAll(subscribedRows());
             found.addAll(amcheck(catalogs));
         }
         found.addAll(commits());
@@ -71,6 +72,8 @@ final class Inspection {
         found.addAll(exits());
         if (found.isEmpty()) {
             cluster.clients().resume();
+            cluster.subscriber().ifPresent(subscriber ->
+                    found.addAll(eventually(Kind.SLOT_MISSING, () -> subscriber.missingCopy(Subscriber.SLOT))));
             // copying a logical slot restarts a replica, and the next round needs a healthy cluster
             found.addAll(replay(roundBegan));
         }
@@ -175,6 +178,12 @@ final class Inspection {
             boolean equal = Set.copyOf(digests.values()).size() == 1 && !digests.containsValue(Optional.empty());
             return equal ? PASSED : Optional.of("the counts and checksums are " + digests);
         });
+    }
+
+    /** Needs paused clients. */
+    List<Violation> subscribedRows() {
+        return cluster.subscriber().map(subscriber -> eventually(Kind.SUBSCRIBER_DIFFERS, subscriber::difference))
+                .orElse(List.of());
     }
 
     List<Violation> amcheck(boolean catalogs) {

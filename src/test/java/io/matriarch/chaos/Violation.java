@@ -15,6 +15,8 @@ record Violation(Kind kind, String text) {
         /** A member does not stream and replay, or does not get its role back. */
         NO_REPLAY,
         ROWS_DIFFER,
+        /** The subscriber lacks a row of the primary, or has one that a failover discarded. */
+        SUBSCRIBER_DIFFERS,
         /** {@code pg_amcheck} fails. */
         CORRUPTION,
         SLOT_MISSING,

@@ -94,7 +94,8 @@ class ConsumersIT {
         await("both consumers are blocked", () -> cluster.isTrueOnPrimary(
                 "select count(*) = 2 from pg_stat_activity where wait_event = 'WaitForStandbyConfirmation'"));
         Subscriber.execute(old.sql(), "insert into ledger values (-1)");
-        String output = succeed("switchover", "--force", "--drain=20", "--candidate=" + cluster.others(old).get(0).name());
+        String output = succeed("switchover", "--force", "--drain=20",
+                "--candidate=" + cluster.others(old).get(0).name());
         assertFalse(output.contains("the drain reached its limit"), output);
         assertEquals(Optional.empty(), subscriber.sql().value("select id from ledger where id = -1"));
         succeed("edit-config", "--force", "-p", "synchronized_standby_slots=null");

@@ -332,8 +332,17 @@ final class ConfigurationFiles {
                 ? Optional.ofNullable(SettingsFile.values(text).get(Parameters.STANDBY_NAMES)) : Optional.empty();
     }
 
-    /** Returns the {@code synchronized_standby_slots} that an earlier agent has set. */
-    List<String> standbySlotsOnDisk() throws IOException {
+    /** Adds the standbys and their slots that an earlier agent has set. */
+    ServerSettings withStandbysOnDisk(ServerSettings initial) {
+        try {
+            return initial.withStandbyNames(standbyNamesOnDisk()).withStandbySlots(standbySlotsOnDisk());
+        } catch (IOException e) {
+            LOG.warn("cannot read {}: {}", main(), e.toString());
+            return initial;
+        }
+    }
+
+    private List<String> standbySlotsOnDisk() throws IOException {
         String text = DurableFiles.read(main());
         Matcher line = Pattern.compile(MANAGED_SLOTS + "'([\\w,]+)'").matcher(text == null ? "" : text);
         return line.find() ? List.of(line.group(1).split(",")) : List.of();

@@ -20,7 +20,6 @@ import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.RewindAdvice;
 import io.matriarch.ha.SlotStep;
-import io.matriarch.ha.StandbyNames;
 import io.matriarch.ha.TaskProgress;
 import io.matriarch.ha.Tick;
 import java.io.IOException;
@@ -86,7 +85,7 @@ public final class LocalPostgres implements Postgres {
         cache = new ConfigCache(dataDirectory);
         files = ConfigurationFiles.judgedBy(programs, dataDirectory, local.configDir().toAbsolutePath().normalize());
         files.renameAsStarted(initial.configBaseName());
-        settings.set(withStandbysOnDisk(initial));
+        settings.set(files.withStandbysOnDisk(initial));
         control = new ControlFile(dataDirectory.path(), programs);
         log = new ServerLog(dataDirectory);
         guard = Guard.of(guarding, dataDirectory, programs, log, settings::get, exits::tell);
@@ -201,22 +200,7 @@ public final class LocalPostgres implements Postgres {
         timeline = status.timeline();
         archive.observed(status);
         waitingCommits.observed(status);
-        return status.withSync(standbyNames(status), cut.epoch()).withGuard(guard.state(status.alive()));
-    }
-
-    private StandbyNames standbyNames(PostgresStatus status) {
-        Optional<String> set = settings.get().standbyNames();
-        String effective = status.connectable() ? status.standbyNames().text() : set.orElse("");
-        return new StandbyNames(effective, set.orElse(effective), set.isPresent(), settings.get().standbySlots());
-    }
-
-    private ServerSettings withStandbysOnDisk(ServerSettings initial) {
-        try {
-            return initial.withStandbyNames(files.standbyNamesOnDisk()).withStandbySlots(files.standbySlotsOnDisk());
-        } catch (IOException e) {
-            LOG.warn("cannot read {}: {}", files.main(), e.toString());
-            return initial;
-        }
+        return status.withSync(settings.get().standbysOf(status), cut.epoch()).withGuard(guard.state(status.alive()));
     }
 
     @Override
@@ -376,9 +360,7 @@ public final class LocalPostgres implements Postgres {
         LOG.info("Assigning synchronized_standby_slots to {}", standbySlots);
         reloadWanted = true; // an earlier attempt may have written the file, and failed to reload
         boolean done = apply(old.withStandbySlots(standbySlots));
-        if (!done) {
-            settings.set(old); // so that the next round repeats it
-        }
+        settings.updateAndGet(now -> done ? now : old); // the next round repeats a failed attempt
         return done;
     }
 

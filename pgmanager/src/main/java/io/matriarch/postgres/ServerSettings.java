@@ -8,8 +8,10 @@ import io.matriarch.config.ReplicaMethods;
 import io.matriarch.config.ServerAccess;
 import io.matriarch.config.ServerHooks;
 import io.matriarch.config.ToolSettings;
+import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.SlotSettings;
 import io.matriarch.ha.StandbyCluster;
+import io.matriarch.ha.StandbyNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +56,12 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
 
     ServerSettings withStandbySlots(List<String> slots) {
         return new ServerSettings(local, scope, me, dynamic, standbyNames, slots);
+    }
+
+    /** Returns the standbys that were set, with the names that the server has in effect. */
+    StandbyNames standbysOf(PostgresStatus status) {
+        String effective = status.connectable() ? status.standbyNames().text() : standbyNames.orElse("");
+        return new StandbyNames(effective, standbyNames.orElse(effective), standbyNames.isPresent(), standbySlots);
     }
 
     /** Parameters of the command line, and of the file as far as they count in every role; see {@link Parameters}. */

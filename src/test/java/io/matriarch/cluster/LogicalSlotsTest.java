@@ -24,6 +24,18 @@ public class LogicalSlotsTest {
             "feed", new Slot(Optional.of(new Identity(A, "42", new Timeline(2), "m")), Optional.empty(),
                     Optional.of(new Recreation(LOSS, Instant.ofEpochSecond(9), A))),
             "gone", new Slot(Optional.empty(), Optional.of(LOSS), Optional.empty())));
+    private static final SlotFork FORK = new SlotFork(Instant.EPOCH, A, new Lsn(16), false, Optional.empty());
+    public static final LogicalSlots FORKED = new LogicalSlots(
+            Map.of("feed", Slot.NEW.withForks(Optional.of(FORK.resumedAt(new Lsn(32))), Optional.of(FORK))),
+            Optional.of(new LogicalSlots.Primary(A, "42", new Timeline(2), Optional.of(new Lsn(48)),
+                    Map.of("feed", List.of(new MemberName("b"))))));
+
+    @Test
+    void theGoldenFileWithForksIsReadAndWritten() throws IOException {
+        String text = Files.readString(Path.of("src/test/resources/golden/logical-slots-forks-v1.txt")).strip();
+        assertEquals(Optional.of(FORKED), RecordJson.parse(text, LogicalSlots.class));
+        assertEquals(text, Versioned.text(FORKED));
+    }
 
     @Test
     void theGoldenFileIsReadAndWritten() throws IOException {

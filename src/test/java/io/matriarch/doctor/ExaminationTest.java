@@ -114,6 +114,8 @@ class ExaminationTest {
         }));
         all.put(Check.SLOT_RECREATED, new Fault(CRITICAL, "slot feed was created again on a",
                 p -> p.logicalSlots = LogicalSlotsTest.RECREATED));
+        all.put(Check.SLOT_FORKED, new Fault(CRITICAL, "slot feed resumed at 0/20, beyond 0/10",
+                p -> p.logicalSlots = LogicalSlotsTest.FORKED));
         all.put(Check.DISK_DATA, new Fault(CRITICAL, "has 1.9 GB of 93 GB free", p -> p.plant("b", "disks.volumes.0.free", 2_000_000_000L)));
         all.put(Check.ARCHIVE_FAILS, new Fault(CRITICAL, "fails on 00000001000000000000002A, has archived nothing for 3 h 3 min", p -> {
             p.plant("a", "server.archiver.fails", true);

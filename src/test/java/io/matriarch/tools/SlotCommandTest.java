@@ -1,6 +1,7 @@
 package io.matriarch.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.JournalEvent;
@@ -27,5 +28,15 @@ class SlotCommandTest {
         assertEquals(0, world.run("", "slot", "acknowledge", "--slot", "feed"));
         assertEquals(Map.of(), LogicalSlots.in(world.view()).unacknowledged());
         assertEquals(List.of("slot"), world.journal().stream().map(JournalEvent::name).toList());
+    }
+
+    @Test
+    void aForkIsAcknowledged() {
+        FakeWorld world = new FakeWorld();
+        assertTrue(world.dcs.writeLogicalSlots(LogicalSlotsTest.FORKED, Revision.ABSENT, Optional.empty(),
+                Duration.ofSeconds(5)).isApplied());
+        assertEquals(0, world.run("", "slot", "acknowledge", "--slot", "feed"));
+        assertTrue(world.out().contains("resumed at 0/20, beyond 0/10"), world::out);
+        assertFalse(LogicalSlots.in(world.view()).slots().get("feed").hasFinding());
     }
 }

@@ -46,8 +46,16 @@ final class WalChecks {
         LogicalSlots.in(cluster.view()).unacknowledged().forEach((name, recreation) ->
                 found.add(Check.SLOT_RECREATED, Severity.CRITICAL, "The " + recreation.describe(name) + ".",
                         Remedy.run("Give the consumer a new copy of the data, unless it had read everything. Then",
-                                "matriarch slot acknowledge " + Words.shell(cluster.cluster()) + " --slot "
-                                        + Words.shell(name))));
+                                acknowledge(cluster, name))));
+        LogicalSlots.in(cluster.view()).slots().forEach((name, slot) -> slot.forked().ifPresent(fork ->
+                found.add(Check.SLOT_FORKED, fork.isCritical() ? Severity.CRITICAL : Severity.WARNING,
+                        "The " + fork.describe(name) + ".", Remedy.run("Give the consumer a new copy of the data,"
+                                + " unless a comparison shows that it agrees with the primary. Then",
+                                acknowledge(cluster, name)))));
+    }
+
+    private static String acknowledge(ClusterFacts cluster, String slot) {
+        return "matriarch slot acknowledge " + Words.shell(cluster.cluster()) + " --slot " + Words.shell(slot);
     }
 
     private static void slot(ClusterFacts cluster, MemberName member, Slot slot, Optional<Volume> disk, Findings found) {

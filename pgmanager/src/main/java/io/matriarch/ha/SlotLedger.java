@@ -8,6 +8,7 @@ import io.matriarch.cluster.LogicalSlots.Loss;
 import io.matriarch.cluster.LogicalSlots.Recreation;
 import io.matriarch.cluster.LogicalSlots.Slot;
 import io.matriarch.cluster.SiteChange;
+import io.matriarch.cluster.SlotFork;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -31,12 +32,14 @@ final class SlotLedger {
     private final Facts f;
     private final Instant now;
     private final Map<String, Slot> slots;
+    private final SlotForks forks;
     private final List<JournalEvent> events = new ArrayList<>();
 
     private SlotLedger(Facts f, LogicalSlots stored) {
         this.f = f;
         this.now = f.seen().wall().truncatedTo(ChronoUnit.SECONDS);
         this.slots = new TreeMap<>(stored.slots());
+        this.forks = new SlotForks(f, stored.primary(), now);
     }
 
     /** Returns the write that the leader's slots call for. */
@@ -48,11 +51,13 @@ final class SlotLedger {
         LogicalSlots stored = LogicalSlots.in(view);
         SlotLedger ledger = new SlotLedger(f, stored);
         ledger.compare(view);
-        if (ledger.slots.equals(stored.slots())) {
+        LogicalSlots next =
+                new LogicalSlots(ledger.slots, ledger.slots.isEmpty() ? Optional.empty() : ledger.forks.primary());
+        if (next.equals(stored)) {
             return Optional.empty();
         }
-        return Optional.of(new Effect.WriteLogicalSlots(new LogicalSlots(ledger.slots),
-                view.logicalSlots().modified(), List.copyOf(ledger.events)));
+        return Optional.of(
+                new Effect.WriteLogicalSlots(next, view.logicalSlots().modified(), List.copyOf(ledger.events)));
     }
 
     /** Checks whether the store has yet to learn that a slot is missing. A new slot would hide the loss. */
@@ -97,7 +102,8 @@ final class SlotLedger {
     private void noteLoss(String name, boolean invalidated) {
         Slot known = slots.getOrDefault(name, Slot.NEW);
         if (known.loss().isEmpty()) {
-            slots.put(name, new Slot(Optional.empty(), Optional.of(new Loss(now, invalidated)), known.recreated()));
+            slots.put(name, new Slot(Optional.empty(), Optional.of(new Loss(now, invalidated)), known.recreated(),
+                    known.forked(), Optional.empty()));
         }
     }
 
@@ -110,19 +116,27 @@ final class SlotLedger {
         }
         boolean isReplaced = known.identity().isPresent() && identity.orElseThrow().replaces(known.identity().get());
         Optional<Recreation> recreated = known.recreated();
+        Slot judged = known.withForks(known.forked(), Optional.empty());
         if (isReplaced || known.loss().isPresent()) {
             Loss loss = known.loss().orElse(new Loss(now, false));
             events.add(new JournalEvent(f.seen().wall(), f.me(), "SLOT_RECREATED",
                     "the " + new Recreation(loss, now, f.me()).describe(state.name()), Map.of("slot", state.name())));
             recreated = Optional.of(new Recreation(recreated.map(Recreation::loss).orElse(loss), now, f.me()));
+        } else if (slots.containsKey(state.name())) {
+            judged = forks.judge(known, state);
         }
-        slots.put(state.name(), new Slot(identity, Optional.empty(), recreated));
+        if (!judged.forked().equals(known.forked())) {
+            SlotFork fork = judged.forked().orElseThrow();
+            events.add(new JournalEvent(f.seen().wall(), f.me(), "SLOT_FORKED", "the " + fork.describe(state.name()),
+                    Map.of("slot", state.name(), "fork", fork.position().toString())));
+        }
+        slots.put(state.name(), new Slot(identity, Optional.empty(), recreated, judged.forked(), judged.watched()));
     }
 
     /** Some consumers use a new name each time, and the key must stay small. */
     private void forgetOldest(Set<String> absent) {
         Comparator<String> oldestFirst = Comparator.comparing(name -> slots.get(name).loss().orElseThrow().at());
-        absent.stream().filter(name -> slots.get(name).recreated().isEmpty()).sorted(oldestFirst.reversed())
+        absent.stream().filter(name -> !slots.get(name).hasFinding()).sorted(oldestFirst.reversed())
                 .skip(MOST_ABSENT).toList().forEach(slots::remove);
     }
 }

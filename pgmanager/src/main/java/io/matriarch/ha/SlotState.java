@@ -17,11 +17,11 @@ import java.util.Optional;
  * @param mark     of a primary's logical slot: differs after the slot was dropped and created again; empty if unknown
  */
 public record SlotState(String name, Optional<LogicalSlot> logical, boolean active, boolean hasXmin, Lsn position,
-                        boolean lost, boolean failover, boolean proven, Optional<String> mark) {
+                        boolean lost, boolean failover, boolean proven, Optional<String> mark, SlotReader reader) {
 
     public SlotState(String name, Optional<LogicalSlot> logical, boolean active, boolean hasXmin, Lsn position,
                      boolean lost, boolean failover, boolean proven) {
-        this(name, logical, active, hasXmin, position, lost, failover, proven, Optional.empty());
+        this(name, logical, active, hasXmin, position, lost, failover, proven, Optional.empty(), SlotReader.UNKNOWN);
     }
 
     public SlotState(String name, Optional<LogicalSlot> logical, boolean active, boolean hasXmin, Lsn position, boolean lost,
@@ -35,7 +35,11 @@ public record SlotState(String name, Optional<LogicalSlot> logical, boolean acti
     }
 
     public SlotState withMark(Optional<String> found) {
-        return new SlotState(name, logical, active, hasXmin, position, lost, failover, proven, found);
+        return new SlotState(name, logical, active, hasXmin, position, lost, failover, proven, found, reader);
+    }
+
+    public SlotState withReader(SlotReader found) {
+        return new SlotState(name, logical, active, hasXmin, position, lost, failover, proven, mark, found);
     }
 
     /** A physical slot of which no more is known. */

@@ -32,7 +32,7 @@
  * {@link SyncEligibility}, {@link SyncStep}, {@link PrioritySteps}, {@link QuorumSteps},
  * {@link SyncRelease}, {@link StandbyNames}, {@link StandbyRule}, {@link ApplicationNames}, {@link PrivateName}
  * <li>Replication slots: {@link SlotDuty}, {@link SlotCopies}, {@link SlotReport}, {@link WantedSlots}, {@link SlotStep}, {@link SlotName}, {@link SlotState},
- * {@link LogicalSlot}, {@link SlotLedger}
+ * {@link LogicalSlot}, {@link SlotLedger}, {@link SlotForks}, {@link SlotReader}
  * <li>Long operations (begun by an effect, observed on later ticks): {@link Operation}, {@link RunningTask}, {@link Founding}
  * <li>Operators (and the end of the agent): {@link OperatorIntent}, {@link OperatorRequests}, {@link DrainProgress}, {@link Drained}, {@link Switchover}, {@link DroppedRequest}, {@link PlannedStop},
  * {@link Paused}, {@link Appointment}, {@link RestartSchedule}, {@link ScheduledRestart}, {@link RestartConditions},

@@ -7,6 +7,7 @@ import io.matriarch.config.OwnThread;
 import io.matriarch.config.UnitText;
 import io.matriarch.ha.LogicalSlot;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.SlotReader;
 import io.matriarch.ha.SlotState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -73,7 +74,11 @@ final class Heartbeat implements AutoCloseable {
              current_setting('synchronous_standby_names'),
              ARRAY(SELECT concat_ws(E'\\x1f', slot_name, slot_type, coalesce(database, ''), coalesce(plugin, ''), active,
               xmin IS NOT NULL, coalesce(CASE slot_type WHEN 'logical' THEN confirmed_flush_lsn ELSE restart_lsn END, '0/0'),
-              coalesce(wal_status, '') = 'lost', coalesce((to_jsonb(s) ->> 'failover')::bool, false))
+              coalesce(wal_status, '') = 'lost', coalesce((to_jsonb(s) ->> 'failover')::bool, false),
+              coalesce(CASE WHEN (to_jsonb(s) ->> 'failover')::bool
+               THEN current_setting('synchronized_standby_slots', true) END, ''),
+              coalesce(CASE WHEN slot_type = 'logical' AND active THEN (SELECT substring(query FROM '^[ -~]{0,128}')
+               FROM pg_stat_get_activity(s.active_pid) WHERE backend_type = 'walsender') END, ''))
               FROM pg_replication_slots s WHERE NOT temporary AND slot_name <> 'pg_conflict_detection'
               AND NOT (pg_is_in_recovery() AND coalesce((to_jsonb(s) ->> 'synced')::bool, false))),
              current_setting('restore_command'), pg_size_bytes(current_setting('wal_segment_size'))::int,
@@ -343,7 +348,8 @@ final class Heartbeat implements AutoCloseable {
         for (String text : rows) {
             String[] s = text.split(SEPARATOR, -1);
             Optional<LogicalSlot> logical = s[1].equals("logical") ? Optional.of(new LogicalSlot(s[2], s[3])) : Optional.empty();
-            slots.add(new SlotState(s[0], logical, isTrue(s[4]), isTrue(s[5]), Lsn.parse(s[6]), isTrue(s[7]), isTrue(s[8])));
+            slots.add(new SlotState(s[0], logical, isTrue(s[4]), isTrue(s[5]), Lsn.parse(s[6]), isTrue(s[7]), isTrue(s[8]))
+                    .withReader(SlotReader.of(s[10], s[9])));
         }
         return slots;
     }

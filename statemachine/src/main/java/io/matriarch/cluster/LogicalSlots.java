@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import io.matriarch.config.Internal;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -10,9 +11,11 @@ import java.util.TreeMap;
 /**
  * The key {@code logical-slots}: the logical slots that a primary has had, by name. A consumer resumes without an
  * error on a new slot of the same name, so only this record shows that it has missed changes.
+ *
+ * @param primary the server from which the consumers have last read
  */
 @Internal
-public record LogicalSlots(Map<String, Slot> slots) {
+public record LogicalSlots(Map<String, Slot> slots, Optional<Primary> primary) {
 
     public static final LogicalSlots NONE = new LogicalSlots(Map.of());
 
@@ -20,16 +23,50 @@ public record LogicalSlots(Map<String, Slot> slots) {
         slots = Collections.unmodifiableMap(new TreeMap<>(slots));
     }
 
+    public LogicalSlots(Map<String, Slot> slots) {
+        this(slots, Optional.empty());
+    }
+
+    /**
+     * A primary, as its successor needs to know it.
+     *
+     * @param shutdown       the position of its last checkpoint, if it gave up its role after a clean shutdown
+     * @param safeSuccessors by slot: the members whose promotion discards nothing that the consumer has received
+     */
+    @Internal
+    public record Primary(MemberName member, String systemIdentifier, Timeline timeline, Optional<Lsn> shutdown,
+                          Map<String, List<MemberName>> safeSuccessors) {
+
+        public Primary stoppedAt(Lsn checkpoint) {
+            return new Primary(member, systemIdentifier, timeline, Optional.of(checkpoint), safeSuccessors);
+        }
+    }
+
     /**
      * What is known of one name.
      *
      * @param loss      set while the primary has no usable slot of this name
      * @param recreated set until an operator acknowledges it
+     * @param forked    set until an operator acknowledges it
+     * @param watched   the last fork, until the consumer has resumed
      */
     @Internal
-    public record Slot(Optional<Identity> identity, Optional<Loss> loss, Optional<Recreation> recreated) {
+    public record Slot(Optional<Identity> identity, Optional<Loss> loss, Optional<Recreation> recreated,
+                       Optional<SlotFork> forked, Optional<SlotFork> watched) {
 
         public static final Slot NEW = new Slot(Optional.empty(), Optional.empty(), Optional.empty());
+
+        public Slot(Optional<Identity> identity, Optional<Loss> loss, Optional<Recreation> recreated) {
+            this(identity, loss, recreated, Optional.empty(), Optional.empty());
+        }
+
+        public Slot withForks(Optional<SlotFork> reported, Optional<SlotFork> last) {
+            return new Slot(identity, loss, recreated, reported, last);
+        }
+
+        public boolean hasFinding() {
+            return recreated.isPresent() || forked.isPresent();
+        }
     }
 
     /** Tells slots of one name apart. Marks are comparable only if all other components are equal. */
@@ -72,7 +109,8 @@ public record LogicalSlots(Map<String, Slot> slots) {
 
     public LogicalSlots acknowledging(String name) {
         Map<String, Slot> next = new TreeMap<>(slots);
-        next.computeIfPresent(name, (key, slot) -> new Slot(slot.identity, slot.loss, Optional.empty()));
-        return new LogicalSlots(next);
+        next.computeIfPresent(name, (key, slot) ->
+                new Slot(slot.identity, slot.loss, Optional.empty(), Optional.empty(), slot.watched));
+        return new LogicalSlots(next, primary);
     }
 }

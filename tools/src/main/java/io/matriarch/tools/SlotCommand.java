@@ -17,8 +17,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code slot}: ends the finding about a logical slot that was created again. */
-@Command(name = "slot", description = "Acknowledge that a logical slot was created again.",
+/** {@code slot}: ends the findings about the consumer of a logical slot. */
+@Command(name = "slot", description = "Acknowledge the findings about a logical slot.",
         synopsisSubcommandLabel = "COMMAND", footer = "%nExample: ${COMMAND-FULL-NAME} acknowledge --slot orders")
 final class SlotCommand extends CommandFamily {
 
@@ -27,7 +27,8 @@ final class SlotCommand extends CommandFamily {
     }
 
     @Command(name = "acknowledge", footer = "%nExample: ${COMMAND-FULL-NAME} --slot orders", description = {
-        "Clear the finding slot-recreated.", "", "First make sure that the slot's consumer lacks no changes."})
+        "Clear the findings slot-recreated and slot-forked.", "",
+        "First make sure that the slot's consumer lacks no changes."})
     int acknowledge(@Option(names = "--slot", required = true, paramLabel = "NAME", description = "The logical slot.")
                     String name, @Mixin ClusterArgument cluster) {
         try (CtlSession session = CtlSession.open(root, cluster.name())) {
@@ -40,14 +41,15 @@ final class SlotCommand extends CommandFamily {
             if (!slots.slots().containsKey(name)) {
                 throw new CtlError("no logical slot '" + name + "' is known. For the names, run: matriarch doctor");
             }
-            LogicalSlots.Recreation recreation = slots.unacknowledged().get(name);
-            if (recreation == null) {
+            LogicalSlots.Slot slot = slots.slots().get(name);
+            if (!slot.hasFinding()) {
                 session.terminal().line("There is nothing to acknowledge for the slot " + name);
                 return 0;
             }
             write(session, slots.acknowledging(name), view.logicalSlots().modified());
-            session.note("slot", "acknowledged that the slot " + name + " was created again", Map.of("slot", name));
-            session.terminal().line("Acknowledged that the " + recreation.describe(name));
+            session.note("slot", "acknowledged the findings about the slot " + name, Map.of("slot", name));
+            slot.recreated().ifPresent(loss -> session.terminal().line("Acknowledged that the " + loss.describe(name)));
+            slot.forked().ifPresent(fork -> session.terminal().line("Acknowledged that the " + fork.describe(name)));
             return 0;
         }
     }

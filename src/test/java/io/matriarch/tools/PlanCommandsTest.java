@@ -232,6 +232,8 @@ class PlanCommandsTest {
                   2. a is promoted, and accepts writes
                 The other cluster is not changed: unless its writes have stopped, both have commits that the other lacks.
                 WAL that a has not received by then is missing in this cluster.
+                Logical slots of the other site are not moved here: their consumers never receive what they have not \
+                read there.
                 matriarch promote-cluster --force
                 """, plan("promote-cluster", "--plan"));
     }

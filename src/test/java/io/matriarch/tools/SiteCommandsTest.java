@@ -3,10 +3,16 @@ package io.matriarch.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.Sites;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.Versioned;
+import io.matriarch.site.SiteStatus;
+import io.matriarch.tools.cli.MemberApi;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,5 +56,18 @@ class SiteCommandsTest {
         world.published.remove("a");
         assertEquals(1, world.run("", "switchover", "--force", "--site", "west"));
         assertTrue(world.err().contains("does not know sites"), world::err);
+    }
+
+    @Test
+    void aDemotionNamesEachLogicalSlotBeforeItsPrompt() {
+        world.config.put("slots", Map.of("feed", Map.of("database", "shop", "plugin", "pgoutput")));
+        world.run("n\n", "demote-cluster", "--host", "far");
+        assertTrue(world.err().matches("(?s).*slot feed is lost.*an unknown amount.*Aborted.*"), world::err);
+        SiteStatus.Server leader = new SiteStatus.Server(true, false, false, new Timeline(1), new Lsn(9),
+                Optional.of(Map.of("feed", 0L, "own", 32L << 20)));
+        world.reply = new MemberApi.Reply(200,
+                Versioned.text(SiteStatus.of("batman", world.view(), Optional.of(leader))));
+        world.run("n\n", "demote-cluster", "--host", "far");
+        assertTrue(world.err().matches("(?s).*slot own is lost.*has 32 MB of WAL.*"), world::err);
     }
 }

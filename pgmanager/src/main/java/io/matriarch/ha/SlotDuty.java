@@ -2,11 +2,14 @@ package io.matriarch.ha;
 
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.Tags;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.Decision.Note;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,9 +54,14 @@ final class SlotDuty {
         f.postgres().slotStates().forEach(slot -> existing.put(slot.name(), slot));
         boolean primary = f.postgres().role() == PostgresRole.PRIMARY;
         List<SlotStep> steps = new ArrayList<>();
+        boolean isStandbySite = f.standbyCluster().isPresent();
+        boolean mayReturn = isStandbySite && isOnTimelineOfDemotion(f);
         for (SlotState slot : existing.values()) {
+            if (mayReturn && slot.logical().isPresent() && !slot.lost()) {
+                continue;
+            }
             WantedSlots.Slot wish = wanted.get(slot.name());
-            boolean stale = slot.failover() && !primary && f.otherLeader().isPresent();
+            boolean stale = slot.failover() && !primary && (f.otherLeader().isPresent() || isStandbySite);
             boolean gone = wish == null || slot.lost();
             boolean mayGo = !f.paused() && !f.settings().options().slots().isIgnored(slot) && !slot.failover();
             boolean changed = wish != null && !f.paused() && !wish.logical().equals(slot.logical());
@@ -74,6 +82,14 @@ final class SlotDuty {
                 .filter(slot -> !slot.proven() && wanted.containsKey(slot.name()) && !dropped.contains(slot.name()))
                 .forEach(slot -> steps.add(new SlotStep.Prove(slot.name(), SlotName.of(nextTo(f, leader.name())), leader))));
         return steps;
+    }
+
+    /** Until the other site begins a timeline, this one can become primary again, and its consumers can go on. */
+    private static boolean isOnTimelineOfDemotion(Facts f) {
+        ClusterView view = f.view().orElseThrow();
+        Optional<Timeline> local = Optional.of(f.postgres().timeline());
+        return SiteChange.in(view).flatMap(SiteChange::end).map(SiteChange.End::timeline).equals(local)
+                || LogicalSlots.in(view).primary().map(LogicalSlots.Primary::timeline).equals(local);
     }
 
     private static SlotStep.Reason reason(SlotState slot, boolean stale, boolean changed) {

@@ -13,6 +13,7 @@ import io.matriarch.config.BackupSettings;
 import io.matriarch.config.Internal;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.SlotSettings;
+import io.matriarch.ha.SlotState;
 import io.matriarch.ha.StandbyCluster;
 import io.matriarch.ha.Upstream;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The body of {@code GET /site}: a cluster as one of two sites.
@@ -50,17 +52,30 @@ public record SiteStatus(String scope, String systemIdentifier, long revision, b
      *
      * @param position how far it has written or, as a standby, replayed
      * @param delayed  whether it has an apply delay, or its replay is paused
+     * @param unread   the bytes of WAL that the consumer of each logical slot has not confirmed; empty before 0.3.0
      */
-    public record Server(boolean primary, boolean streaming, boolean delayed, Timeline timeline, Lsn position) {
+    public record Server(boolean primary, boolean streaming, boolean delayed, Timeline timeline, Lsn position,
+                         Optional<Map<String, Long>> unread) {
+
+        public Server(boolean primary, boolean streaming, boolean delayed, Timeline timeline, Lsn position) {
+            this(primary, streaming, delayed, timeline, position, Optional.empty());
+        }
         /** Returns empty unless it accepts connections. */
         public static Optional<Server> of(PostgresStatus postgres) {
             if (!postgres.isRunningPrimary() && !postgres.isRunningReplica()) {
                 return Optional.empty();
             }
             boolean primary = postgres.isRunningPrimary();
+            Lsn position = primary ? postgres.flushed() : postgres.replayed();
+            Map<String, Long> unread = new TreeMap<>();
+            for (SlotState slot : postgres.slotStates()) {
+                if (slot.logical().isPresent() && slot.position().isKnown()) {
+                    unread.put(slot.name(), Math.max(0, position.value() - slot.position().value()));
+                }
+            }
             return Optional.of(new Server(primary, postgres.replicationState().equals(Optional.of("streaming")),
                     !primary && (postgres.replayPaused() || !postgres.applyDelay().isZero()), postgres.timeline(),
-                    primary ? postgres.flushed() : postgres.replayed()));
+                    position, Optional.of(unread)));
         }
 
         /** A standby on a later timeline has left the other site's history somewhere, perhaps before the end. */

@@ -20,6 +20,7 @@ import io.matriarch.tools.cli.Pause;
 import io.matriarch.tools.gate.LongCommand;
 import io.matriarch.tools.gate.OperationGate;
 import io.matriarch.tools.site.SiteOrdering;
+import io.matriarch.tools.site.SlotLosses;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.LocalDateTime;
@@ -86,6 +87,7 @@ final class StandbyChange {
         }
         Optional<String> rival = SplitBrain.in(view).filter(address -> source.isPresent());
         rival.ifPresent(address -> session.terminal().warning("Warning: " + address + " is primary too. The commits that only this site has will be removed."));
+        slotWarnings(view).forEach(session.terminal()::warning);
         if (!force && !session.terminal().confirm("Are you sure you want to " + verb + " " + session.cluster() + " cluster?")) {
             throw new CtlError("Aborted cluster " + noun());
         }
@@ -115,6 +117,22 @@ final class StandbyChange {
 
     /** What {@link #run} would come to. */
     Plan plan(PlanGround ground) {
+        Plan plan = planOfRoles(ground);
+        if (plan.isRefused()) {
+            return plan;
+        }
+        List<String> remarks = new ArrayList<>(plan.remarks());
+        remarks.addAll(slotWarnings(ground.view()));
+        return new Plan(Optional.empty(), plan.summary(), plan.outcome(), plan.steps(), remarks);
+    }
+
+    /** A standby cluster does not know which slots the consumers have created at the other site. */
+    private List<String> slotWarnings(ClusterView view) {
+        return source.isPresent() ? SlotLosses.warnings(session, view) : List.of("Logical slots of the other site are"
+                + " not moved here: their consumers never receive what they have not read there.");
+    }
+
+    private Plan planOfRoles(PlanGround ground) {
         gate().check();
         leader(ground.view());
         Plan plan = StandbyPlan.of(ground, source);

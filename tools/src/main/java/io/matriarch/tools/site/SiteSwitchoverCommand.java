@@ -22,6 +22,7 @@ import io.matriarch.tools.gate.LongCommand;
 import io.matriarch.tools.gate.OperationGate;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -201,11 +202,13 @@ public final class SiteSwitchoverCommand implements Callable<Integer> {
                         + " behind now); if it cannot, this site becomes primary again",
                 successor + " is promoted; from here on, the only way back is another site switchover",
                 "this site follows " + checks.source().getOrDefault(SwitchoverChecks.HOST, "the archive"));
+        List<String> remarks = new ArrayList<>(checks.remarks(logins));
+        remarks.addAll(SlotLosses.warnings(session.store().read(), first.server()));
         Plan.Outcome outcome = new Plan.Outcome(second.leader(), Optional.of(WITHOUT_WRITES), OptionalLong.of(0));
         return new Checked(
                 new SiteChange.Demotion(checks.source(), time, second.apiUrls(), second.source().orElseThrow()),
                 new Plan(Optional.empty(), "the site of " + successor + " becomes primary, and that of " + from
-                        + " its standby", outcome, steps, checks.remarks(logins)));
+                        + " its standby", outcome, steps, remarks));
     }
 
     private static SiteStatus reach(Site there) {

@@ -1,8 +1,10 @@
 package io.matriarch.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.Lsn;
@@ -14,6 +16,7 @@ import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.cluster.Versioned;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.RestApiConfig;
 import io.matriarch.dcs.WriteResult;
@@ -22,6 +25,8 @@ import io.matriarch.ha.Operation;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.loop.AgentControl;
 import io.matriarch.rest.Situations.Node;
+import io.matriarch.site.SiteOrder;
+import io.matriarch.site.SiteStatus;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -425,5 +430,21 @@ class EndpointsTest {
         } catch (Refusal e) {
             return e.reply();
         }
+    }
+
+    @Test
+    void onlyAPromotionThatWasStoredAsksForABackup() {
+        FakePorts fake = new FakePorts(Situations.replica());
+        fake.node.cluster.config.put("standby_cluster", Map.of("host", "far"));
+        fake.node.cluster.config.put("backup", Map.of("repository", Map.of("path", "/b")));
+        SiteStatus site = SiteStatus.of("batman", fake.node.cluster.view(), Optional.empty());
+        String order = Versioned.text(SiteOrder.of(SiteOrder.Action.PROMOTE, site, "s1", "ops").with(
+                new SiteOrder.Promotion(Optional.empty(),
+                        Optional.of(new BackupState.Stanza("/b", site.systemIdentifier())))));
+        assertEquals(200, answer(fake, "POST /site", order).status());
+        assertTrue(fake.calls.remove("backup"));
+        fake.writes = () -> new WriteResult.Rejected("changed");
+        assertEquals(409, answer(fake, "POST /site", order).status());
+        assertFalse(fake.calls.contains("backup"));
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.rest;
 
+import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.FailoverRequest;
@@ -10,6 +11,7 @@ import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
@@ -286,5 +288,16 @@ final class FakePorts implements Dcs, AgentControl, PeerProbe {
 
     private static AssertionError notAsked() {
         return new AssertionError("the REST API has no business here");
+    }
+
+    @Override
+    public WriteResult writeSiteChange(SiteChange.Write write, Optional<LeaderLock> mine, Duration timeout) {
+        return writes.get();
+    }
+
+    @Override
+    public WriteResult writeBackup(BackupState state, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
+        calls.add("backup");
+        return new WriteResult.Applied(new Revision(102));
     }
 }

@@ -68,17 +68,31 @@ final class SiteEndpoints {
                         Optional.of(view.config().modified()), ClusterReader.TIMEOUT);
             }
             SiteChange.Write write = SiteOrders.write(view, order, ports.wall().instant());
-            SiteOrders.continuedBackups(view, order).ifPresent(state -> continueBackups(view, state));
-            return ports.dcs().writeSiteChange(write, Optional.empty(), ClusterReader.TIMEOUT);
+            WriteResult result = ports.dcs().writeSiteChange(write, Optional.empty(), ClusterReader.TIMEOUT);
+            if (!(result instanceof WriteResult.Rejected) && SiteOrders.continuedBackups(view, order).isPresent()) {
+                continueBackups(view, order, result.isApplied());
+            }
+            return result;
         } catch (SiteOrders.Refused e) {
             throw Refusal.text(412, e.getMessage());
         }
     }
 
-    /** A promotion does not depend on it. */
-    private void continueBackups(ClusterView view, BackupState state) {
-        if (!ports.dcs().writeBackup(state, view.backup().modified(), Optional.empty(), LOOK).isApplied()) {
+    /** A promotion does not depend on it, and one that was not stored must not take the backups over. */
+    private void continueBackups(ClusterView view, SiteOrder order, boolean isStored) {
+        if (isStored && writeBackups(view, order)) {
+            return;
+        }
+        Optional<ClusterView> promoted = ports.dcs().view(Duration.ZERO, LOOK)
+                .filter(now -> SiteChange.in(now).map(SiteChange::id).equals(Optional.of(order.id())));
+        if (promoted.isEmpty() || !writeBackups(promoted.get(), order)) {
             LOG.warn("backups: those of the other site may count as inherited, which do not expire by default");
         }
+    }
+
+    private boolean writeBackups(ClusterView view, SiteOrder order) {
+        Optional<BackupState> state = SiteOrders.continuedBackups(view, order);
+        return state.isPresent()
+                && ports.dcs().writeBackup(state.get(), view.backup().modified(), Optional.empty(), LOOK).isApplied();
     }
 }

@@ -61,4 +61,14 @@ class OutageTest {
         assertEquals("Acknowledged commits may be lost: the new primary was promoted by hand.", Messages.loss(change.loss()));
         assertEquals("PostgreSQL on a was stopped or exited during a pause", Messages.cause(change));
     }
+
+    @Test
+    void thePromotionOfASiteIsAnOutageWhoseStartAndLossAreUnknown() {
+        List<LeaderChange> changes = LeaderChanges.in(List.of(event(0, "a", "LEADING_STANDBY"),
+                event(10_000, "a", "PROMOTE"), event(10_600, "a", "LEADING"), event(20_000, "a", "LEADING")));
+        assertEquals(List.of("this standby cluster was promoted"), changes.stream().map(Messages::cause).toList());
+        assertEquals(Duration.ofMillis(600), changes.get(0).length());
+        assertTrue(changes.get(0).lowerBound());
+        assertTrue(Messages.loss(changes.get(0).loss()).contains("other site"));
+    }
 }

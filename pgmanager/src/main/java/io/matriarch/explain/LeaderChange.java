@@ -22,15 +22,21 @@ import java.util.stream.Stream;
  * @param events     of that time
  * @param lowerBound whether the outage may have begun earlier, because no member was running to record its start
  * @param later      the events that the former leader recorded from the start of the outage until it had a role again
+ * @param ofSite     whether a standby cluster became a primary cluster
  */
 @Internal
 public record LeaderChange(Optional<MemberName> from, MemberName to, Instant began, Instant ended, List<JournalEvent> events, boolean lowerBound,
-                           List<JournalEvent> later) {
+                           List<JournalEvent> later, boolean ofSite) {
 
     /** An agent uses its last view of the store for a few seconds. */
     private static final Duration AFTER_FENCE = Duration.ofSeconds(10);
     /** Less than an agent needs to restart, after which it has no store at first. */
     private static final Duration AFTER_GUARD = Duration.ofSeconds(1);
+
+    public LeaderChange(Optional<MemberName> from, MemberName to, Instant began, Instant ended,
+                        List<JournalEvent> events, boolean lowerBound, List<JournalEvent> later) {
+        this(from, to, began, ended, events, lowerBound, later, false);
+    }
 
     /** Why the former leader stopped leading. */
     public enum Cause {
@@ -61,7 +67,8 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         UPGRADE,
         UPGRADE_UNDONE,
         /** An upgrade or its undo stopped the primary, and the journals show no commit, as after an abort. */
-        UPGRADE_NOT_COMMITTED
+        UPGRADE_NOT_COMMITTED,
+        SITE_PROMOTED
     }
 
     /**
@@ -73,7 +80,7 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
     public record Loss(Truth lost, Reason reason, long bytes) {
 
         public enum Reason { SAME_PRIMARY, HANDED_OVER, SYNCHRONOUS, ASYNCHRONOUS, FORCED, JOURNAL_INCOMPLETE, RESTORED, RESTORE_UNCERTAIN, BY_HAND,
-            UPGRADE_UNDONE, UPGRADE_UNCERTAIN }
+            UPGRADE_UNDONE, UPGRADE_UNCERTAIN, SITE_PROMOTED }
     }
 
     public boolean isFailover() {
@@ -121,6 +128,9 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         }
         if (isUpgrade()) {
             return hasSucceeded(Rule.UPGRADE_COMMITS) || hasSucceeded(Rule.UPGRADE_INSTALLS) ? Cause.UPGRADE : Cause.UPGRADE_NOT_COMMITTED;
+        }
+        if (ofSite) {
+            return Cause.SITE_PROMOTED;
         }
         if (isPlanned()) {
             return Cause.SWITCHOVER;
@@ -183,6 +193,9 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         }
         if (isUpgrade() && isFailover()) {
             return new Loss(Truth.UNKNOWN, Loss.Reason.UPGRADE_UNCERTAIN, 0);
+        }
+        if (ofSite) {
+            return new Loss(Truth.UNKNOWN, Loss.Reason.SITE_PROMOTED, 0);
         }
         if (during(Rule.FORCED_PROMOTION).findAny().isPresent()) {
             return new Loss(Truth.UNKNOWN, Loss.Reason.FORCED, 0);

@@ -59,7 +59,9 @@ public final class LeaderChanges {
         Optional<MemberName> from = last.map(JournalEvent::member).or(() -> between.stream().flatMap(event -> fact(event, "former_leader").stream())
                 .reduce((first, second) -> second).map(MemberName::new));
         Optional<Instant> began = began(between, from, after);
-        if (from.isEmpty() || (from.get().equals(leads.member()) && (began.isEmpty() || keptRunning(between, from.get())))) {
+        boolean ofSite = is(leads, Rule.LEADING) && last.filter(event -> is(event, Rule.LEADING_STANDBY)).isPresent();
+        boolean isSameLeader = !ofSite && from.equals(Optional.of(leads.member()));
+        if (from.isEmpty() || (isSameLeader && (began.isEmpty() || keptRunning(between, from.get())))) {
             return Optional.empty(); // the first leader, or an agent that was restarted while PostgreSQL kept running
         }
         Instant start = began.or(() -> firstSign(between, from)).orElse(leads.at());
@@ -70,7 +72,8 @@ public final class LeaderChanges {
                 .filter(event -> event.member().equals(from.get())).takeWhile(event -> !event.at().isAfter(leads.at())
                         || (!from.get().equals(leads.member()) && !is(event, LEADS) && !is(event, Rule.FOLLOW, Rule.START_REPLICA))).toList();
         return Optional.of(new LeaderChange(from, leads.member(), drained(between, from, start).orElse(start), leads.at(), window,
-                began.isEmpty() || !isStartRecorded(recent, from.get(), start) || mayHaveBegunEarlier(between, from.get(), start), later));
+                ofSite || began.isEmpty() || !isStartRecorded(recent, from.get(), start)
+                        || mayHaveBegunEarlier(between, from.get(), start), later, ofSite));
     }
 
     /**

@@ -14,6 +14,7 @@ import io.matriarch.cluster.Sites;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Versioned;
 import io.matriarch.harness.SampleSiteChange;
+import io.matriarch.site.Sighting;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +61,18 @@ class SiteChecksTest {
         assertTrue(patient.summary().contains("critical site-link"));
         standbyLeader(Optional.of("in archive recovery"), new Lsn(7));
         assertTrue(patient.summary().contains("warning site-link"));
+    }
+
+    @Test
+    void aSourceWithOtherDataIsNotBlamedOnTheNetwork() {
+        List<Sighting> servers = List.of(Sighting.failed("x", "down"), new Sighting("y", "", "42", false),
+                new Sighting("z", "", "43", true));
+        assertEquals(Optional.empty(), OtherSite.foreignIdentifier(servers, "43"));
+        patient.publish("a", "", Map.of(),
+                Map.of(OtherSite.IDENTIFIER_FIELD, OtherSite.foreignIdentifier(servers, "42").orElseThrow()));
+        standbyLeader(Optional.of("in archive recovery"), new Lsn(7));
+        assertTrue(patient.summary().contains("critical site-link"));
+        patient.assertSays("has the system identifier 43");
     }
 
     @Test

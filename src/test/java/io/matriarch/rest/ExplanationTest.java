@@ -38,6 +38,7 @@ class ExplanationTest {
     private final Map<MemberName, String> documents = new TreeMap<>();
     private final Map<MemberName, String> facts = new TreeMap<>();
     private final List<JournalEvent> events = new ArrayList<>();
+    private final Map<String, Lsn> slots = new TreeMap<>();
     private Optional<String> leader = Optional.of("node1");
     private String state = "running";
     private boolean majority = true;
@@ -93,7 +94,7 @@ class ExplanationTest {
         }
         ClusterView view = new ClusterView(new Revision(7), Optional.of("42"), leader.map(name -> new LeaderLock(new MemberName(name), new LeaseId(1),
                 new Revision(2))), members, new DynamicConfig(Map.copyOf(config), new Revision(5)), Optional.empty(), TimelineHistory.ABSENT,
-                new ClusterStatus(new Lsn(END), Map.of(), List.of()), sync, Map.of());
+                new ClusterStatus(new Lsn(END), slots, List.of()), sync, Map.of());
         Evidence seen = Evidence.of("main", view, majority, documents, events, NOW, ZoneOffset.UTC);
         return seen.with(Diagnosis.of("main", view, documents, facts, NOW).findings()).withFacts(facts);
     }
@@ -406,5 +407,13 @@ class ExplanationTest {
         String text = String.join("\n", Explanation.of(seen()).lines());
         assertTrue(text.contains("let node3 lead despite its lag"), text);
         assertFalse(text.contains("let node2 lead"), text);
+    }
+
+    @Test
+    void theLagOfTheStandbySiteIsThatOfItsSlot() {
+        config.put("other_site", Map.of("host", "far", "primary_slot_name", "far"));
+        slots.put("far", new Lsn(END - (32 << 20)));
+        List<String> lines = Explanation.of(seen()).lines();
+        assertTrue(lines.contains("Standby site: 32 MB of WAL not received"), lines::toString);
     }
 }

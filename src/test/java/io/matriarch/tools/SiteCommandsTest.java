@@ -70,4 +70,11 @@ class SiteCommandsTest {
         world.run("n\n", "demote-cluster", "--host", "far");
         assertTrue(world.err().matches("(?s).*slot own is lost.*has 32 MB of WAL.*"), world::err);
     }
+
+    @Test
+    void listDoesNotGuessTheLagOfASiteWithoutASlot() {
+        world.config.put("other_site", Map.of("host", "far"));
+        assertEquals(0, world.run("", "list"));
+        assertTrue(world.out().contains("Standby site: its lag is unknown"), world::out);
+    }
 }

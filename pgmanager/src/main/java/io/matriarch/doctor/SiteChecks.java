@@ -66,7 +66,13 @@ final class SiteChecks {
         Optional<SiteChange.End> end = change.filter(last -> last.step() == SiteChange.Step.FINISHED)
                 .flatMap(SiteChange::end).filter(last -> isAt(standby, last));
         boolean streams = standby.replicationState().equals(Optional.of("streaming"));
-        if (end.isPresent()) {
+        if (standby.extra().get(OtherSite.IDENTIFIER_FIELD) instanceof String foreign) {
+            found.add(Check.SITE_LINK, Severity.CRITICAL, "The primary of the other site has the system identifier "
+                    + foreign + ", and this cluster has " + cluster.view().initialize().orElse("another")
+                    + ", so it cannot follow. A major upgrade changes the identifier.", Remedy.run("If"
+                    + " standby_cluster names the right hosts, create this site again with --standby-of. See",
+                    "matriarch setup --help"));
+        } else if (end.isPresent()) {
             found.add(Check.SITE_LINK, Severity.CRITICAL, "This cluster was demoted at " + end.get().text() + ", and"
                     + " has received no WAL since. Perhaps no site accepts writes.", Remedy.run("Unless the other site"
                     + " is primary already, run there", end.get().promotion()));

@@ -5,6 +5,7 @@ import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Internal;
 import io.matriarch.doctor.BackupStatus;
+import io.matriarch.doctor.OtherSite;
 import io.matriarch.doctor.RestoreStatus;
 import io.matriarch.doctor.UpgradeStatus;
 import io.matriarch.ha.Succession;
@@ -27,19 +28,21 @@ import java.util.Optional;
  * @param backups    what can be restored; empty if the dynamic configuration has no section "backup"
  * @param restore    a restore that is open
  * @param upgrade    a major upgrade that is open
+ * @param otherSite  the lag of the standby site, if this cluster has one
  */
 @Internal
 public record Assessment(String cluster, Optional<MemberName> observer, Instant at, Situation situation, Statement writes, Optional<MemberName> leader,
                          Optional<Instant> since, Optional<FailoverRequest> switchover, Optional<Pause> pause, List<Fault> faults, List<Advice> advice,
                          List<MemberState> members, Outlook outlook, Optional<LeaderChange> lastChange, Optional<BackupStatus> backups,
-                         Optional<RestoreStatus> restore, Optional<UpgradeStatus> upgrade) {
+                         Optional<RestoreStatus> restore, Optional<UpgradeStatus> upgrade,
+                         Optional<OtherSite.Lag> otherSite) {
 
     /** Creates the assessment of a cluster without managed backups. */
     public Assessment(String cluster, Optional<MemberName> observer, Instant at, Situation situation, Statement writes, Optional<MemberName> leader,
                       Optional<Instant> since, Optional<FailoverRequest> switchover, Optional<Pause> pause, List<Fault> faults, List<Advice> advice,
                       List<MemberState> members, Outlook outlook, Optional<LeaderChange> lastChange) {
         this(cluster, observer, at, situation, writes, leader, since, switchover, pause, faults, advice, members, outlook, lastChange, Optional.empty(),
-                Optional.empty(), Optional.empty());
+                Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** What was found about the primary, and what follows for writes. */

@@ -34,6 +34,7 @@ public final class AssessmentDocument {
                         "lag_bytes", member.lag().orElse(null), "synchronous", member.synchronous())).toList(),
                 "outlook", state.situation().hasPrimary() || state.situation() == Assessment.Situation.NO_LEADER ? outlook(state.outlook()) : null,
                 "last_change", state.lastChange().map(AssessmentDocument::change).orElse(null));
+        state.otherSite().ifPresent(lag -> document.put("standby_site", object("lag_bytes", lag.bytes().orElse(null))));
         document.putAll(backups(state, messages));
         return document;
     }

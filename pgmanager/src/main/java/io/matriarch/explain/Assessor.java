@@ -8,6 +8,7 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.config.Internal;
 import io.matriarch.doctor.BackupStatus;
 import io.matriarch.doctor.Check;
+import io.matriarch.doctor.OtherSite;
 import io.matriarch.doctor.RestoreStatus;
 import io.matriarch.doctor.Severity;
 import io.matriarch.doctor.UpgradeStatus;
@@ -78,7 +79,7 @@ public final class Assessor {
         Statement writes = new Statement(situation.writes(), leader.filter(seen.reports()::containsKey), seen.now());
         return new Assessment(seen.cluster(), seen.survey().observer(), seen.now(), situation, writes, leader, since, switchover, pause, faults,
                 Advisor.advise(seen, situation, faults, outlook, restore), members, outlook, last, BackupStatus.of(seen.view()), restore,
-                UpgradeStatus.of(seen.view()));
+                UpgradeStatus.of(seen.view()), OtherSite.lag(seen.view()));
     }
 
     /** Returns a switchover that was requested for now and has not happened yet. */

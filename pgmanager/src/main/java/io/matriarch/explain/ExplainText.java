@@ -39,6 +39,7 @@ public final class ExplainText {
             lines.add("Replicas:");
         }
         lines.addAll(replicas);
+        state.otherSite().ifPresent(lag -> lines.add(lag.text()));
         lines.add(messages.outlook());
         if (state.outlook().successors().isEmpty()) {
             state.outlook().obstacles().forEach((name, obstacle) -> lines.add("  " + name + "  cannot lead: " + obstacle.text()));

@@ -3,6 +3,7 @@ package io.matriarch.tools;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Sites;
 import io.matriarch.config.ClientConfig;
+import io.matriarch.doctor.OtherSite;
 import io.matriarch.rest.ClusterDocument;
 import io.matriarch.tools.backup.BackupText;
 import io.matriarch.tools.cli.ClusterAccess;
@@ -58,6 +59,7 @@ final class MemberListing {
                 Map<String, ClusterView> shown = new HashMap<>();
                 clusters.forEach(c -> terminal.print(text(c, shown.compute(c, (name, last) -> open.get(c).readLast()), shape)));
                 if (shape.format() == OutputFormat.PRETTY) {
+                    clusters.forEach(c -> OtherSite.lag(shown.get(c)).ifPresent(lag -> terminal.line(lag.text())));
                     clusters.forEach(c -> FindingsLine.of(shown.get(c)).ifPresent(terminal::line));
                     clusters.forEach(c -> BackupText.openRestore(shown.get(c)).ifPresent(terminal::line));
                     clusters.forEach(c -> OperationGate.lines(shown.get(c)).forEach(terminal::line));

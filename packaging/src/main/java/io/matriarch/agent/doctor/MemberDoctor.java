@@ -15,6 +15,7 @@ import io.matriarch.doctor.FactsDocument;
 import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.MemberFacts;
 import io.matriarch.doctor.MeshFacts;
+import io.matriarch.doctor.OtherSite;
 import io.matriarch.doctor.PublicFacts;
 import io.matriarch.doctor.RoundPace;
 import io.matriarch.doctor.ServerFacts;
@@ -70,6 +71,7 @@ public final class MemberDoctor implements AutoCloseable {
     private final AgentLook agent;
     private final MeshLook mesh;
     private final SplitBrainWatch splitBrain;
+    private final SourceWatch source;
     private volatile AgentConfig config;
     private volatile List<Finding> findings = List.of();
     /** Of the rounds alone. */
@@ -115,6 +117,7 @@ public final class MemberDoctor implements AutoCloseable {
         this.disks = new DiskLook(means.ticker());
         this.agent = new AgentLook(config, means.remarks());
         this.mesh = new MeshLook(looks, means.peers());
+        this.source = new SourceWatch(means.board(), means.server());
         this.splitBrain = new SplitBrainWatch(means.board(), means.server());
     }
 
@@ -149,6 +152,7 @@ public final class MemberDoctor implements AutoCloseable {
             }
         }
         Map<String, Object> fields = new TreeMap<>(ids.isEmpty() ? Map.of() : Map.of(FIELD, ids));
+        source.attend().ifPresent(identifier -> fields.put(OtherSite.IDENTIFIER_FIELD, identifier));
         splitBrain.attend().ifPresent(address -> fields.put(SplitBrain.FIELD, address));
         return fields;
     }
@@ -252,6 +256,7 @@ public final class MemberDoctor implements AutoCloseable {
     public synchronized void close() {
         rounds.ifPresent(Background.Repetition::close);
         splitBrain.close();
+        source.close();
         looks.close();
         means.peers().close();
     }

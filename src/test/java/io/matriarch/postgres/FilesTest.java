@@ -45,6 +45,19 @@ class FilesTest {
     }
 
     @Test
+    void standbySlotsOutlastTheAgentButNotAReturnToVersion16() throws IOException {
+        ConfigurationFiles files = files();
+        ServerSettings initial = ParametersTest.settings("*", Map.of("synchronized_standby_slots", "own"), Map.of());
+        ServerSettings listed = initial.withStandbySlots(List.of("b", "c"));
+        Files.writeString(directory.resolve("data/PG_VERSION"), "17\n");
+        files.write(listed, Map.of(), Optional.empty());
+        assertEquals(List.of("b", "c"), files.withStandbysOnDisk(initial).standbySlots());
+        Files.writeString(directory.resolve("data/PG_VERSION"), "16\n");
+        files.write(listed, Map.of(), Optional.empty());
+        assertEquals(List.of(), files.withStandbysOnDisk(initial).standbySlots());
+    }
+
+    @Test
     void whetherTheClusterWasPausedIsKeptWithTheData() throws IOException {
         Path data = Files.createDirectories(directory.resolve("data"));
         ConfigCache cache = new ConfigCache(new DataDirectory(data));

@@ -93,6 +93,26 @@ class StandbySlotsTest {
     }
 
     @Test
+    void aNewSlotDoesNotConfirmWalForItsStandby() {
+        SlotState feed = new SlotState("feed", Optional.of(new LogicalSlot("shop", "pgoutput")), true, false,
+                new Lsn(10), false, true);
+        Situation s = primary(List.of("b"));
+        assertEquals(List.of(new SlotStep.CreatePhysical("b", true)), stepsOfB(s));
+        assertEquals(List.of(new SlotStep.CreatePhysical("b", false)), stepsOfB(s, feed));
+        s.members.remove(B);
+        SlotState idle = new SlotState("b", Optional.empty(), false, true, new Lsn(10), false, false);
+        assertEquals(1, stepsOfB(s, idle).size());
+        assertEquals(List.of(), stepsOfB(s, feed, idle), "the member would create it again, at a later position");
+    }
+
+    private static List<SlotStep> stepsOfB(Situation s, SlotState... slots) {
+        s.postgres(s.postgres.with(facts -> facts.slotStates = List.of(slots)));
+        Facts f = new Facts(s.seen(), s.memory);
+        return SlotDuty.steps(f, WantedSlots.of(f, f.view().orElseThrow())).stream()
+                .filter(step -> step.name().equals("b")).toList();
+    }
+
+    @Test
     void turningTheKeyOffRemovesTheList() {
         Situation s = primary(List.of("b"), row("b", END), row("c", END));
         assertEquals(list(), reloads(s.synchronous(quorum(false), A, 1, B, C)));

@@ -81,7 +81,7 @@ final class SlotDuty {
         f.otherLeader().flatMap(leader -> Upstreams.of(f, leader)).ifPresent(leader -> existing.values().stream()
                 .filter(slot -> !slot.proven() && wanted.containsKey(slot.name()) && !dropped.contains(slot.name()))
                 .forEach(slot -> steps.add(new SlotStep.Prove(slot.name(), SlotName.of(nextTo(f, leader.name())), leader))));
-        return steps;
+        return StandbySlots.withoutFalseConfirmations(f, steps);
     }
 
     /** Until the other site begins a timeline, this one can become primary again, and its consumers can go on. */

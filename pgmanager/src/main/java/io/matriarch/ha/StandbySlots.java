@@ -46,6 +46,25 @@ final class StandbySlots {
                 decision.notes());
     }
 
+    /**
+     * Keeps the slots' upkeep from releasing consumers. PostgreSQL takes a slot's position for its standby's
+     * confirmation, and a new slot that reserves WAL begins at the last checkpoint, whatever the standby has.
+     */
+    static List<SlotStep> withoutFalseConfirmations(Facts f, List<SlotStep> steps) {
+        if (!isManaged(f) || !f.postgres().isRunningPrimary()
+                || f.postgres().slotStates().stream().noneMatch(SlotState::failover)) {
+            return steps;
+        }
+        StandbyNames names = f.postgres().standbyNames();
+        List<String> eligible = StandbyRule.parse(names.configured()).members().stream().map(SlotName::of).toList();
+        List<SlotStep> safe = new ArrayList<>(steps);
+        safe.removeIf(step -> step instanceof SlotStep.Drop drop && names.slots().contains(drop.name())
+                && drop.reason() != SlotStep.Reason.INVALIDATED && drop.reason() != SlotStep.Reason.REDEFINED);
+        safe.replaceAll(step -> step instanceof SlotStep.CreatePhysical && eligible.contains(step.name())
+                ? new SlotStep.CreatePhysical(step.name(), false) : step);
+        return safe;
+    }
+
     private static boolean isManaged(Facts f) {
         // a stopped server may not tell its version
         boolean supported = f.postgres().serverVersion() >= FIRST_VERSION

@@ -30,7 +30,9 @@ class FailoverSlotTest {
         patient.plant("a", "server.slots", List.of(Map.of("name", "feed", "logical", true, "kept", true)));
         assertEquals(List.of("warning slots-logical a"), patient.summary());
         patient.assertSays("manage_synchronized_standby_slots=true");
-        patient.plant("a", "server.settings.synchronized_standby_slots", "b");
+        patient.plant("a", "server.settings.synchronized_standby_slots", "c");
+        patient.assertSays("lists too few of the synchronous standbys");
+        patient.plant("a", "server.settings.synchronized_standby_slots", "c, \"b\"");
         assertEquals(List.of(), patient.summary());
     }
 

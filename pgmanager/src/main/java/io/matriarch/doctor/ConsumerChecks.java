@@ -2,8 +2,11 @@ package io.matriarch.doctor;
 
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.SyncState;
+import io.matriarch.ha.SlotName;
 import io.matriarch.ha.SlotSettings;
 import java.util.List;
+import java.util.Locale;
 
 /** Whether logical consumers wait for the synchronous standbys, as they can from PostgreSQL 17 on. */
 final class ConsumerChecks {
@@ -26,8 +29,8 @@ final class ConsumerChecks {
         if (slots.isEmpty() || list == null) {
             return;
         }
-        if (list.isEmpty() && SyncChecks.isWanted(cluster)) {
-            emptyList(cluster, leader, found);
+        if (SyncChecks.isWanted(cluster)) {
+            coverage(cluster, leader, list, found);
         }
         SlotSettings settings = SlotSettings.of(cluster.dynamic());
         for (ServerFacts.Slot slot : slots) {
@@ -41,15 +44,22 @@ final class ConsumerChecks {
         }
     }
 
-    private static void emptyList(ClusterFacts cluster, MemberName leader, Findings found) {
-        String meaning = PARAMETER + " is empty, so logical consumers" + RISK;
-        boolean hasStandby = cluster.view().sync().filter(key -> !key.standbys().isEmpty()).isPresent();
-        if (!DynamicConfig.isOn(cluster.dynamic().get(KEY))) {
-            found.add(Check.SLOTS_LOGICAL, Severity.WARNING, leader, meaning,
+    private static void coverage(ClusterFacts cluster, MemberName leader, String list, Findings found) {
+        if (list.isEmpty() && !DynamicConfig.isOn(cluster.dynamic().get(KEY))) {
+            found.add(Check.SLOTS_LOGICAL, Severity.WARNING, leader,
+                    PARAMETER + " is empty, so logical consumers" + RISK,
                     Remedy.run("matriarch edit-config -s " + KEY + "=true"));
-        } else if (hasStandby) {
-            found.add(Check.SLOTS_LOGICAL, Severity.WARNING, leader, meaning,
-                    "Remove your own value of it, which pg_file_settings shows, and leave postgresql.use_slots on");
+        } else if (cluster.view().sync().filter(key -> !covers(list, key)).isPresent()) {
+            found.add(Check.SLOTS_LOGICAL, Severity.WARNING, leader,
+                    PARAMETER + " lists too few of the synchronous standbys, so logical consumers" + RISK,
+                    "Remove any value of your own (see pg_file_settings), turn " + KEY
+                            + " and postgresql.use_slots on, and use at least PostgreSQL 17.7 or 18.1");
         }
+    }
+
+    /** Checks that every election includes a listed standby. */
+    private static boolean covers(String list, SyncState key) {
+        List<String> listed = List.of(list.toLowerCase(Locale.ROOT).split("\\W+", -1));
+        return key.standbys().stream().filter(name -> !listed.contains(SlotName.of(name))).count() <= key.quorum();
     }
 }

@@ -61,4 +61,11 @@ class FailoverSlotTest {
         patient.plant("b", "server.settings.hot_standby_feedback", "off");
         patient.assertSays("hot_standby_feedback is off on b");
     }
+
+    @Test
+    void aCopyOnAReplicaOfAStandbySiteIsReported() {
+        patient.config.put("standby_cluster", Map.of("host", "far"));
+        patient.plant("b", "server.slots", List.of(Map.of("name", "feed", "logical", true, "kept", true)));
+        patient.assertSays("copy of the failover slot feed");
+    }
 }

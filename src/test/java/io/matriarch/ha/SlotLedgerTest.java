@@ -9,6 +9,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.Versioned;
+import io.matriarch.harness.SampleSiteChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,5 +127,17 @@ class SlotLedgerTest {
         s.logicalSlots = new Versioned<>(Optional.empty(), new Revision(8));
         see(feed("1"));
         assertTrue(s.logicalSlots.isUnreadable());
+    }
+
+    @Test
+    void aSynchronizedSlotThatIsHiddenDuringADemotionIsNotLost() {
+        PostgresStatus primary = s.postgres;
+        see(feed("1"));
+        s.config = Map.of("slots", PERMANENT, "standby_cluster", Map.of("host", "far"));
+        s.operations = SampleSiteChange.stored(SampleSiteChange.stopped());
+        s.postgres = Situation.replica().with(facts -> facts.timeline = SampleSiteChange.END.timeline());
+        see();
+        s.postgres = primary;
+        assertEquals(Set.of(), see(feed("1")));
     }
 }

@@ -1,9 +1,13 @@
 package io.matriarch.doctor;
 
+import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.ha.StandbyCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Whether PostgreSQL copies the slots with {@code failover = true}, which the agents leave to it. */
 final class FailoverSlotChecks {
@@ -12,6 +16,7 @@ final class FailoverSlotChecks {
     }
 
     static void look(ClusterFacts cluster, Findings found) {
+        cluster.servers((name, server) -> abandonedCopies(cluster, name, server, found));
         List<String> slots = cluster.primary().stream().flatMap(primary -> primary.slots().stream())
                 .filter(slot -> slot.logical() && slot.kept()).map(ServerFacts.Slot::name).toList();
         if (slots.isEmpty() || cluster.view().members().size() < 2) {
@@ -31,6 +36,24 @@ final class FailoverSlotChecks {
                     "The slots with failover = true (" + String.join(", ", slots) + ") are not copied, because "
                             + String.join(" and ", faults) + ". A switchover there fails, and a failover loses them.",
                     Remedy.run("matriarch edit-config -p sync_replication_slots=on -p hot_standby_feedback=on"));
+        }
+    }
+
+    /** PostgreSQL neither synchronizes nor drops a copy on a server whose source is a standby. */
+    private static void abandonedCopies(ClusterFacts cluster, MemberName name, ServerFacts server, Findings found) {
+        boolean cascades = StandbyCluster.of(cluster.dynamic()).isPresent() && !cluster.view().isLockedBy(name);
+        Optional<Timeline> timeline = cluster.view().member(name).flatMap(member -> member.record().timeline());
+        if (!cascades || timeline.isEmpty() || LogicalSlots.areKeptOn(cluster.view(), timeline.get())) {
+            return;
+        }
+        for (ServerFacts.Slot slot : server.slots()) {
+            if (slot.logical() && slot.kept()) {
+                found.add(Check.SLOT_RETAINS, Severity.WARNING, name, "The copy of the failover slot " + slot.name()
+                        + " does not advance in a standby cluster. It retains WAL, and PostgreSQL refuses to drop it.",
+                        Remedy.run("Stop the agent and PostgreSQL on " + name + ", remove pg_replslot/" + slot.name()
+                                + " from the data directory, and start the agent. Or",
+                                "matriarch reinit " + Words.shell(cluster.cluster()) + " " + Words.shell(name)));
+            }
         }
     }
 

@@ -7,9 +7,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
-import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.Tags;
-import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.Decision.Note;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +53,7 @@ final class SlotDuty {
         boolean primary = f.postgres().role() == PostgresRole.PRIMARY;
         List<SlotStep> steps = new ArrayList<>();
         boolean isStandbySite = f.standbyCluster().isPresent();
-        boolean mayReturn = isStandbySite && isOnTimelineOfDemotion(f);
+        boolean mayReturn = isStandbySite && LogicalSlots.areKeptOn(f.view().orElseThrow(), f.postgres().timeline());
         for (SlotState slot : existing.values()) {
             if (mayReturn && slot.logical().isPresent() && !slot.lost()) {
                 continue;
@@ -82,14 +80,6 @@ final class SlotDuty {
                 .filter(slot -> !slot.proven() && wanted.containsKey(slot.name()) && !dropped.contains(slot.name()))
                 .forEach(slot -> steps.add(new SlotStep.Prove(slot.name(), SlotName.of(nextTo(f, leader.name())), leader))));
         return StandbySlots.withoutFalseConfirmations(f, steps);
-    }
-
-    /** Until the other site begins a timeline, this one can become primary again, and its consumers can go on. */
-    private static boolean isOnTimelineOfDemotion(Facts f) {
-        ClusterView view = f.view().orElseThrow();
-        Optional<Timeline> local = Optional.of(f.postgres().timeline());
-        return SiteChange.in(view).flatMap(SiteChange::end).map(SiteChange.End::timeline).equals(local)
-                || LogicalSlots.in(view).primary().map(LogicalSlots.Primary::timeline).equals(local);
     }
 
     private static SlotStep.Reason reason(SlotState slot, boolean stale, boolean changed) {

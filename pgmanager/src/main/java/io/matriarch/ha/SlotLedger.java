@@ -68,6 +68,9 @@ final class SlotLedger {
 
     private void compare(ClusterView view) {
         boolean isPrimary = f.postgres().isRunningPrimary();
+        if (!isPrimary && LogicalSlots.areKeptOn(view, f.postgres().timeline())) {
+            return; // A standby does not list synchronized slots. The next primary finds any loss.
+        }
         Set<String> permanent = permanentOnPrimary(view);
         // The consumers of a standby cluster read at the other site. The status key covers leaders of older versions.
         Set<String> missing = new TreeSet<>(permanent);

@@ -113,4 +113,10 @@ public record LogicalSlots(Map<String, Slot> slots, Optional<Primary> primary) {
                 new Slot(slot.identity, slot.loss, Optional.empty(), Optional.empty(), slot.watched));
         return new LogicalSlots(next, primary);
     }
+
+    /** Checks whether a demoted cluster is still on its own timeline, so that its consumers may yet go on here. */
+    public static boolean areKeptOn(ClusterView view, Timeline timeline) {
+        return SiteChange.in(view).flatMap(SiteChange::end).map(SiteChange.End::timeline).equals(Optional.of(timeline))
+                || in(view).primary().map(Primary::timeline).equals(Optional.of(timeline));
+    }
 }

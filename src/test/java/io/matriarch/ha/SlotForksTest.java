@@ -143,4 +143,37 @@ class SlotForksTest {
             assertEquals(undone ? "critical" : "", idle());
         }
     }
+
+    private void promoteAgain() {
+        s.postgres = s.postgres.with(facts -> {
+            facts.timeline = new Timeline(3);
+            facts.lineage = new Lineage(facts.timeline, List.of(facts.lineage.forks().get(0),
+                    new TimelineHistory.Entry(2, new Lsn(4800), "", Optional.empty(), Optional.empty())), true,
+                    Timeline.UNKNOWN);
+        });
+    }
+
+    @Test
+    void theConsumerMayHaveReadFromAPrimaryThatRecordedNothing() {
+        promoteAgain();
+        assertEquals("warning", resume(4500));
+    }
+
+    @Test
+    void aConsumerThatMissedTwoFailoversIsComparedWithTheFirst() {
+        idle();
+        store(new LogicalSlots(stored().slots(), Optional.of(new LogicalSlots.Primary(Situation.C, Situation.SYSTEM,
+                new Timeline(2), Optional.empty(), Map.of()))));
+        promoteAgain();
+        assertEquals("critical", resume(4500));
+    }
+
+    @Test
+    void aForcedPromotionProtectsNoSlot() {
+        after(former(Situation.B, Situation.SYSTEM, Situation.A));
+        Facts f = new Facts(s.seen(), s.memory);
+        SlotForks.attend(f, f.decide(Rule.FORCED_PROMOTION, "", Facts.SOON)).effects()
+                .forEach(effect -> store(((Effect.WriteLogicalSlots) effect).key()));
+        assertEquals("warning", idle());
+    }
 }

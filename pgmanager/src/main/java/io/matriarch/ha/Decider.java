@@ -27,7 +27,7 @@ public final class Decider {
         Decision decision = Callbacks.attend(facts, GuardDuty.attend(facts, CutRules.forget(facts, CandidateReplay.attend(facts,
                 UpgradeDuties.attend(facts, RestoreDuties.attend(facts, decide(facts)))))));
         decision = StandbySlots.attend(facts, decision);
-        decision = SlotForks.recordShutdown(facts, decision);
+        decision = SlotForks.attend(facts, decision);
         HaMemory left = SyncRelease.after(facts, decision);
         // the answers to a question are for the next decision alone: later they may be too old, unless some are still awaited
         decision = new Decision(decision.rule(), decision.reason(), decision.effects(), left,

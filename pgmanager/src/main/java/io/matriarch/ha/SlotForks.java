@@ -72,7 +72,7 @@ final class SlotForks {
 
     /** Returns the record of a slot that was not lost. The earliest of its most severe findings stays. */
     Slot judge(Slot known, SlotState state) {
-        Optional<SlotFork> watched = fork.or(known::watched);
+        Optional<SlotFork> watched = toWatch(known, state);
         if (watched.isEmpty()) {
             return known;
         }
@@ -88,6 +88,21 @@ final class SlotForks {
         boolean hasResumed = start.isPresent() || state.position().compareTo(position) > 0;
         return known.withForks(isWorse || known.forked().isEmpty() ? found : known.forked(),
                 hasResumed ? Optional.empty() : watched);
+    }
+
+    /** Returns the earliest fork since which the consumer is known not to have read. */
+    private Optional<SlotFork> toWatch(Slot known, SlotState state) {
+        if (fork.isEmpty()) {
+            return known.watched();
+        }
+        List<TimelineHistory.Entry> forks = f.postgres().lineage().forks();
+        TimelineHistory.Entry last = forks.get(forks.size() - 1);
+        boolean missedPrimary = last.timeline() != former.orElseThrow().timeline().value();
+        if (missedPrimary) {
+            return Optional.of(
+                    new SlotFork(fork.get().at(), f.me(), last.switchpoint(), fork.get().undone(), Optional.empty()));
+        }
+        return known.watched().filter(earlier -> state.position().compareTo(earlier.position()) <= 0).or(() -> fork);
     }
 
     private boolean wasProtected(String slot) {
@@ -121,8 +136,23 @@ final class SlotForks {
                 .toList();
     }
 
+    /** Adds what the next primary must know about the way in which the role passes. */
+    static Decision attend(Facts f, Decision decision) {
+        return decision.rule() == Rule.FORCED_PROMOTION ? recordForce(f, decision) : recordShutdown(f, decision);
+    }
+
+    /** A forced promotion lacks votes or WAL, so it is safe for no slot. */
+    private static Decision recordForce(Facts f, Decision decision) {
+        Optional<Primary> last = f.view().map(LogicalSlots::in).flatMap(LogicalSlots::primary);
+        if (last.isEmpty() || last.get().safeSuccessors().isEmpty()) {
+            return decision;
+        }
+        return writing(f, decision, decision.effects().size(), new Primary(last.get().member(),
+                last.get().systemIdentifier(), last.get().timeline(), last.get().shutdown(), Map.of()));
+    }
+
     /** Records a clean shutdown before the primary gives up its role. A failed write costs only a warning. */
-    static Decision recordShutdown(Facts f, Decision decision) {
+    private static Decision recordShutdown(Facts f, Decision decision) {
         boolean givesUp = decision.effects().stream().anyMatch(effect -> effect instanceof Effect.HandOverLeaderLock
                 || effect instanceof Effect.ReleaseLeaderLock || effect instanceof Effect.WriteSiteChange);
         if (!givesUp || f.view().isEmpty() || !f.holds() || f.postgres().alive() || f.shutdownPosition().isEmpty()) {
@@ -135,9 +165,13 @@ final class SlotForks {
         if (own.isEmpty() || own.get().shutdown().equals(f.shutdownPosition())) {
             return decision;
         }
-        Primary stopped = own.get().stoppedAt(f.shutdownPosition().get());
+        return writing(f, decision, 0, own.get().stoppedAt(f.shutdownPosition().get()));
+    }
+
+    private static Decision writing(Facts f, Decision decision, int index, Primary primary) {
+        LogicalSlots stored = LogicalSlots.in(f.view().orElseThrow());
         List<Effect> effects = new ArrayList<>(decision.effects());
-        effects.add(0, new Effect.WriteLogicalSlots(new LogicalSlots(stored.slots(), Optional.of(stopped)),
+        effects.add(index, new Effect.WriteLogicalSlots(new LogicalSlots(stored.slots(), Optional.of(primary)),
                 f.view().get().logicalSlots().modified(), List.of()));
         return new Decision(decision.rule(), decision.reason(), effects, decision.memory(), decision.next(),
                 decision.notes());

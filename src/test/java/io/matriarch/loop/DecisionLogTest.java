@@ -43,6 +43,26 @@ class DecisionLogTest {
     }
 
     @Test
+    void aRaceThatNobodyWinsIsLoggedOnceForEachReason() {
+        logger.setLevel(Level.INFO);
+        DecisionLog log = new DecisionLog();
+        Situation behind = Situation.racing().answer(Situation.C, Situation.replicaAt(6000));
+        List<String> first = race(log, behind);
+        assertEquals(List.of(), race(log, behind));
+        assertEquals(List.of("Wal position of b is ahead of my wal position"),
+                race(log, Situation.racing().answer(Situation.B, Situation.replicaAt(6000))));
+        log.decided(Situation.following().seen(), Situation.following().decision());
+        assertEquals(first, race(log, behind));
+    }
+
+    private List<String> race(DecisionLog log, Situation answered) {
+        lines.list.clear();
+        log.decided(Situation.unlocked().seen(), Situation.unlocked().decision());
+        log.decided(answered.seen(), answered.decision());
+        return lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
+
+    @Test
     void theOwnerOfTheLockIsNamedWhereSomethingIsDone() {
         String calm = "no action. I am (a), the leader with the lock";
         String lost = "demoting self because I do not have the lock and I was a leader";

@@ -10,6 +10,7 @@ import io.matriarch.ha.Rule;
 import io.matriarch.ha.Tick;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,21 +18,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Says what was decided, once when it changes and again every {@code loop_wait}. The loop's thread alone. */
+/**
+ * Says what was decided, once when it changes and again every {@code loop_wait}. A race without a winner says each
+ * sentence only once. The loop's thread alone.
+ */
 final class DecisionLog {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.matriarch.ha");
     private static final int SENTENCES = 64;
     private static final Set<Rule> NO_ACTION = EnumSet.of(Rule.LEADING, Rule.LEADING_STANDBY, Rule.SYNC_STEP, Rule.FOLLOWING, Rule.NUDGE, Rule.FOLLOW_BACKOFF,
             Rule.FAILSAFE_PROMISED, Rule.PAUSED_WAITS, Rule.SWITCHOVER_CLEARED);
+    private static final Set<Rule> OPEN_RACE = EnumSet.of(Rule.RACE_ASKS, Rule.RACE_AWAITS_ANSWERS,
+            Rule.RACE_AWAITS_RESUME, Rule.RACE_NOT_HEALTHIEST, Rule.RACE_NOT_ALLOWED);
 
+    private final Set<String> saidInRace = new HashSet<>();
     private final Map<String, Tick> said = new HashMap<>();
     private String last = "";
 
     void decided(Observation seen, Decision decision) {
         String prefix = decision.memory().paused() ? "PAUSE: " : "";
+        boolean racing = OPEN_RACE.contains(decision.rule());
+        if (!racing || saidInRace.size() >= SENTENCES) {
+            saidInRace.clear();
+        }
         for (Note note : decision.notes()) {
-            if (isDue(seen, note.text())) {
+            if (racing ? saidInRace.add(note.text()) : isDue(seen, note.text())) {
                 if (note.warning()) {
                     LOG.warn(note.text());
                 } else {
@@ -42,7 +53,8 @@ final class DecisionLog {
         String sentence = prefix + decision.reason();
         boolean changed = !withoutNumbers(sentence).equals(last);
         last = withoutNumbers(sentence);
-        if (changed ? remember(seen, sentence) : isDue(seen, sentence)) {
+        boolean due = changed ? remember(seen, sentence) : isDue(seen, sentence);
+        if (racing ? saidInRace.add(sentence) : due) {
             // one line for each heartbeat is enough, unless somebody looks closely
             boolean heartbeat = NO_ACTION.contains(decision.rule());
             LOG.atLevel(heartbeat ? Level.DEBUG : Level.INFO).log("Lock owner: {}; I am {}", owner(seen), seen.settings().me());

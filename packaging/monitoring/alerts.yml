@@ -47,7 +47,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Replica {{ $labels.name }} of cluster {{ $labels.scope }} is {{ $value | humanize1024 }}B behind
-          description: "maximum_lag_on_failover, 1 MB by default, may prevent its promotion. To check, run: matriarch explain"
+          description: "maximum_lag_on_failover, 1 MB by default, may prevent its promotion, unless it is a synchronous standby that provably has every acknowledged commit. To check, run: matriarch explain"
       - alert: PostgresTimelineBehind
         expr: patroni_postgres_timeline > 0 < on (scope) group_left () max by (scope) (patroni_postgres_timeline)
         for: 5m

@@ -92,7 +92,7 @@ tests:
           - exp_labels: {scope: main, name: node2, instance: "node2:8008", job: matriarch, severity: warning}
             exp_annotations:
               summary: "Replica node2 of cluster main is 64MiB behind"
-              description: "maximum_lag_on_failover, 1 MB by default, may prevent its promotion. To check, run: matriarch explain"
+              description: "maximum_lag_on_failover, 1 MB by default, may prevent its promotion, unless it is a synchronous standby that provably has every acknowledged commit. To check, run: matriarch explain"
   - name: PostgresTimelineBehind
     interval: 15s
     input_series:

@@ -133,6 +133,9 @@ class ClusterDocumentsTest {
         ClusterStatus full = new ClusterStatus(new Lsn(3), slots, List.of("x", "y"));
         String text = "{\"optime\":3,\"slots\":{\"b\":2,\"a\":1},\"retain_slots\":[\"x\",\"y\"]}";
         assertEquals(text, ClusterDocuments.status(full));
+        ClusterStatus ahead = new ClusterStatus(new Lsn(3), Map.of(), List.of()).withConfirmed(Optional.of(new Lsn(2)));
+        assertEquals("{\"optime\":3,\"confirmed_lsn\":2}", ClusterDocuments.status(ahead));
+        assertEquals(ahead, view("status", ClusterDocuments.status(ahead)).status());
         assertEquals(full, view("status", text).status());
     }
 

@@ -308,6 +308,18 @@ class ExaminationTest {
     }
 
     @Test
+    void lagIsReportedInASynchronousModeOnlyWhileUnconfirmedWalCounts() {
+        Patient patient = synchronous();
+        patient.config.put("synchronous_mode", "quorum");
+        patient.sync = Optional.of(new SyncState(Optional.of(new MemberName("a")), 1,
+                Set.of(new MemberName("b"), new MemberName("c")), new Revision(1)));
+        patient.stopAt("c", 0x2E00000);
+        assertTrue(patient.examine().stream().anyMatch(found -> found.check() == Check.FAILOVER_LAG));
+        patient.confirmed = Optional.of(new Lsn(0x2E00000));
+        assertTrue(patient.examine().stream().noneMatch(found -> found.check() == Check.FAILOVER_LAG));
+    }
+
+    @Test
     void aSynchronousCommitOfAllRolesIsReportedOnce() {
         Patient patient = synchronous();
         List.of("a", "b").forEach(member -> patient.plant(member, "server.commit_settings", List.of(Map.of("role", "", "database", "", "value", "off"))));

@@ -75,6 +75,7 @@ final class Patient {
     private final Map<MemberName, Map<String, Object>> facts = new TreeMap<>();
     LogicalSlots logicalSlots = LogicalSlots.NONE;
     Operations operations = Operations.NONE;
+    Optional<Lsn> confirmed = Optional.empty();
     Optional<SyncState> sync = Optional.empty();
     List<String> retainedSlots = List.of();
     Optional<BackupState> backup = Optional.empty();
@@ -220,7 +221,8 @@ final class Patient {
         ClusterView view = new ClusterView(new Revision(7), Optional.of("42"),
                 Optional.of(new LeaderLock(new MemberName("a"), new LeaseId(1), new Revision(2))),
                 members, new DynamicConfig(Map.copyOf(config), new Revision(5)), Optional.empty(), TimelineHistory.ABSENT,
-                new ClusterStatus(new Lsn(POSITION), Map.of(), retainedSlots), sync, Map.of(), Optional.empty(), BackupSamples.key(backup),
+                new ClusterStatus(new Lsn(POSITION), Map.of(), retainedSlots).withConfirmed(confirmed),
+                sync, Map.of(), Optional.empty(), BackupSamples.key(backup),
                 BackupSamples.key(operation), Versioned.absent(), operations,
                 new Versioned<>(Optional.of(logicalSlots), new Revision(4)));
         Map<MemberName, MemberFacts> known = new TreeMap<>();

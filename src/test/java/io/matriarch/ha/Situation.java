@@ -57,6 +57,7 @@ public final class Situation {
     Optional<FailoverRequest> failover = Optional.empty();
     TimelineHistory history = new TimelineHistory(true, List.of());
     Lsn optime = new Lsn(5000);
+    Optional<Lsn> confirmed = Optional.empty();
     Optional<String> currentSite = Optional.empty();
     Optional<SyncState> sync = Optional.empty();
     Map<String, String> failsafe = Map.of();
@@ -321,7 +322,8 @@ public final class Situation {
     public Observation seen() {
         ClusterView view = new ClusterView(new Revision(10), initialize, leader, members,
                 new DynamicConfig(config, configRevision, configWritten.orElse(configRevision)), failover, history,
-                new ClusterStatus(optime, slotPositions, List.of(), currentSite), sync, failsafe, Optional.empty(), backup, Versioned.absent(), timelines,
+                new ClusterStatus(optime, slotPositions, List.of(), currentSite, confirmed),
+                sync, failsafe, Optional.empty(), backup, Versioned.absent(), timelines,
                 operations, logicalSlots);
         return new Observation(now, WALL, storeAnswers ? Optional.of(view) : Optional.empty(), lock, postgres, peers,
                 task, intent, settings, memory, cuts);

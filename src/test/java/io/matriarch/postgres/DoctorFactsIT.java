@@ -25,6 +25,24 @@ import org.junit.jupiter.api.Test;
 class DoctorFactsIT extends TwoMembers {
 
     @Test
+    void aWeakSynchronousCommitIsSeenAtEveryLevel() throws Exception {
+        a.mustRun(new Operation.Bootstrap());
+        a.sql("ALTER SYSTEM SET synchronous_standby_names = b");
+        a.sql("SELECT pg_reload_conf()");
+        a.awaitStatus("the default", status -> status.protection().commitsAwaitFlush());
+        for (String level : List.of("ROLE stream", "DATABASE template1", "SYSTEM")) {
+            String unwaited = level.equals("SYSTEM") ? "" : "SET synchronous_commit = local; ";
+            for (String value : List.of("off", "true", "remote_write", "remote_apply", "local", "'ON'")) {
+                a.sql(unwaited + "ALTER " + level + " SET synchronous_commit = " + value);
+                a.sql("SELECT pg_reload_conf()");
+                boolean waits = List.of("true", "remote_apply", "'ON'").contains(value);
+                a.awaitStatus(level + " " + value,
+                        status -> status.connectable() && status.protection().commitsAwaitFlush() == waits);
+            }
+        }
+    }
+
+    @Test
     void theFactsOfAServer() throws Exception {
         assertFalse(a.postgres.facts().server().running());
         a.mustRun(new Operation.Bootstrap());

@@ -54,7 +54,8 @@ final class KeyHistory {
     private void notePublished() {
         Optional<PgServer> server = world.locks().current().flatMap(g -> world.byName().get(g.holder().value()).server());
         Optional<Branch> branch = server.map(PgServer::branch);
-        branch.ifPresent(b -> published = Optional.of(new Branch.Point(b, view().status().optime().value())));
+        long position = view().status().confirmed().orElse(view().status().optime()).value();
+        branch.ifPresent(b -> published = Optional.of(new Branch.Point(b, position)));
         if (!view().status().optime().isKnown()) {
             published = Optional.empty(); // somebody has overwritten it
         }

@@ -50,6 +50,7 @@ final class ServerStatus {
             facts.lineage = server.timelines().lineage();
             facts.timeline = facts.lineage.timeline();
             facts.flushed = primary ? end : Lsn.ZERO;
+            facts.commitsAwaitFlush = primary && server.commits().awaitFlush();
             facts.received = measured ? end : Lsn.ZERO;
             facts.replayed = measured ? new Lsn(server.replay().position()) : Lsn.ZERO;
             facts.replayPaused = server.replay().isStuck();

@@ -14,6 +14,7 @@ final class Simulation {
     private final Variation variation;
     private Consumer<String> printer;
     private long length = LENGTH;
+    private Consumer<World> workload = world -> { };
 
     Simulation(long seed, Options options, Variation variation) {
         this.seed = seed;
@@ -37,6 +38,12 @@ final class Simulation {
         return this;
     }
 
+    /** Starts a further workload, which must bring its own {@link Chance}. */
+    Simulation alongside(Consumer<World> further) {
+        workload = further;
+        return this;
+    }
+
     Result run() {
         try (World world = new World(options, seed, variation, printer)) {
             return run(world);
@@ -48,6 +55,7 @@ final class Simulation {
         boolean formFirst = world.chance().happens(0.7);
         world.loop().at(formFirst ? 20 * Options.SECOND : 0, nemesis::start);
         world.start();
+        workload.accept(world);
         world.runUntil(length);
         long healing = 0;
         if (world.violation().isEmpty()) {

@@ -8,9 +8,19 @@ final class SyncCommits {
 
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private SyncRule rule = SyncRule.NONE;
+    private boolean awaitFlush;
     private String setting = "";
 
     /** The setting in effect. */
+    /** Returns whether the agent sees that {@code synchronous_commit} is on everywhere. */
+    boolean awaitFlush() {
+        return awaitFlush;
+    }
+
+    void awaitFlush(boolean known) {
+        awaitFlush = known;
+    }
+
     String setting() {
         return setting;
     }

@@ -46,7 +46,8 @@ final class DynamicSettings {
             section.number(number.key(), number.usual(), number.least(), number.most());
             number.former().ifPresent(former -> section.number(former, number.usual(), number.least(), number.most()));
         }
-        for (String key : List.of("synchronous_mode_strict", "synchronous_private_names", "failsafe_mode", "check_timeline", "pause")) {
+        for (String key : List.of("synchronous_mode_strict", "synchronous_private_names", "failsafe_mode", "check_timeline",
+                "maximum_lag_counts_unconfirmed_wal", "pause")) {
             section.flag(key, false);
         }
         section.flag("manage_synchronized_standby_slots", false);

@@ -8,6 +8,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Sites;
 import io.matriarch.cluster.Tags;
 import io.matriarch.config.DynamicNumber;
+import io.matriarch.ha.LagLimit;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Succession;
 import io.matriarch.ha.Tick;
@@ -88,9 +89,9 @@ final class FailoverChecks {
         return silent.map(name -> Remedy.run("systemctl start matriarch").on(name)).orElse(Remedy.run("matriarch explain"));
     }
 
-    /** With synchronous replication the one that has every commit leads, however far it is. */
+    /** Where lag is measured from the confirmed position, a standby that is needed for a failover has none. */
     private static void lag(ClusterFacts cluster, Findings found) {
-        if (SyncChecks.isWanted(cluster)) {
+        if (LagLimit.confirmed(cluster.view()).isPresent()) {
             return;
         }
         long limit = DynamicNumber.MAXIMUM_LAG_ON_FAILOVER.in(cluster.dynamic());
@@ -98,7 +99,9 @@ final class FailoverChecks {
         cluster.view().members().forEach((name, member) -> {
             PeerReport report = cluster.reports().get(name);
             boolean candidate = report != null && report.running() && !cluster.leader().equals(Optional.of(name)) && !Tags.nofailover(report.tags());
-            long behind = candidate ? end - report.position().value() : 0;
+            boolean outsider = SyncChecks.isWanted(cluster)
+                    && cluster.view().sync().filter(key -> !key.standbys().contains(name)).isPresent();
+            long behind = candidate && !outsider ? end - report.position().value() : 0;
             if (behind > limit && !ReplicationChecks.isExplained(cluster, name)) {
                 found.add(Check.FAILOVER_LAG, Severity.WARNING, name, "This replica cannot take over: it is " + Words.bytes(behind)
                         + " behind, more than maximum_lag_on_failover (" + Words.bytes(limit) + ").",

@@ -37,6 +37,9 @@ final class LeaderRace {
     /** After how long without a leader an operator's restart does not wait for one any more. */
     private static final Duration LEADERLESS = Duration.ofSeconds(10);
 
+    /** The interval of a race that has had no winner for that long. A change in the store ends it at once. */
+    private static final Duration SLOW_RACE = Duration.ofSeconds(1);
+
     private LeaderRace() {
     }
 
@@ -65,7 +68,7 @@ final class LeaderRace {
         }
         if (f.settings().nofailover()) {
             return f.decide(Rule.RACE_NOT_ALLOWED,
-                    "following a different leader because I am not allowed to promote", Facts.SOON);
+                    "following a different leader because I am not allowed to promote", pace(f));
         }
         if (f.postgres().guard().trouble().isPresent()) {
             return Facts.noting(f.decide(Rule.RACE_NOT_HEALTHIEST,
@@ -121,8 +124,13 @@ final class LeaderRace {
         Decision decision = wins
                 ? Founding.acquire(used, Rule.ACQUIRE, "trying to acquire the leader lock")
                 : used.decide(Rule.RACE_NOT_HEALTHIEST, "following a different leader because i am not the healthiest node",
-                        Facts.SOON, lostConfig(f, view));
+                        pace(f), lostConfig(f, view));
         return Facts.noting(decision, notes);
+    }
+
+    private static Duration pace(Facts f) {
+        Duration unlocked = f.now().since(f.memory().unlockedSince().orElse(f.now()));
+        return unlocked.compareTo(LEADERLESS) < 0 ? Facts.SOON : SLOW_RACE;
     }
 
     /** The last primary takes the lock while it is stopped. A promotion would begin a timeline and empty the unlogged tables. */
@@ -209,6 +217,7 @@ final class LeaderRace {
 
     private static boolean mayTake(Facts f, ClusterView view, Map<MemberName, PeerReport> answers, List<Note> notes) {
         if (!Election.mayTry(f, f.me())) {
+            notes.add(Note.info("I am not a synchronous standby, and may lack acknowledged commits"));
             return false;
         }
         if (StaleData.lacksOwnCommits(f)) {
@@ -267,7 +276,7 @@ final class LeaderRace {
         Timeline cluster = RestoreFloor.clusterTimeline(view);
         Timeline mine = f.postgres().timeline();
         Lsn shared = sharedPosition(f.postgres().position(), mine, view.history());
-        if (view.status().optime().value() - shared.value() > f.settings().maximumLagOnFailover()) {
+        if (LagLimit.reference(view).value() - shared.value() > f.settings().maximumLagOnFailover()) {
             notes.add(Note.info("My wal position exceeds maximum replication lag"));
             return true;
         }
@@ -326,7 +335,12 @@ final class LeaderRace {
                     + " can one of them lead without losing commits"));
         }
         boolean enough = votes >= key.quorum() || key.leader().equals(Optional.of(f.me()));
-        return best && (enough || f.settings().sync().mode() == SyncSettings.Mode.PRIORITY && key.quorum() == 0);
+        boolean needsNoOther = f.settings().sync().mode() == SyncSettings.Mode.PRIORITY && key.quorum() == 0;
+        if (best && !enough && !needsNoOther && !Election.namesNobody(f)) {
+            notes.add(Note.info("A promotion needs the WAL positions of " + (key.quorum() + 1)
+                    + " of the synchronous standbys " + new TreeSet<>(key.standbys())));
+        }
+        return best && (enough || needsNoOther);
     }
 
     private static boolean isAlivePrimary(MemberName name, PeerReport report, List<Note> notes) {

@@ -57,6 +57,7 @@ public final class PostgresFacts {
     public GuardState guard = GuardState.NONE;
     public StandbyNames standbyNames = StandbyNames.NONE;
     public Revision cutEpoch = Revision.ABSENT;
+    public boolean commitsAwaitFlush;
 
     public Vitals vitals = Vitals.UNKNOWN;
     public HandoverFacts handover = HandoverFacts.NONE;
@@ -101,6 +102,7 @@ public final class PostgresFacts {
         guard = known.guard();
         standbyNames = known.standbyNames();
         cutEpoch = known.cutEpoch();
+        commitsAwaitFlush = known.protection().commitsAwaitFlush();
         vitals = known.vitals();
         handover = known.handover();
     }
@@ -112,6 +114,6 @@ public final class PostgresFacts {
                 new PostgresStatus.Wal(timeline, flushed, received, replayed, replayedTimestamp, replayPaused, restores, replaysOwnLog,
                         awaitsCheckpoint, outgrown, applyDelay),
                 new PostgresStatus.Replication(receiver, following, applicationName, replicas, slots, slotStates),
-                new PostgresStatus.Protection(guard, standbyNames, cutEpoch), vitals, handover);
+                new PostgresStatus.Protection(guard, standbyNames, cutEpoch, commitsAwaitFlush), vitals, handover);
     }
 }

@@ -185,8 +185,16 @@ public record PostgresStatus(Data data, Server server, Wal wal, Replication repl
      * @param standbyNames {@code synchronous_standby_names}
      * @param cutEpoch     the member was cut from every holder of the lock before this epoch: durable, and kept across restarts and
      *                     new data directories; {@link Revision#ABSENT} when it never was
+     * @param commitsAwaitFlush on a primary with synchronous standbys, {@code synchronous_commit} is known to be at
+     *                     least {@code on} for the server and for every database and role
      */
-    public record Protection(GuardState guard, StandbyNames standbyNames, Revision cutEpoch) {
+    public record Protection(GuardState guard, StandbyNames standbyNames, Revision cutEpoch,
+                             boolean commitsAwaitFlush) {
+
+        /** The protection of a server whose {@code synchronous_commit} is unknown. */
+        public Protection(GuardState guard, StandbyNames standbyNames, Revision cutEpoch) {
+            this(guard, standbyNames, cutEpoch, false);
+        }
     }
 
     public DataDirectory dataDirectory() {

@@ -83,12 +83,15 @@ final class PrimaryDuties {
                 .orElse(true);
         ClusterView view = f.view().orElseThrow();
         boolean sameSite = view.status().currentSite().equals(f.settings().options().site());
-        if (!flushed.isKnown() || (!due && sameSite)) {
+        Optional<Lsn> confirmed = LagLimit.toPublish(f);
+        boolean sameGuarantee = confirmed.isPresent() == view.status().confirmed().isPresent();
+        if (!flushed.isKnown() || (!due && sameSite && sameGuarantee)) {
             return memory;
         }
-        ClusterStatus next = SlotDuty.status(f, f.memory(), view, flushed);
+        ClusterStatus next = SlotDuty.status(f, f.memory(), view, flushed).withConfirmed(confirmed);
         boolean sameSlots = next.slots().equals(view.status().slots()) && next.retainSlots().equals(view.status().retainSlots());
-        if (flushed.equals(upkeep.statusWritten()) && sameSlots && sameSite) {
+        boolean samePositions = flushed.equals(upkeep.statusWritten()) && confirmed.equals(view.status().confirmed());
+        if (samePositions && sameSlots && sameSite) {
             return memory;
         }
         effects.add(new Effect.WriteStatus(next));

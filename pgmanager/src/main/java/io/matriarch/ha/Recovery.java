@@ -2,6 +2,7 @@ package io.matriarch.ha;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
+import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
@@ -135,7 +136,8 @@ final class Recovery {
                     Purpose.GIVE_UP, Optional.empty()));
         }
         List<Note> notes = new ArrayList<>();
-        List<MemberName> ready = Candidates.of(f, Optional.empty(), Optional.empty(), answers.get(), notes);
+        Optional<Lsn> mustPass = LagLimit.forSuccessor(f).map(confirmed -> LagLimit.lastRefused(f, confirmed));
+        List<MemberName> ready = Candidates.of(f, Optional.empty(), mustPass, answers.get(), notes);
         return ready.isEmpty() || !canElect(f, answers.get()) ? Optional.empty() : Optional.of(release(f, rule, reason, notes));
     }
 

@@ -90,8 +90,8 @@ final class StallRules {
 
     /** Returns a candidate whose volume takes writes, unless another candidate has more WAL. */
     private static Optional<MemberName> successor(Facts f, Map<MemberName, PeerReport> answers, List<Note> notes) {
-        Lsn end = f.postgres().flushed().max(f.view().orElseThrow().status().optime());
-        Lsn least = new Lsn(Math.max(0, end.value() - f.settings().maximumLagOnFailover()));
+        Lsn end = LagLimit.forSuccessor(f).orElse(f.postgres().flushed().max(f.view().orElseThrow().status().optime()));
+        Lsn least = LagLimit.lastRefused(f, end);
         List<MemberName> candidates = Candidates.of(f, Optional.empty(), Optional.of(least), answers, notes);
         for (MemberName name : candidates) {
             PeerReport report = answers.get(name);

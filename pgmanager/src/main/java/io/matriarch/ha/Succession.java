@@ -194,7 +194,7 @@ public final class Succession {
 
     private Obstacle reason(PeerReport answer, Observation seen, Decision decision) {
         HaSettings settings = seen.settings();
-        long behind = view.status().optime().value() - answer.position().value();
+        long behind = LagLimit.reference(view).value() - answer.position().value();
         if (settings.nofailover()) {
             return new Obstacle(Obstacle.Kind.NOFAILOVER, "tag nofailover");
         }

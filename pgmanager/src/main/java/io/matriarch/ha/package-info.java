@@ -18,7 +18,8 @@
  * {@link PromotionTrouble}
  * <li>Safety (the rules that come before all others): {@link LockSafety}, {@link GuardDuty}, {@link WrongCluster},
  * {@link StoreAway}, {@link FailsafeSlots}, {@link Stalls}
- * <li>Nobody holds the lock (who takes it, and when): {@link LeaderRace}, {@link Liveness}, {@link RaceBackoff},
+ * <li>Nobody holds the lock (who takes it, and when): {@link LeaderRace}, {@link LagLimit},
+ *     {@link Liveness}, {@link RaceBackoff},
  * {@link Candidates}, {@link Fitness}, {@link SitePreference}, {@link Succession}
  * <li>Elections (no acknowledged commit is lost where replication is synchronous): {@link Election}, {@link CutRules},
  * {@link CutVote}, {@link Grants}, {@link Ungranted}, {@link MissedTimeline}

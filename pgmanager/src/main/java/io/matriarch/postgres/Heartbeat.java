@@ -84,7 +84,14 @@ final class Heartbeat implements AutoCloseable {
              current_setting('restore_command'), pg_size_bytes(current_setting('wal_segment_size'))::int,
              (SELECT coalesce(wait_event, '') FROM pg_stat_activity WHERE backend_type = 'startup'),
              (SELECT timeline_id FROM pg_control_checkpoint()), current_setting('recovery_min_apply_delay'),
-             current_setting('data_checksums') <> 'off' AS data_checksums
+             current_setting('data_checksums') <> 'off' AS data_checksums,
+             CASE WHEN pg_is_in_recovery() OR current_setting('synchronous_standby_names') = '' THEN false
+              ELSE EXISTS (SELECT FROM pg_settings WHERE name = 'synchronous_commit'
+               AND setting IN ('on', 'remote_apply') AND source IN ('default', 'configuration file', 'command line'))
+              AND NOT EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) item
+               WHERE lower(split_part(item, '=', 1)) = 'synchronous_commit'
+               AND lower(split_part(item, '=', 2)) NOT IN ('on', 'true', 'yes', '1', 'remote_apply'))
+             END AS commits_await_flush
             """;
 
     private final Supplier<Connections.Target> target;
@@ -120,7 +127,7 @@ final class Heartbeat implements AutoCloseable {
                  int serverVersion, String primaryConninfo, List<String> slots, List<PostgresStatus.Replica> replicas,
                  Optional<PostgresStatus.Receiver> receiver, String standbyNames, List<SlotState> slotStates,
                  boolean restores, boolean replaysOwnLog, boolean awaitsCheckpoint, Duration applyDelay,
-                 boolean dataChecksums) {
+                 boolean dataChecksums, boolean commitsAwaitFlush) {
 
         /** A server's timeline never goes back; what is known of it after its receiver ended may lag behind. */
         Facts notBefore(Facts earlier) {
@@ -128,7 +135,7 @@ final class Heartbeat implements AutoCloseable {
                     : new Facts(inRecovery, earlier.timeline, flushed, received, replayed, replayPaused, replayedTimestamp,
                             startTime, confLoaded, systemIdentifier, serverVersion, primaryConninfo, slots, replicas, receiver,
                             standbyNames, slotStates, restores, replaysOwnLog, awaitsCheckpoint, applyDelay,
-                            dataChecksums);
+                            dataChecksums, commitsAwaitFlush);
         }
     }
 
@@ -276,7 +283,7 @@ final class Heartbeat implements AutoCloseable {
                 inRecovery && !received.isKnown() && !restores && !row.getBoolean(6) && replaysOwnLog(row.getString(8), row.getString(21)),
                 !inRecovery && row.getInt(22) < row.getInt(4),
                 Duration.ofMillis(inRecovery ? UnitText.parse(row.getString(23), "ms").orElse(0) : 0),
-                row.getBoolean("data_checksums"));
+                row.getBoolean("data_checksums"), row.getBoolean("commits_await_flush"));
     }
 
     /** A replica that has received nothing since its start tells how far it has replayed, which is less than it has until it waits for more. */

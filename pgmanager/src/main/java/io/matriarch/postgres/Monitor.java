@@ -170,6 +170,7 @@ final class Monitor {
             facts.slotStates = slotProofs.judged(slotMarks.marked(f.slotStates(), f.inRecovery(), f.startTime()),
                     f.inRecovery(), f.startTime());
             facts.standbyNames = new StandbyNames(f.standbyNames(), f.standbyNames(), false);
+            facts.commitsAwaitFlush = f.commitsAwaitFlush();
         });
     }
 

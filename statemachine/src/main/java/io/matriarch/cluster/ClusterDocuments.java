@@ -44,6 +44,7 @@ public final class ClusterDocuments {
             json.put("retain_slots", status.retainSlots());
         }
         status.currentSite().ifPresent(site -> json.put("current_site", site));
+        status.confirmed().ifPresent(position -> json.put("confirmed_lsn", position.value()));
         return Json.write(json);
     }
 
@@ -217,7 +218,8 @@ public final class ClusterDocuments {
             List<String> retained = Json.list(fields.get("retain_slots")).stream()
                     .filter(String.class::isInstance).map(String.class::cast).toList();
             return Optional.of(new ClusterStatus(new Lsn(Json.number(fields.get("optime")).orElse(0L)), slots, retained,
-                    Json.text(fields.get("current_site"))));
+                    Json.text(fields.get("current_site")),
+                    Json.number(fields.get("confirmed_lsn")).filter(position -> position > 0).map(Lsn::new)));
         }
         return json.flatMap(Json::number).map(optime -> new ClusterStatus(new Lsn(optime), Map.of(), List.of()));
     }

@@ -13,8 +13,11 @@ import java.util.Optional;
  * @param slots       position of each replication slot
  * @param retainSlots slots kept for members that are away
  * @param currentSite the site of the leader or, while there is none, of the last one
+ * @param confirmed   no commit beyond this position was acknowledged, because the synchronous standbys had confirmed no
+ *                    more; empty if commits may not wait for them, and from a primary before 0.3.0
  */
-public record ClusterStatus(Lsn optime, Map<String, Lsn> slots, List<String> retainSlots, Optional<String> currentSite) {
+public record ClusterStatus(Lsn optime, Map<String, Lsn> slots, List<String> retainSlots, Optional<String> currentSite,
+                            Optional<Lsn> confirmed) {
 
     public static final ClusterStatus EMPTY = new ClusterStatus(Lsn.ZERO, Map.of(), List.of());
 
@@ -23,8 +26,18 @@ public record ClusterStatus(Lsn optime, Map<String, Lsn> slots, List<String> ret
         retainSlots = List.copyOf(retainSlots);
     }
 
+    /** The status of a leader that may have acknowledged all its WAL. */
+    public ClusterStatus(Lsn optime, Map<String, Lsn> slots, List<String> retainSlots, Optional<String> currentSite) {
+        this(optime, slots, retainSlots, currentSite, Optional.empty());
+    }
+
     /** The status of a leader without a site. */
     public ClusterStatus(Lsn optime, Map<String, Lsn> slots, List<String> retainSlots) {
         this(optime, slots, retainSlots, Optional.empty());
+    }
+
+    /** Returns the same status with another confirmed position. */
+    public ClusterStatus withConfirmed(Optional<Lsn> position) {
+        return new ClusterStatus(optime, slots, retainSlots, currentSite, position);
     }
 }

@@ -212,7 +212,8 @@ public final class StoreDcs implements Dcs {
     private ClusterStatus withKnownSlots(ClusterStatus status) {
         ClusterStatus known = lastStatus;
         return new ClusterStatus(status.optime(), status.slots().isEmpty() ? known.slots() : status.slots(),
-                status.retainSlots().isEmpty() ? known.retainSlots() : status.retainSlots(), status.currentSite().or(known::currentSite));
+                status.retainSlots().isEmpty() ? known.retainSlots() : status.retainSlots(), status.currentSite().or(known::currentSite),
+                status.confirmed());
     }
 
     @Override

@@ -88,8 +88,10 @@ final class Campaign {
         Story story = Stories.draw(chance, options);
         String title = "seed " + seed + " " + cluster.mode() + " round " + round + " (" + story.name() + ")";
         cluster.timeline().note(title + ", primary " + cluster.clients().lastPrimary());
-        List<Injected> injected = new Round(cluster, chance).play(story);
-        List<Violation> found = new Inspection(cluster, Inspection.TIMEOUT).all(start, false);
+        Round current = new Round(cluster, chance);
+        List<Injected> injected = current.play(story);
+        List<Violation> found = new ArrayList<>(current.violations());
+        found.addAll(new Inspection(cluster, Inspection.TIMEOUT).all(start, false));
         Duration took = Duration.ofNanos(System.nanoTime() - start);
         played = played.plus(took);
         rounds.merge(cluster.mode(), 1, Integer::sum);

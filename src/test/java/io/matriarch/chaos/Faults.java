@@ -1,7 +1,9 @@
 package io.matriarch.chaos;
 
+import io.matriarch.users.Await;
 import io.matriarch.users.Chance;
 import io.matriarch.users.Processes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -75,6 +77,19 @@ final class Faults {
         cluster.clients().batch(node, Clients.STOCK_ROWS / 10 * (1 + chance.below(10)));
         return true;
     });
+    /** Writes 8 MB of WAL without a commit, and waits until both replicas are listed with a megabyte of lag. */
+    static final Fault BULK_LOAD = new Fault("bulk load", 0, (cluster, node, chance) -> {
+        node.sql().execute("SELECT pg_logical_emit_message(false, 'load', repeat('x', 8 << 20))")
+                .ifPresent(error -> cluster.timeline().note("  the bulk load failed: " + error));
+        return Await.until(() -> lists(node, "(.*\"lag\": \\d{7,}){2}.*"), ChaosPlan.LOOP_WAIT.multipliedBy(2));
+    });
+    /** Returns false, which is a violation, if there is a synchronous standby and yet no member takes over. */
+    static final Fault AWAIT_SUCCESSOR = new Fault("await successor", 0, (cluster, node, chance) -> {
+        long lost = System.nanoTime();
+        return cluster.mode() == Mode.ASYNC
+                || Await.until(() -> cluster.clients().wroteSince(lost), Duration.ofSeconds(30))
+                || lists(node, "(?!.*(sync|quorum)_standby).*\"members\".*");
+    });
     /** Undoes the faults of one node while the others last. */
     static final Fault HEAL = new Fault("heal", 0, (cluster, node, chance) -> {
         node.heal();
@@ -82,6 +97,10 @@ final class Faults {
     });
 
     private Faults() {
+    }
+
+    private static boolean lists(Node node, String regex) {
+        return node.rest().get("/cluster").text().matches("(?s)" + regex);
     }
 
     private static Function<Node, List<Long>> titled(String regex) {

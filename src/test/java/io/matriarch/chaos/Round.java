@@ -22,6 +22,7 @@ final class Round {
     private final Node oldPrimary;
     private final List<Injected> injected = new ArrayList<>();
     private final List<Node> actors = new ArrayList<>();
+    private final List<Violation> violations = new ArrayList<>();
     /** When the last fault or healing began; a moment counts only after that. */
     private long since = System.nanoTime();
 
@@ -54,6 +55,11 @@ final class Round {
         return List.copyOf(injected);
     }
 
+    /** Returns what went wrong before the healing. */
+    List<Violation> violations() {
+        return List.copyOf(violations);
+    }
+
     /** Takes the step even if its moment does not come. */
     private void take(Step step) {
         Optional<Event> event = step.moment().flatMap(this::await);
@@ -66,6 +72,9 @@ final class Round {
         }
         boolean effective = step.fault().action().inject(cluster, node, chance);
         cluster.timeline().note(fault + (effective ? "" : ": no effect"));
+        if (!effective && step.fault().equals(Faults.AWAIT_SUCCESSOR)) {
+            violations.add(new Violation(Violation.Kind.NO_WRITES, "no standby took over from " + oldPrimary.name()));
+        }
         if (effective && Stories.isFault(step.fault())) {
             injected.add(fault);
         }

@@ -28,7 +28,8 @@ final class Stories {
             new Plot("rewind", 3, Stories::rewind),
             new Plot("twin", 3, Stories::twin),
             new Plot("repository", 2, Stories::repository),
-            new Plot("random", 3, Stories::random));
+            new Plot("random", 3, Stories::random),
+            new Plot("load", 2, Stories::load));
 
     private final Chance chance;
     private final Options options;
@@ -132,6 +133,16 @@ final class Stories {
             switchOver();
         }
         steps.add(at(chance.pick(Moment.PROMOTION, Moment.FIRST_COMMIT), soon(), anyFault(), anyNode()));
+    }
+
+    /** The primary is lost far ahead of its standbys, which have every commit in the synchronous modes. */
+    private void load() {
+        steps.add(after(0, Faults.CUT_REPLICATION, OLD_PRIMARY));
+        steps.add(after(0, Faults.BULK_LOAD, OLD_PRIMARY));
+        steps.add(after(0, Faults.POWER_OFF, OLD_PRIMARY));
+        if (options.allows(Faults.POWER_OFF.name())) {
+            steps.add(after(0, Faults.AWAIT_SUCCESSOR, FIRST_REPLICA));
+        }
     }
 
     private void random() {

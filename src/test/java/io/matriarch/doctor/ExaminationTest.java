@@ -13,6 +13,7 @@ import io.matriarch.cluster.BackupSamples;
 import io.matriarch.cluster.LogicalSlotsTest;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
@@ -313,6 +314,9 @@ class ExaminationTest {
         patient.config.put("synchronous_mode", "quorum");
         patient.sync = Optional.of(new SyncState(Optional.of(new MemberName("a")), 1,
                 Set.of(new MemberName("b"), new MemberName("c")), new Revision(1)));
+        for (String member : List.of("b", "c")) {
+            patient.publish(member, "streaming", Map.of(), Map.of(Operations.KINDS_FIELD, Operations.KINDS));
+        }
         patient.stopAt("c", 0x2E00000);
         assertTrue(patient.examine().stream().anyMatch(found -> found.check() == Check.FAILOVER_LAG));
         patient.confirmed = Optional.of(new Lsn(0x2E00000));

@@ -6,6 +6,8 @@ import static io.matriarch.ha.Situation.C;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Operations;
+import io.matriarch.cluster.PostgresRole;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +21,11 @@ class LagLimitTest {
     private static final Lsn LOADED = new Lsn(35 << 20);
 
     private static Situation race() {
-        Situation race = Situation.racing().synchronous(QUORUM, B, 1, A, C);
+        return loaded(Situation.racing().synchronous(QUORUM, B, 1, A, C));
+    }
+
+    private static Situation loaded(Situation race) {
+        List.of(A, B, C).forEach(name -> race.publishing(name, Map.of(Operations.KINDS_FIELD, Operations.KINDS)));
         race.config = Map.of("synchronous_mode", "quorum");
         race.optime = LOADED;
         race.confirmed = Optional.of(new Lsn(5000));
@@ -55,6 +61,20 @@ class LagLimitTest {
         assertRefused(race -> race.sync = Optional.empty());
         assertRefused(race -> race.synchronous(QUORUM, B, 0));
         assertRefused(race -> race.config = Map.of("synchronous_mode", false));
+    }
+
+    @Test
+    void aVoterWithAnOlderAgentKeepsTheOldRuleForAll() {
+        assertRefused(race -> race.publishing(C, Map.of(Operations.KINDS_FIELD, List.of("restore", "upgrade"))));
+    }
+
+    @Test
+    void anAgentThatStopsLeavesTheConfirmedPosition() {
+        Situation stopped = loaded(Situation.leading().synchronous(QUORUM, A, 1, B, C)).intent(true, false)
+                .postgres(Situation.stopped(PostgresRole.DEMOTED, "shut down", false));
+        assertEquals(List.of(stopped.confirmed), stopped.decision().effects().stream()
+                .filter(Effect.ReleaseLeaderLock.class::isInstance).map(Effect.ReleaseLeaderLock.class::cast)
+                .map(release -> release.finalStatus().orElseThrow().confirmed()).toList());
     }
 
     @Test

@@ -40,6 +40,11 @@ class DoctorFactsIT extends TwoMembers {
                         status -> status.connectable() && status.protection().commitsAwaitFlush() == waits);
             }
         }
+        a.sql("SET synchronous_commit = local; CREATE SUBSCRIPTION s CONNECTION 'host=" + a.config.dataDir()
+                + "' PUBLICATION p WITH (connect = false); ALTER SUBSCRIPTION s ENABLE");
+        a.awaitStatus("a subscription", status -> status.connectable() && !status.protection().commitsAwaitFlush());
+        a.sql("SET synchronous_commit = local; ALTER SUBSCRIPTION s SET (synchronous_commit = on)");
+        a.awaitStatus("a subscription that waits", status -> status.protection().commitsAwaitFlush());
     }
 
     @Test

@@ -1,8 +1,12 @@
 package io.matriarch.ha;
 
+import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Member;
+import io.matriarch.cluster.Operations;
+import io.matriarch.cluster.PostgresState;
 import io.matriarch.config.Internal;
 import java.util.Comparator;
 import java.util.List;
@@ -39,7 +43,22 @@ public final class LagLimit {
         if (!synchronous || !hasVoters || DynamicConfig.isOn(config.get(COUNTS_ALL_WAL))) {
             return Optional.empty();
         }
-        return view.status().confirmed();
+        boolean hasOlderVoter = view.sync().orElseThrow().standbys().stream()
+                .flatMap(name -> view.member(name).stream()).anyMatch(LagLimit::runsOlderAgent);
+        return hasOlderVoter ? Optional.empty() : view.status().confirmed();
+    }
+
+    /** An agent before 0.3.0 counts all WAL. It would refuse to lead while the others step back for it. */
+    private static boolean runsOlderAgent(Member member) {
+        boolean current = member.record().extra().get(Operations.KINDS_FIELD) instanceof List<?> kinds
+                && kinds.contains(Operations.LOST_COMMITS);
+        return !current && member.record().state().equals(PostgresState.RUNNING.wire());
+    }
+
+    /** Returns the status that a stopped primary leaves for an election. Its standbys may not have got all its WAL. */
+    static ClusterStatus finalStatus(Facts f, Lsn end) {
+        Optional<Lsn> confirmed = f.view().flatMap(view -> view.status().confirmed());
+        return f.statusAt(end).withConfirmed(confirmed.filter(position -> position.compareTo(end) <= 0));
     }
 
     /** Returns the position that the successor of this failing primary must be close to, or empty if all WAL counts. */

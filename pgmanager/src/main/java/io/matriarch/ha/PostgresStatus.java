@@ -186,7 +186,7 @@ public record PostgresStatus(Data data, Server server, Wal wal, Replication repl
      * @param cutEpoch     the member was cut from every holder of the lock before this epoch: durable, and kept across restarts and
      *                     new data directories; {@link Revision#ABSENT} when it never was
      * @param commitsAwaitFlush on a primary with synchronous standbys, {@code synchronous_commit} is known to be at
-     *                     least {@code on} for the server and for every database and role
+     *                     least {@code on} for the server and for every database, role and enabled subscription
      */
     public record Protection(GuardState guard, StandbyNames standbyNames, Revision cutEpoch,
                              boolean commitsAwaitFlush) {

@@ -92,7 +92,7 @@ final class Shutdown {
         Effect exit = new Effect.Exit(0, "shutting down");
         Optional<LeaderLock> lock = f.seen().lock().lock();
         if (release && lock.isPresent()) {
-            Optional<ClusterStatus> status = f.shutdownPosition().map(f::statusAt);
+            Optional<ClusterStatus> status = f.shutdownPosition().map(end -> LagLimit.finalStatus(f, end));
             return f.decide(Rule.SHUTDOWN_RELEASES, "Leader key released", Facts.SOON,
                     f.memory().with(m -> m.drop(f.lease())), new Effect.ReleaseLeaderLock(status), exit);
         }

@@ -91,6 +91,8 @@ final class Heartbeat implements AutoCloseable {
               AND NOT EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) item
                WHERE lower(split_part(item, '=', 1)) = 'synchronous_commit'
                AND lower(split_part(item, '=', 2)) NOT IN ('on', 'true', 'yes', '1', 'remote_apply'))
+              AND NOT EXISTS (SELECT FROM pg_subscription
+               WHERE subenabled AND lower(subsynccommit) NOT IN ('on', 'true', 'yes', '1', 'remote_apply'))
              END AS commits_await_flush
             """;
 

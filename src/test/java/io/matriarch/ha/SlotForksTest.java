@@ -176,4 +176,13 @@ class SlotForksTest {
                 .forEach(effect -> store(((Effect.WriteLogicalSlots) effect).key()));
         assertEquals("warning", idle());
     }
+
+    @Test
+    void aLateFirstLookProvesNothingAboutAConsumerThatHasReadOn() {
+        SlotReader reader = new SlotReader(Optional.of(new Lsn(4500)), List.of());
+        assertEquals("critical", see(4500, reader));
+        after(former(Situation.B, Situation.SYSTEM));
+        s.history = new TimelineHistory(true, s.postgres.lineage().forks());
+        assertEquals("warning", see(4500, reader));
+    }
 }

@@ -79,7 +79,10 @@ final class SlotForks {
         Optional<SlotFork> found = fork.filter(last -> last.undone() || !wasProtected(state.name()));
         Optional<Lsn> start = state.reader().start();
         Lsn position = watched.get().position();
-        if (start.isPresent() && start.get().compareTo(position) > 0) {
+        // The history key has the fork already if an older agent ran this primary first.
+        boolean isLate = fork.isPresent() && state.position().compareTo(position) > 0 && f.view().orElseThrow()
+                .history().entries().stream().anyMatch(entry -> entry.switchpoint().equals(position));
+        if (!isLate && start.isPresent() && start.get().compareTo(position) > 0) {
             found = Optional.of(watched.get().resumedAt(start.get()));
         }
         boolean isWorse = found.filter(SlotFork::isCritical).isPresent()

@@ -68,4 +68,11 @@ class FailoverSlotTest {
         patient.plant("b", "server.slots", List.of(Map.of("name", "feed", "logical", true, "kept", true)));
         patient.assertSays("copy of the failover slot feed");
     }
+
+    @Test
+    void aCopyOnAStandbyLeaderThatDoesNotSynchronizeIsReported() {
+        patient.config.put("standby_cluster", Map.of("restore_command", "false"));
+        patient.plant("a", "server.slots", List.of(Map.of("name", "feed", "logical", true, "kept", true)));
+        patient.assertSays("copy of the failover slot feed");
+    }
 }

@@ -39,11 +39,13 @@ final class FailoverSlotChecks {
         }
     }
 
-    /** PostgreSQL neither synchronizes nor drops a copy on a server whose source is a standby. */
+    /** PostgreSQL neither synchronizes nor drops a copy unless the server streams from a slot of a primary. */
     private static void abandonedCopies(ClusterFacts cluster, MemberName name, ServerFacts server, Findings found) {
-        boolean cascades = StandbyCluster.of(cluster.dynamic()).isPresent() && !cluster.view().isLockedBy(name);
+        Optional<StandbyCluster> source = StandbyCluster.of(cluster.dynamic());
+        boolean maySynchronize = source.isEmpty() || (cluster.view().isLockedBy(name)
+                && source.get().slot().isPresent() && !cluster.has(name, "sync_replication_slots", "off"));
         Optional<Timeline> timeline = cluster.view().member(name).flatMap(member -> member.record().timeline());
-        if (!cascades || timeline.isEmpty() || LogicalSlots.areKeptOn(cluster.view(), timeline.get())) {
+        if (maySynchronize || timeline.isEmpty() || LogicalSlots.areKeptOn(cluster.view(), timeline.get())) {
             return;
         }
         for (ServerFacts.Slot slot : server.slots()) {

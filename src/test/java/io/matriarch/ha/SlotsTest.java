@@ -11,11 +11,14 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.Versioned;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -187,32 +190,38 @@ class SlotsTest {
 
     @Test
     void aCopyGivesWayOnlyWhenThePrimaryHasAFailoverSlot() {
-        assertEquals(List.of(), stepsOfSlot(B, "l1", true, 170_000), "the primary still publishes its position");
-        assertEquals(List.of(), stepsOfSlot(B, "l2", false, 170_000));
-        assertEquals(List.of(), stepsOfSlot(B, "l2", true, 160_000));
-        assertEquals(List.of(), stepsOfSlot(A, "l2", true, 170_000), "the primary's slot has the unread changes");
+        assertEquals(List.of(), stepsOfSlot(Situation.following(), "l1", true, 170_000), "not converted yet");
+        assertEquals(List.of(), stepsOfSlot(Situation.following(), "l2", false, 170_000));
+        assertEquals(List.of(), stepsOfSlot(Situation.following(), "l2", true, 160_000));
+        assertEquals(List.of(), stepsOfSlot(Situation.leading(), "l2", true, 170_000), "it has unread changes");
         assertEquals(List.of(new SlotStep.Drop("l2", false, SlotStep.Reason.SUPERSEDED)),
-                stepsOfSlot(B, "l2", true, 170_000));
+                stepsOfSlot(Situation.following(), "l2", true, 170_000));
     }
 
     @Test
     void aFailoverSlotIsCreatedFromVersion17On() {
-        assertEquals(List.of(new SlotStep.CreateLogical("l3", LOGICAL, false)), stepsOfSlot(A, "l3", true, 160_000));
-        assertEquals(List.of(new SlotStep.CreateLogical("l3", LOGICAL, false)), stepsOfSlot(A, "l3", false, 170_000));
-        assertEquals(List.of(new SlotStep.CreateLogical("l3", LOGICAL, true)), stepsOfSlot(A, "l3", true, 170_000));
+        assertEquals(List.of(new SlotStep.CreateLogical("l3", LOGICAL, false)),
+                stepsOfSlot(Situation.leading(), "l3", true, 160_000));
+        assertEquals(List.of(new SlotStep.CreateLogical("l3", LOGICAL, false)),
+                stepsOfSlot(Situation.leading(), "l3", false, 170_000));
+        assertEquals(List.of(new SlotStep.CreateLogical("l3", LOGICAL, true)),
+                stepsOfSlot(Situation.leading(), "l3", true, 170_000));
     }
 
-    /** The member has the ordinary logical slots l1 and l2. */
-    private static List<SlotStep> stepsOfSlot(MemberName me, String name, boolean failover, int version) {
-        Observation seen = facts(me, Map.of("slots", Map.of(name,
-                Map.of("database", "postgres", "plugin", "pgoutput", "failover", failover)))).seen();
-        PostgresStatus postgres = seen.postgres().with(facts -> {
+    /** The member has the ordinary logical slots l1 and l2. The primary has recorded l2 as a failover slot. */
+    private static List<SlotStep> stepsOfSlot(Situation s, String name, boolean failover, int version) {
+        s.settings = s.settings.with(settings -> settings.slots = SlotSettings.of(Map.of("slots",
+                Map.of(name, Map.of("database", "postgres", "plugin", "pgoutput", "failover", failover)))));
+        s.postgres = s.postgres.with(facts -> {
             facts.serverVersion = version;
             facts.slotStates = Stream.of("l1", "l2").map(slot ->
                     new SlotState(slot, Optional.of(LOGICAL), false, false, new Lsn(650), false, false)).toList();
         });
-        Facts f = new Facts(new Observation(seen.now(), seen.wall(), seen.cluster(), seen.lock(), postgres, Map.of(),
-                Optional.empty(), seen.intent(), seen.settings(), seen.memory()), seen.memory());
+        LogicalSlots.Primary primary =
+                new LogicalSlots.Primary(B, "1", new Timeline(1), Optional.empty(), Map.of("l2", List.of()));
+        s.logicalSlots =
+                new Versioned<>(Optional.of(new LogicalSlots(Map.of(), Optional.of(primary))), new Revision(8));
+        Facts f = new Facts(s.seen(), s.memory);
         return SlotDuty.steps(f, WantedSlots.of(f, f.view().orElseThrow())).stream()
                 .filter(step -> step.name().equals(name)).toList();
     }

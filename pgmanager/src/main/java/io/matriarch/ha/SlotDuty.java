@@ -120,7 +120,7 @@ final class SlotDuty {
             return Optional.of(new SlotStep.Drop(slot.name(), false,
                     slot.lost() ? SlotStep.Reason.INVALIDATED : reason));
         }
-        if (!primary && isSuperseded(f, slot, wish)) {
+        if (!primary && isSuperseded(f, slot)) {
             return Optional.of(new SlotStep.Drop(slot.name(), false, SlotStep.Reason.SUPERSEDED));
         }
         return advance(f, slot, wish.target());
@@ -131,13 +131,16 @@ final class SlotDuty {
                 && f.settings().options().slots().failover().contains(name);
     }
 
-    /** The agent's copy is kept until the primary's slot is a failover slot, whose position is not published. */
-    private static boolean isSuperseded(Facts f, SlotState copy, WantedSlots.Slot wish) {
+    /** The agent's copy is kept until the primary has recorded its slot as a failover slot. */
+    private static boolean isSuperseded(Facts f, SlotState copy) {
         if (!wantsFailover(f, copy.name()) || copy.failover() || copy.lost() || f.paused()) {
             return false;
         }
-        boolean leaderPublishes = f.otherLeader().isPresent() && f.view().orElseThrow().status().optime().isKnown();
-        return leaderPublishes && wish.target().isEmpty();
+        ClusterView view = f.view().orElseThrow();
+        Optional<LogicalSlots.Primary> recorded = LogicalSlots.in(view).primary();
+        boolean converted = recorded.isPresent() && recorded.get().hasFailoverSlot(copy.name())
+                && f.otherLeader().equals(Optional.of(recorded.get().member()));
+        return converted && !view.status().slots().containsKey(copy.name()); // a published slot would be copied again
     }
 
     /** Moves a slot on that nobody reads from here, a logical one only over what has been replayed. */

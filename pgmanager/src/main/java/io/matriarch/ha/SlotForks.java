@@ -119,7 +119,7 @@ final class SlotForks {
         }
         Map<String, List<MemberName>> safe = new TreeMap<>();
         for (SlotState slot : f.postgres().slotStates()) {
-            if (!slot.reader().awaited().isEmpty()) {
+            if (slot.failover() || !slot.reader().awaited().isEmpty()) {
                 safe.put(slot.name(), safeSuccessors(slot.reader().awaited()));
             }
         }

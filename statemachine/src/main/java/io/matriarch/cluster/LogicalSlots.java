@@ -31,11 +31,15 @@ public record LogicalSlots(Map<String, Slot> slots, Optional<Primary> primary) {
      * A primary, as its successor needs to know it.
      *
      * @param shutdown       the position of its last checkpoint, if it gave up its role after a clean shutdown
-     * @param safeSuccessors by slot: the members whose promotion discards nothing that the consumer has received
+     * @param safeSuccessors for each failover slot: the members whose promotion discards nothing that it has sent
      */
     @Internal
     public record Primary(MemberName member, String systemIdentifier, Timeline timeline, Optional<Lsn> shutdown,
                           Map<String, List<MemberName>> safeSuccessors) {
+
+        public boolean hasFailoverSlot(String name) {
+            return safeSuccessors.containsKey(name);
+        }
 
         public Primary stoppedAt(Lsn checkpoint) {
             return new Primary(member, systemIdentifier, timeline, Optional.of(checkpoint), safeSuccessors);

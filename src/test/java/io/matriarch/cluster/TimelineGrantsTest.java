@@ -31,6 +31,17 @@ class TimelineGrantsTest {
     }
 
     @Test
+    void abandonedTimelinesAreStoredAsTheirGoldenFileAndStayReserved() throws IOException {
+        String golden = Files.readString(GOLDEN.resolveSibling("timeline-key-abandoned-v1.txt")).strip();
+        TimelineGrants key = KEY.withoutGrants().withAbandoned(
+                List.of(new TimelineGrants.Abandoned(new Timeline(12), Optional.of(Lsn.parse("0/3000060")))));
+
+        assertEquals(golden, Versioned.text(key));
+        assertEquals(Optional.of(key), RecordJson.parse(golden, TimelineGrants.class));
+        assertEquals(new Timeline(12), key.highest());
+    }
+
+    @Test
     void onlyRecentGrantsAreKept() {
         TimelineGrants key = KEY;
         for (int number = 4; number <= 100; number++) {

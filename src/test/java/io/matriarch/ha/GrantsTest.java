@@ -4,8 +4,8 @@ import static io.matriarch.ha.Changes.OTHER_SYSTEM;
 import static io.matriarch.ha.Changes.PRIORITY;
 import static io.matriarch.ha.Changes.configured;
 import static io.matriarch.ha.Changes.facts;
-import static io.matriarch.ha.Changes.with;
 import static io.matriarch.ha.Changes.publishing;
+import static io.matriarch.ha.Changes.with;
 import static io.matriarch.ha.Situation.A;
 import static io.matriarch.ha.Situation.B;
 import static io.matriarch.ha.Situation.C;
@@ -262,6 +262,22 @@ class GrantsTest {
         for (Situation situation : List.of(olderAgent, laterHistory, otherElected, noneGranted)) {
             assertEquals(vote(2, 5000), new Ungranted(view(situation), A, lineage(2, false)).limit(vote(2, 5000)));
         }
+    }
+
+    @Test
+    void oneStaleMemberDoesNotVouchForAKeyThatWasRolledBack() {
+        assertEquals(vote(2, 9000), nextToMemberAt5000(PostgresRole.REPLICA, 6000, 6000));
+        assertEquals(vote(1, 6000), nextToMemberAt5000(PostgresRole.REPLICA, 6000, 7000), "two promotions by hand");
+        assertEquals(vote(1, 4000), nextToMemberAt5000(PostgresRole.REPLICA, 4000, 4000), "b has later commits");
+        assertEquals(vote(1, 6000), nextToMemberAt5000(PostgresRole.PRIMARY, 6000, 6000), "b may have written on");
+    }
+
+    private static CutVote nextToMemberAt5000(PostgresRole roleOfB, long ownFork, long forkOfC) {
+        Situation situation = upgraded(Situation.unlocked().member(B, roleOfB, Map.of()), FOUNDED_BY_B);
+        publishing(situation, C, Map.of("highest_timeline", 2, "ungranted_timeline", true,
+                "ungranted_fork", new Lsn(forkOfC).toString()));
+        Lineage own = new Lineage(timeline(2), List.of(fork(1, ownFork)), true, Timeline.UNKNOWN);
+        return new Ungranted(view(situation), A, own).limit(vote(2, 9000));
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
@@ -62,6 +63,7 @@ public final class Situation {
     Optional<SyncState> sync = Optional.empty();
     Map<String, String> failsafe = Map.of();
     Versioned<BackupState> backup = Versioned.absent();
+    Versioned<RestoreOperation> restore = Versioned.absent();
     Versioned<TimelineGrants> timelines = Versioned.absent();
     Versioned<LogicalSlots> logicalSlots = Versioned.absent();
     Map<String, Lsn> slotPositions = Map.of();
@@ -323,7 +325,7 @@ public final class Situation {
         ClusterView view = new ClusterView(new Revision(10), initialize, leader, members,
                 new DynamicConfig(config, configRevision, configWritten.orElse(configRevision)), failover, history,
                 new ClusterStatus(optime, slotPositions, List.of(), currentSite, confirmed),
-                sync, failsafe, Optional.empty(), backup, Versioned.absent(), timelines,
+                sync, failsafe, Optional.empty(), backup, restore, timelines,
                 operations, logicalSlots);
         return new Observation(now, WALL, storeAnswers ? Optional.of(view) : Optional.empty(), lock, postgres, peers,
                 task, intent, settings, memory, cuts);

@@ -35,7 +35,8 @@ final class TimelineChecks {
         for (Member member : view.members().values()) {
             if (TimelineGrants.isUngranted(member)) {
                 found.add(Check.TIMELINE_GRANTS, Severity.WARNING, member.name(), "This member's data is on a timeline"
-                        + " that the cluster has not granted, as after pg_ctl promote. What was written on it does"
+                        + " that the cluster has not granted, as after pg_ctl promote, or that the site has abandoned."
+                        + " What was written on it does"
                         + " not count in an election, and is discarded when the member follows a primary.",
                         "Save any rows that you need from it. Use 'matriarch switchover' to change the primary");
             }

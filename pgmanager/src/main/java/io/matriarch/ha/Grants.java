@@ -64,7 +64,7 @@ public final class Grants {
             grant = Optional.of(new Grant(next, f.me(), lock.epoch().value()));
             TimelineGrants before = upToDate(view).orElseGet(() -> new TimelineGrants(
                     f.systemIdentifier().orElseThrow(), next, max(List.of(RestoreFloor.toldTimeline(view),
-                    f.postgres().timeline())), List.of()));
+                    f.postgres().timeline())), List.of(), Optional.of(TimelineGrants.abandonedIn(view))));
             effects.add(new Effect.WriteTimelines(before.with(grant.get()), view.timelines().modified(), true));
         }
         effects.add(new Effect.ArmGuard(lock.lease(), lock.epoch()));
@@ -72,7 +72,7 @@ public final class Grants {
         return effects;
     }
 
-    private static boolean mayGrant(Facts f) {
+    static boolean mayGrant(Facts f) {
         return mayWrite(f) && TimelineGrants.unaware(f.view().orElseThrow()).stream().allMatch(f.me()::equals);
     }
 
@@ -178,7 +178,8 @@ public final class Grants {
         }
         Timeline highest = max(List.of(mine, key.map(TimelineGrants::highest).orElse(mine)));
         return Optional.of(write(f, new TimelineGrants(f.systemIdentifier().orElseThrow(), highest, mine,
-                List.of(new Grant(mine, f.me(), 0)))));
+                List.of(new Grant(mine, f.me(), 0)), Optional.of(TimelineGrants.abandonedIn(view).stream()
+                        .filter(listed -> listed.forkIn(f.postgres().lineage()).isEmpty()).toList()))));
     }
 
     /**
@@ -201,9 +202,7 @@ public final class Grants {
         if (key.isEmpty() || key.get().grants().isEmpty()) {
             return Optional.empty();
         }
-        TimelineGrants old = key.get();
-        TimelineGrants ended = new TimelineGrants(old.systemIdentifier(), old.highest(), old.current(), List.of());
-        return Optional.of(write(f, ended));
+        return Optional.of(write(f, key.get().withoutGrants()));
     }
 
     private static Effect write(Facts f, TimelineGrants key) {

@@ -275,7 +275,7 @@ final class LeaderRace {
     private static boolean isTooFarBehind(Facts f, ClusterView view, List<Note> notes) {
         Timeline cluster = RestoreFloor.clusterTimeline(view);
         Timeline mine = f.postgres().timeline();
-        Lsn shared = sharedPosition(f.postgres().position(), mine, view.history());
+        Lsn shared = sharedPosition(f.postgres().position(), mine, AbandonedTimelines.history(f, view));
         if (LagLimit.reference(view).value() - shared.value() > f.settings().maximumLagOnFailover()) {
             notes.add(Note.info("My wal position exceeds maximum replication lag"));
             return true;

@@ -32,7 +32,8 @@ final class RestoreFloor {
 
     /** Checks whether a timeline is not known to continue the last restore. */
     static boolean isBelow(Facts f, Timeline timeline) {
-        return f.view().flatMap(Operations::floor).filter(floor -> timeline.compareTo(floor.timeline()) < 0).isPresent();
+        return f.view().flatMap(Operations::floor).filter(floor -> timeline.compareTo(floor.timeline()) < 0).isPresent()
+                && !AbandonedTimelines.suspendsFloor(f);
     }
 
     /** Checks whether the local data is known to be from before the last restore. */

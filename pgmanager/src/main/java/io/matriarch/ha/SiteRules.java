@@ -6,6 +6,7 @@ import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.SiteChange.End;
 import io.matriarch.cluster.SiteChange.Step;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.ha.Decision.Note;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,10 @@ final class SiteRules {
 
     /** No task may be running. */
     static Optional<Decision> decide(Facts f) {
+        return byRecord(f).or(() -> AbandonedTimelines.decide(f));
+    }
+
+    private static Optional<Decision> byRecord(Facts f) {
         Optional<SiteChange> change = f.view().filter(view -> view.config().isPresent()).flatMap(SiteChange::in);
         if (change.isEmpty()) {
             return Optional.empty();
@@ -87,7 +92,8 @@ final class SiteRules {
 
     /** A member that lacks the last WAL of the former primary does not lead, and tries to get it from there. */
     private static Optional<Decision> belowRequired(Facts f) {
-        Optional<End> required = SiteChange.openingIn(f.view().orElseThrow()).flatMap(SiteChange.Opening::required);
+        Optional<End> required = SiteChange.openingIn(f.view().orElseThrow()).flatMap(SiteChange.Opening::required)
+                .filter(end -> !isAbandoned(f.view().orElseThrow(), end));
         boolean mayBePromoted = f.standbyCluster().isEmpty() && f.otherLeader().isEmpty() && !Election.isForced(f)
                 && f.postgres().canBePromoted();
         if (required.isEmpty() || !mayBePromoted
@@ -106,6 +112,12 @@ final class SiteRules {
                 && !other.map(Upstreams::address).equals(f.postgres().following()) && !Following.hasNotConnected(f);
         Effect[] effects = mayFollow ? new Effect[] {new Effect.Begin(new Operation.Follow(other))} : new Effect[0];
         return Optional.of(f.decide(Rule.SITE_LACKS_WAL, reason, Facts.SOON, effects));
+    }
+
+    /** The position of a promotion is the other site's, which may use the same number for another timeline. */
+    private static boolean isAbandoned(ClusterView view, End end) {
+        boolean wasDemotedSince = SiteChange.in(view).flatMap(SiteChange::demotion).isPresent();
+        return wasDemotedSince && TimelineGrants.hasAbandoned(view, end.timeline());
     }
 
     /** Checks whether the start of a standby leader, which may wait for the archive, delays a return to primary. */

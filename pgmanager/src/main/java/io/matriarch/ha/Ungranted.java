@@ -23,7 +23,7 @@ import java.util.Optional;
 @Internal
 public record Ungranted(ClusterView view, MemberName me, Lineage lineage) {
 
-    /** Checks whether the data is on a timeline that was not granted, or was granted to another member. */
+    /** Checks whether the data is on a timeline that was not granted, was granted to another, or is abandoned. */
     public boolean holds() {
         return departure().isPresent();
     }
@@ -47,10 +47,51 @@ public record Ungranted(ClusterView view, MemberName me, Lineage lineage) {
                 lesser(vote.position(), fork.switchpoint()))).orElse(vote);
     }
 
-    /** If no other member has a granted timeline either, it is the key that is wrong. */
     private Optional<TimelineHistory.Entry> limit(Timeline timeline) {
-        boolean anotherIsGranted = view.members().values().stream().anyMatch(this::isOtherWithGrantedData);
-        return anotherIsGranted && timeline.equals(lineage.timeline()) ? departure() : Optional.empty();
+        boolean applies = timeline.equals(lineage.timeline()) && (isAbandoned() || !isKeyOutdated());
+        return applies ? departure() : Optional.empty();
+    }
+
+    /**
+     * Checks whether it is the key that is wrong, as after a rollback of the store: no other member has a granted
+     * timeline. Or another member shares this one, and all the rest have nothing beyond its fork, so that no commit
+     * is lost by preferring it.
+     */
+    private boolean isKeyOutdated() {
+        if (view.members().values().stream().noneMatch(this::isOtherWithGrantedData)) {
+            return true;
+        }
+        Optional<TimelineHistory.Entry> fork = departure();
+        List<Member> others = view.members().values().stream().filter(member -> !member.name().equals(me)
+                && member.record().role() != PostgresRole.UNINITIALIZED).toList();
+        return fork.isPresent() && others.stream().anyMatch(this::sharesFork)
+                && others.stream().allMatch(member -> sharesFork(member) || isStandbyBefore(member, fork.get()));
+    }
+
+    /** The position that a primary or a streaming standby has published may be out of date. */
+    private static boolean isStandbyBefore(Member member, TimelineHistory.Entry fork) {
+        Member.MemberRecord record = member.record();
+        boolean standsStill = record.role() == PostgresRole.REPLICA
+                && !record.replicationState().equals(Optional.of("streaming"));
+        return standsStill && record.timeline().filter(timeline -> timeline.value() <= fork.timeline()).isPresent()
+                && record.xlogLocation().filter(end -> end.compareTo(fork.switchpoint()) <= 0).isPresent();
+    }
+
+    private boolean sharesFork(Member member) {
+        Object published = member.record().extra().get(TimelineGrants.FORK_FIELD);
+        return TimelineGrants.highestOf(member).equals(Optional.of(lineage.timeline()))
+                && start().filter(position -> position.equals(published)).isPresent();
+    }
+
+    /** Returns the value of {@link TimelineGrants#FORK_FIELD}. */
+    public Optional<String> start() {
+        return lineage.forks().stream().reduce((earlier, later) -> later).map(fork -> fork.switchpoint().toString());
+    }
+
+    /** Checks whether the data is on a timeline that its site has given up. */
+    boolean isAbandoned() {
+        return TimelineGrants.abandonedIn(view).stream().anyMatch(listed ->
+                listed.timeline().equals(lineage.timeline()) && listed.forkIn(lineage).isPresent());
     }
 
     private boolean isOtherWithGrantedData(Member member) {
@@ -62,6 +103,10 @@ public record Ungranted(ClusterView view, MemberName me, Lineage lineage) {
     private Optional<TimelineHistory.Entry> departure() {
         Optional<TimelineGrants> key = Grants.inForce(view);
         List<TimelineHistory.Entry> forks = lineage.forks();
+        if (isAbandoned()) {
+            return TimelineGrants.abandonedIn(view).stream().flatMap(listed -> listed.forkIn(lineage).stream())
+                    .findFirst();
+        }
         if (key.isEmpty() || forks.isEmpty() || isGranted(key.get(), lineage.timeline(), lineage.written())) {
             return Optional.empty();
         }

@@ -156,6 +156,8 @@ final class MemberSession {
         if (!seen.lock().isValidAt(seen.now()) && !seen.hasSupersededData()
                 && seen.cluster().filter(view -> new Ungranted(view, seen.settings().me(), postgres.lineage()).holds()).isPresent()) {
             extra.put(TimelineGrants.UNGRANTED_FIELD, true);
+            new Ungranted(seen.cluster().orElseThrow(), seen.settings().me(), postgres.lineage()).start()
+                    .ifPresent(position -> extra.put(TimelineGrants.FORK_FIELD, position));
         }
         if (postgres.guard().trouble().isPresent()) {
             extra.put(MemberRecord.WATCHDOG_FAILED, true);

@@ -171,6 +171,7 @@ public record Operations(List<Entry> entries, Versioned<UpgradeOperation> upgrad
     /** Returns the floor of the last restore. Only this one may cause data to be moved. */
     public static Optional<Floor> restoreFloor(ClusterView view) {
         return view.operation().value().flatMap(RestoreOperation::floor)
+                .filter(floor -> !TimelineGrants.hasAbandoned(view, floor.timeline()))
                 .filter(floor -> applies(floor, view.initialize()));
     }
 

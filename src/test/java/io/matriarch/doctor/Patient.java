@@ -74,6 +74,7 @@ final class Patient {
     final Map<MemberName, MemberRecord> records = new TreeMap<>();
     private final Map<MemberName, Map<String, Object>> facts = new TreeMap<>();
     LogicalSlots logicalSlots = LogicalSlots.NONE;
+    TimelineHistory history = TimelineHistory.ABSENT;
     Operations operations = Operations.NONE;
     Optional<Lsn> confirmed = Optional.empty();
     Optional<SyncState> sync = Optional.empty();
@@ -220,7 +221,7 @@ final class Patient {
         records.forEach((name, record) -> members.put(name, new Member(name, new Revision(3), record)));
         ClusterView view = new ClusterView(new Revision(7), Optional.of("42"),
                 Optional.of(new LeaderLock(new MemberName("a"), new LeaseId(1), new Revision(2))),
-                members, new DynamicConfig(Map.copyOf(config), new Revision(5)), Optional.empty(), TimelineHistory.ABSENT,
+                members, new DynamicConfig(Map.copyOf(config), new Revision(5)), Optional.empty(), history,
                 new ClusterStatus(new Lsn(POSITION), Map.of(), retainedSlots).withConfirmed(confirmed),
                 sync, Map.of(), Optional.empty(), BackupSamples.key(backup),
                 BackupSamples.key(operation), Versioned.absent(), operations,

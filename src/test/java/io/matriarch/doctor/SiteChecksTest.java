@@ -12,6 +12,7 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.Sites;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.cluster.Versioned;
 import io.matriarch.harness.SampleSiteChange;
 import io.matriarch.site.Sighting;
@@ -73,6 +74,17 @@ class SiteChecksTest {
         standbyLeader(Optional.of("in archive recovery"), new Lsn(7));
         assertTrue(patient.summary().contains("critical site-link"));
         patient.assertSays("has the system identifier 43");
+    }
+
+    @Test
+    void aStandbySiteIsToldWhetherItCanBePromoted() {
+        assertEquals(Optional.empty(), patient.facts().promotion());
+        standbyLeader(Optional.of("streaming"), new Lsn(7));
+        assertEquals("a would become primary", patient.facts().promotion().orElseThrow().text());
+
+        patient.history = new TimelineHistory(true,
+                List.of(new TimelineHistory.Entry(12, new Lsn(5), "", Optional.empty(), Optional.empty())));
+        assertTrue(patient.summary().contains("critical failover-site"));
     }
 
     @Test

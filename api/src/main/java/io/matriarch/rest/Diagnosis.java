@@ -12,6 +12,7 @@ import io.matriarch.doctor.Remedy;
 import io.matriarch.doctor.Severity;
 import io.matriarch.doctor.SiteLoss;
 import io.matriarch.ha.PeerReport;
+import io.matriarch.ha.SitePromotion;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.PeerReports;
 import java.io.IOException;
@@ -28,11 +29,18 @@ import java.util.TreeMap;
  * @param examined   how many members told their facts
  * @param unexamined what could not be examined, and why: a member, or a group of its facts
  * @param sites      what the loss of each site would mean
+ * @param promotion  what the promotion of a standby cluster would do
  */
-public record Diagnosis(List<Finding> findings, int examined, Map<String, String> unexamined, List<SiteLoss> sites) {
+public record Diagnosis(List<Finding> findings, int examined, Map<String, String> unexamined, List<SiteLoss> sites,
+                        Optional<SitePromotion> promotion) {
 
     /** All answers are of one moment. */
     private static final Tick NOW = new Tick(0);
+
+    /** Of a cluster that is no standby cluster. */
+    public Diagnosis(List<Finding> findings, int examined, Map<String, String> unexamined, List<SiteLoss> sites) {
+        this(findings, examined, unexamined, sites, Optional.empty());
+    }
 
     /** Of a cluster at one site. */
     public Diagnosis(List<Finding> findings, int examined, Map<String, String> unexamined) {
@@ -62,7 +70,8 @@ public record Diagnosis(List<Finding> findings, int examined, Map<String, String
             }
         });
         ClusterFacts all = new ClusterFacts(cluster, view, reports, members, now);
-        return new Diagnosis(Examination.of(all), members.size(), unexamined, SiteLoss.ofEachSite(all));
+        return new Diagnosis(Examination.of(all), members.size(), unexamined, SiteLoss.ofEachSite(all),
+                all.promotion());
     }
 
     /** Of a cluster whose store does not answer, and with it nobody who could lead. */

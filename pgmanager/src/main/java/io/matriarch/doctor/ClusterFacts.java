@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.ha.PeerReport;
+import io.matriarch.ha.SitePromotion;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
@@ -100,5 +101,11 @@ public record ClusterFacts(String cluster, ClusterView view, Map<MemberName, Pee
     /** The document of the config key. */
     Map<String, Object> dynamic() {
         return view.config().document();
+    }
+
+    /** Returns what a promotion would do; empty unless this is a standby cluster whose leader runs and answers. */
+    public Optional<SitePromotion> promotion() {
+        return leader().map(reports::get).filter(PeerReport::running)
+                .flatMap(report -> SitePromotion.of(view, report.timeline(), report.position()));
     }
 }

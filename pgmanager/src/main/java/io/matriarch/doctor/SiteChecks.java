@@ -6,6 +6,7 @@ import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.Sites;
 import io.matriarch.config.SyncPlacement;
 import io.matriarch.doctor.SiteLoss.Answer;
+import io.matriarch.ha.SitePromotion;
 import io.matriarch.ha.StandbyCluster;
 import io.matriarch.site.SplitBrain;
 import java.util.List;
@@ -20,6 +21,7 @@ final class SiteChecks {
 
     static void look(ClusterFacts cluster, Findings found) {
         splitBrain(cluster, found);
+        promotion(cluster, found);
         cluster.leader().flatMap(cluster.view()::member).ifPresent(leader -> link(cluster, leader, found));
         SiteLoss.ofEachSite(cluster).forEach(loss -> loss(cluster, loss, found));
         SyncPlacement placement = SyncPlacement.in(cluster.dynamic());
@@ -32,6 +34,18 @@ final class SiteChecks {
                         Remedy.run("Set site in its configuration file, then", "matriarch reload "
                                 + Words.shell(cluster.cluster()) + " " + Words.shell(member.name())));
             }
+        }
+    }
+
+    /** A pause and an open switchover have findings of their own. */
+    private static void promotion(ClusterFacts cluster, Findings found) {
+        Optional<SitePromotion> refused = cluster.promotion().filter(answer -> answer.obstacle().isPresent());
+        boolean isSwitching = SiteChange.in(cluster.view()).filter(SiteChange::isOpen).isPresent();
+        if (refused.isPresent() && !isSwitching && !cluster.view().isPaused()) {
+            found.add(Check.FAILOVER_SITE, Severity.CRITICAL, "If the primary site is lost now, the standby leader "
+                    + refused.get().text() + ".", Remedy.run("Update any older agent of this site, and let its leader"
+                    + " catch up with the other site. If that is lost already, name the member with its data after"
+                    + " promote-cluster", "matriarch failover --candidate " + Words.shell(refused.get().leader())));
         }
     }
 

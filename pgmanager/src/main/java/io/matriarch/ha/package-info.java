@@ -43,7 +43,7 @@
  * {@link RestoreRules}, {@link RestoreDuties}, {@link RestoreFloor}, {@link RestoreFiles}, {@link UnknownOperations}
  * <li>A major upgrade: {@link UpgradeRules}, {@link UpgradeCutover}, {@link UpgradeUndo}, {@link SupersededData}, {@link UpgradeDuties}, {@link UpgradeFiles},
  * {@link UpgradeLayout}, {@link ChangedData}
- * <li>Two clusters that swap their roles: {@link SiteRules}
+ * <li>Two clusters that swap their roles: {@link SiteRules}, {@link AbandonedTimelines}, {@link SitePromotion}
  * <li>The user's callbacks: {@link Callbacks}, {@link CallbackAction}
  * </ul>
  */

@@ -12,6 +12,7 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.Internal;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.SitePromotion;
 import io.matriarch.ha.SlotSettings;
 import io.matriarch.ha.SlotState;
 import io.matriarch.ha.StandbyCluster;
@@ -33,13 +34,15 @@ import java.util.TreeMap;
  * @param unsupported the members whose agents take no such orders
  * @param server      the PostgreSQL server of the leader, if that has answered and holds the lock
  * @param backups     where the managed backups are
+ * @param promotion   whether the running leader of a standby cluster would be promoted; empty before 0.3.0
  */
 @Internal
 public record SiteStatus(String scope, String systemIdentifier, long revision, boolean paused,
                          Optional<Map<String, Object>> source, Optional<Map<String, Object>> otherSite,
                          List<String> slots, Optional<MemberName> leader, List<Node> members,
                          List<MemberName> unsupported, Optional<Server> server, Optional<SiteChange> change,
-                         Optional<String> backups, Optional<BackupState.Stanza> stanza) {
+                         Optional<String> backups, Optional<BackupState.Stanza> stanza,
+                         Optional<SitePromotion> promotion) {
     /** The name of the endpoint. */
     public static final String PATH = "site";
 
@@ -102,7 +105,8 @@ public record SiteStatus(String scope, String systemIdentifier, long revision, b
                 section(config, SiteChange.SOURCE), section(config, SiteChange.OTHER_SITE), slots,
                 view.leader().map(LeaderLock::holder), members, unsupported(view), server, SiteChange.in(view),
                 BackupSettings.of(config).map(BackupSettings::location),
-                view.backup().value().flatMap(BackupState::stanza));
+                view.backup().value().flatMap(BackupState::stanza),
+                server.flatMap(leader -> SitePromotion.of(view, leader.timeline(), leader.position())));
     }
 
     static long revisionOf(ClusterView view) {
@@ -121,6 +125,11 @@ public record SiteStatus(String scope, String systemIdentifier, long revision, b
         Map<String, Object> section = new LinkedHashMap<>();
         found.forEach((name, value) -> section.put(String.valueOf(name), value));
         return Optional.of(section);
+    }
+
+    /** Returns why this standby cluster is known not to get a primary by a promotion. */
+    public Optional<String> obstacleToPromotion() {
+        return promotion.filter(answer -> answer.obstacle().isPresent()).map(SitePromotion::text);
     }
 
     public boolean isStandby() {

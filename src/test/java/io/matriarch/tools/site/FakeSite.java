@@ -12,6 +12,7 @@ import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.contract.MemoryReplicatedStore;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.site.Sighting;
@@ -65,6 +66,12 @@ final class FakeSite implements Site {
 
     Optional<Map<String, Object>> source() {
         return SiteStatus.section(view().config().document(), SiteChange.SOURCE);
+    }
+
+    void recordLaterTimeline() {
+        TimelineHistory.Entry fork =
+                new TimelineHistory.Entry(timeline, new Lsn(1L << 30), "", Optional.empty(), Optional.empty());
+        dcs.writeHistory(view().leader().orElseThrow(), new TimelineHistory(true, List.of(fork)), PATIENCE);
     }
 
     void promoteByHand() {

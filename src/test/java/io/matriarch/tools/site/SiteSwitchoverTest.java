@@ -156,7 +156,8 @@ class SiteSwitchoverTest {
             pass();
             second.reachable = !SiteOrders.isDecided(first.view());
         };
-        assertThrows(CtlError.class, () -> command(decided).finish());
+        String advice = assertThrows(CtlError.class, () -> command(decided).finish()).getMessage();
+        assertFalse(advice.contains("--abort"), advice);
         assertFalse(first.writable);
         String error = assertThrows(CtlError.class,
                 () -> new SiteOrdering(first, "ops", waiting).promote(Optional.empty())).getMessage();
@@ -184,6 +185,20 @@ class SiteSwitchoverTest {
         assertThrows(CtlError.class, () -> promotion.awaitReplay(end.position(), Optional.of(new Timeline(2))));
         promotion.promote(Optional.of(promotion.awaitReplay(end.position(), Optional.empty())));
         assertTrue(second.writable);
+    }
+
+    @Test
+    void aSiteThatCannotBePromotedIsAnObstacle() {
+        second.recordLaterTimeline();
+        assertTrue(checks().obstacle().orElseThrow().contains("b would not be promoted"));
+    }
+
+    @Test
+    void anObstacleThatAppearsBeforeTheDecisionAborts() {
+        String id = begin();
+        second.recordLaterTimeline();
+        String error = assertThrows(CtlError.class, () -> command(id).finish()).getMessage();
+        assertTrue(error.contains("b would not be promoted") && first.writable, error);
     }
 
     @Test

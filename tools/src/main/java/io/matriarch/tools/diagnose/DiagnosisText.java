@@ -1,6 +1,7 @@
 package io.matriarch.tools.diagnose;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.RecordJson;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.Severity;
@@ -62,6 +63,7 @@ record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unans
         if (!diagnosis.sites().isEmpty()) {
             document.put("sites", diagnosis.sites().stream().map(SiteLossText::object).toList());
         }
+        diagnosis.promotion().ifPresent(answer -> document.put("promotion", RecordJson.write(answer)));
         return document;
     }
 
@@ -92,6 +94,8 @@ record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unans
                 .append(finding.member().map(name -> "  " + name).orElse("")).append("\n  ").append(finding.meaning()).append("\n  ")
                 .append(finding.remedy()).append('\n'));
         out.append(SiteLossText.table(diagnosis.sites()));
+        diagnosis.promotion().ifPresent(answer ->
+                out.append("\nIf this site is promoted now, ").append(answer.text()).append(".\n"));
         if (!diagnosis.unexamined().isEmpty()) {
             out.append("\nNot examined:\n");
             diagnosis.unexamined().forEach((what, why) -> out.append("  ").append(what).append(": ").append(why).append('\n'));

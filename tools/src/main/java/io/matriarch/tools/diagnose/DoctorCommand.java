@@ -102,7 +102,8 @@ final class DoctorCommand implements Callable<Integer> {
             unexamined.put("the store", "no majority of the Raft voters responds, so the list of members may be out of date");
         }
         findings.sort(Comparator.comparing(Finding::severity));
-        return new DiagnosisText(session.cluster(), new Diagnosis(findings, ofMembers.examined(), unexamined, known.current() ? ofMembers.sites() : List.of()),
+        return new DiagnosisText(session.cluster(), new Diagnosis(findings, ofMembers.examined(), unexamined,
+                known.current() ? ofMembers.sites() : List.of(), ofMembers.promotion().filter(any -> known.current())),
                 unanswered,
                 BackupStatus.of(view).isPresent() || RestoreStatus.of(view).isPresent());
     }

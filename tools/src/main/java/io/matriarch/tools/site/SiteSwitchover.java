@@ -31,7 +31,7 @@ final class SiteSwitchover {
     static final Duration UNTIL_ABORT = Duration.ofSeconds(30);
     private static final Duration TO_STREAM = Duration.ofSeconds(10);
     private static final String ADVICE = "See matriarch explain at both sites, then run matriarch site-switchover"
-            + " again, or with --abort";
+            + " again";
 
     private final Site here;
     private final Site there;
@@ -41,6 +41,8 @@ final class SiteSwitchover {
     private final Set<String> said = new HashSet<>();
     private Optional<String> failure = Optional.empty();
     private Optional<String> reasonForAbort = Optional.empty();
+    /** Whether the last look has shown that nothing is decided, and no decision was sent since. */
+    private boolean mayAbort;
     private Lsn replayed = Lsn.ZERO;
     private Optional<Long> progressedAt = Optional.empty();
 
@@ -64,7 +66,11 @@ final class SiteSwitchover {
 
     /** Returns when the other site accepts writes and this one follows it. */
     void finish() {
-        waiting.until(ADVICE, this::next);
+        try {
+            waiting.until(ADVICE, this::next);
+        } catch (CtlError e) {
+            throw mayAbort ? new CtlError(e.getMessage() + ", or with --abort") : e;
+        }
         if (failure.isEmpty() && reasonForAbort.isPresent()) {
             abort();
             failure = Optional.of("the site switchover was aborted, because " + reasonForAbort.get()
@@ -75,7 +81,7 @@ final class SiteSwitchover {
 
     /** Returns when this site accepts writes again. */
     void abort() {
-        waiting.until(ADVICE, this::nextOfAbort);
+        waiting.until(ADVICE + " with --abort", this::nextOfAbort);
         raiseFailure();
     }
 
@@ -108,6 +114,7 @@ final class SiteSwitchover {
     private Optional<Pending> next() {
         SiteStatus first = here.status();
         Optional<SiteChange> change = record(first);
+        mayAbort = change.filter(open -> open.isOpen() && open.step() != SiteChange.Step.DECIDED).isPresent();
         change.flatMap(SiteChange::end).ifPresent(end -> say("This site has stopped its writes at " + end.text()));
         return switch (change.map(SiteChange::step).orElse(SiteChange.Step.ABORTED)) {
             case DEMOTING -> Optional.of(new Pending("Waiting for the primary to stop", true));
@@ -129,6 +136,11 @@ final class SiteSwitchover {
                 say("Warning: someone else has promoted the other site. It is unknown whether it had every commit");
             }
             if (!second.isStandby() || second.server().filter(server -> server.hasReplayed(end)).isPresent()) {
+                reasonForAbort = second.obstacleToPromotion().map(why -> "at the other site, " + why);
+                if (reasonForAbort.isPresent()) {
+                    return Optional.empty();
+                }
+                mayAbort = false;
                 return send(here, SiteOrder.of(Action.DECIDE, first, id, by), "Deciding to promote the other site");
             }
             lack = observe(first, second, end, now);

@@ -72,7 +72,7 @@ record SwitchoverChecks(SiteStatus here, SiteStatus there) {
             return Optional.of("the other site has " + HumanUnits.size(lag()) + " of WAL to replay, more than "
                     + HumanUnits.size(MOST_LAG) + ". Try again when it has caught up");
         }
-        return Optional.empty();
+        return there.obstacleToPromotion().map(why -> "at the other site, " + why + "; run there: matriarch doctor");
     }
 
     /** Checks whether the other site has a running standby leader that does not get the WAL of this one now. */
@@ -147,6 +147,10 @@ record SwitchoverChecks(SiteStatus here, SiteStatus there) {
         }
         if (here.backups().isPresent() && there.backups().isEmpty()) {
             remarks.add("Warning: the other site has no section backup, so no backups are taken while it is primary.");
+        }
+        if (there.promotion().isEmpty()) {
+            remarks.add("Warning: the other site's agents are too old to tell whether it can be promoted. If it was"
+                    + " ever promoted for a drill, update them first.");
         }
         remarks.add("Clients are not moved: point them at the other site.");
         return remarks;

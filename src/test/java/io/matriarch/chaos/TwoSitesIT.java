@@ -51,6 +51,37 @@ class TwoSitesIT {
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void theSitesSwapTheirRolesWithoutLosingACommit() throws Exception {
+        play(() -> {
+            long began = System.nanoTime();
+            thereAndBack();
+            List.of(0, 1).forEach(site -> configure(site, "synchronous_mode_strict", true));
+            killedAtEachStep();
+            withTheArchiveAsTheOnlyLink();
+            inTwoCommandsWhileTheRepositoryRefuses();
+            assertEquals(Optional.empty(), cluster.timeline().first(began,
+                    event -> event.moment() == Moment.REWIND || event.moment() == Moment.CLONE));
+            bothLeadersAreLostMidway();
+            abortedWhileTheRepositoryHangs();
+            backupsHaveFollowed();
+            assertEquals(List.of(), new Inspection(cluster, PATIENCE).commits());
+            aLostSiteReturns();
+        });
+    }
+
+    @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void aSiteThatFailedOverInADrillReplacesTheLostOne() throws Exception {
+        play(() -> {
+            drill(() -> failOver(1 - active));
+            replaceTheActiveSite();
+        });
+    }
+
+    private interface Sequence {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private void play(Sequence sequence) throws Exception {
         assumeTrue(ServerAccount.isRoot(), "needs root for network namespaces");
         Options options = new Options(List.of(), List.of(), 1, 1, PATIENCE, LongLease.LENGTH, List.of(), List.of(),
                 Program.POSTGRES.path().getParent(), Path.of("target/chaos/two-sites"));
@@ -59,24 +90,52 @@ class TwoSitesIT {
             try {
                 cluster.start();
                 awaitRoles();
-                long began = System.nanoTime();
-                thereAndBack();
-                List.of(0, 1).forEach(site -> configure(site, "synchronous_mode_strict", true));
-                killedAtEachStep();
-                withTheArchiveAsTheOnlyLink();
-                inTwoCommandsWhileTheRepositoryRefuses();
-                assertEquals(Optional.empty(), cluster.timeline().first(began,
-                        event -> event.moment() == Moment.REWIND || event.moment() == Moment.CLONE));
-                bothLeadersAreLostMidway();
-                abortedWhileTheRepositoryHangs();
-                backupsHaveFollowed();
-                assertEquals(List.of(), new Inspection(cluster, PATIENCE).commits());
-                aLostSiteReturns();
+                sequence.run();
             } catch (AssertionError | RuntimeException e) {
                 cluster.keepEvidence(options.keep());
                 throw e;
             }
         }
+    }
+
+    /** Both sites archive into the one repository meanwhile. The clients would write to either, so they wait. */
+    private void drill(Runnable meanwhile) {
+        int drilled = 1 - active;
+        cluster.clients().pause();
+        must(drilled, "promote-cluster", "--force");
+        await("primary for the drill", () -> leader(drilled).sql().execute("create table if not exists drill ()")
+                .isEmpty());
+        await("replay of the drill", () -> cluster.site(drilled).stream()
+                .allMatch(node -> node.sql().value("select to_regclass('drill')").isPresent()));
+        meanwhile.run();
+        must(drilled, "demote-cluster", "--force");
+        cluster.clients().resume();
+        awaitRoles();
+        await("consent of doctor", () -> cluster.command(at(drilled), "doctor").contains("would become primary"));
+    }
+
+    private void failOver(int site) {
+        Node lost = leader(site);
+        await("synchronous standbys", () -> lost.sql().value("select count(*) from pg_stat_replication"
+                + " where sync_state = 'quorum'").equals(Optional.of("2")));
+        lost.keepDown();
+        lost.powerOff();
+        await("successor", () -> cluster.site(site).stream().filter(node -> node != lost)
+                .anyMatch(node -> node.sql().value("select 1 where not pg_is_in_recovery()").isPresent()));
+        lost.heal();
+        await("return of " + lost.name(), () -> lost.sql().value("select 1 from pg_stat_wal_receiver").isPresent());
+    }
+
+    private void replaceTheActiveSite() {
+        commitWhatOnlyTheArchiveGets();
+        cluster.site(active).forEach(Node::keepDown);
+        cluster.site(active).forEach(Node::powerOff);
+        active = 1 - active;
+        must(active, "promote-cluster", "--force");
+        awaitWrites();
+        await("rows of production alone", () -> cluster.site(active).stream().allMatch(node -> node.sql()
+                .value("select to_regclass('archived') where to_regclass('drill') is null").isPresent()));
+        await("backup", () -> cluster.command(at(active), "backup", "now").startsWith("0 "));
     }
 
     private Node at(int site) {

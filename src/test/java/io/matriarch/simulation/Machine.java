@@ -29,13 +29,13 @@ final class Machine {
     private Runnable onKill = () -> { };
 
     Machine(int id, HostClock clock, EventLoop loop, Stacks stacks) {
-        this(id, Optional.empty(), clock, loop, stacks);
+        this(id, "n", Optional.empty(), clock, loop, stacks);
     }
 
     /** @param name of its member; empty for one that is called by its address */
-    Machine(int id, Optional<String> name, HostClock clock, EventLoop loop, Stacks stacks) {
+    Machine(int id, String prefix, Optional<String> name, HostClock clock, EventLoop loop, Stacks stacks) {
         this.id = id;
-        this.address = "n" + (id + 1);
+        this.address = prefix + (id + 1);
         this.name = new MemberName(name.orElse(address));
         this.clock = clock;
         this.loop = loop;

@@ -35,6 +35,17 @@ final class Operations {
         this.rejoining = new Rejoining(this, chance);
     }
 
+    void add(PgServer server) {
+        byHost.put(server.machine().address(), server);
+    }
+
+    /** Has an address lead to this server, as a proxy in front of a site does. */
+    void route(String address, PgServer server) {
+        if (byHost.put(address, server) != server) {
+            streaming.reroute(address, server);
+        }
+    }
+
     /** Whether guards are used. */
     boolean isGuarded() {
         return options.guarded();
@@ -149,6 +160,7 @@ final class Operations {
 
     void streamFrom(PgServer server, Optional<Upstream> upstream) {
         upstream.ifPresent(source -> server.timelines().gotSource());
+        streaming.through(server, upstream.filter(Upstream::remote).map(Upstream::host));
         streaming.follow(server, upstream.map(up -> byHost.get(up.host())), upstream.map(up -> up.nameFor(server.name())));
     }
 

@@ -26,7 +26,8 @@ final class Rejoining {
 
     /** The server that writes the WAL which an upstream may only pass on: its history counts. */
     private Optional<PgServer> origin(PgServer server, Upstream upstream) {
-        return operations.reachable(server, Optional.of(upstream.leader().orElse(upstream)))
+        return operations.reachable(server, server.timelines().remote().or(upstream::leader)
+                        .or(() -> Optional.of(upstream)))
                 .filter(origin -> origin != server);
     }
 

@@ -126,7 +126,7 @@ final class ServerStatus {
         }
         Lsn end = new Lsn(server.end());
         return streaming.source(server).map(up -> new Receiver("streaming", end, end,
-                new Timeline(server.branch().timeline()), up.machine().address(), PORT,
+                new Timeline(server.branch().timeline()), streaming.addressOf(up, server), PORT,
                 streaming.hears(server, up)));
     }
 
@@ -151,7 +151,8 @@ final class ServerStatus {
     }
 
     private static Optional<String> following(PgServer server, Streaming streaming) {
-        return server.hasStandbyFile() ? streaming.upstream(server).map(up -> up.machine().address() + ":" + PORT)
+        return server.hasStandbyFile()
+                ? streaming.upstream(server).map(up -> streaming.addressOf(up, server) + ":" + PORT)
                 : Optional.empty();
     }
 

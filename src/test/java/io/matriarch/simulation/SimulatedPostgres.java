@@ -14,6 +14,7 @@ import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.SlotName;
 import io.matriarch.ha.SlotStep;
+import io.matriarch.ha.StandbyCluster;
 import io.matriarch.ha.Tick;
 import io.matriarch.postgres.Postgres;
 import io.matriarch.postgres.RestoreSite;
@@ -205,7 +206,9 @@ final class SimulatedPostgres implements Postgres {
     @Override
     public boolean applySettings(Map<String, Object> dynamicConfig) {
         machine.spend(machine.work(2 * MILLI));
-        server.timelines().synchronous(dynamicConfig.containsKey("synchronous_mode"));
+        server.timelines().remote(StandbyCluster.of(dynamicConfig).flatMap(StandbyCluster::upstream));
+        server.timelines().synchronous(dynamicConfig.containsKey("synchronous_mode")
+                && StandbyCluster.of(dynamicConfig).isEmpty());
         return true;
     }
 

@@ -81,6 +81,24 @@ final class Streaming {
         reconnect(replica);
     }
 
+    /** Sets the address by which a replica reaches the other site; empty within its own. */
+    void through(PgServer replica, Optional<String> proxy) {
+        links.get(replica).proxy = proxy;
+    }
+
+    void reroute(String proxy, PgServer target) {
+        for (PgServer replica : servers) {
+            if (links.get(replica).proxy.equals(Optional.of(proxy)) && upstream(replica).isPresent()) {
+                follow(replica, Optional.of(target));
+            }
+        }
+    }
+
+    /** Returns the address by which a replica knows its source. */
+    String addressOf(PgServer source, PgServer replica) {
+        return links.get(replica).proxy.orElse(source.machine().address());
+    }
+
     /** The WAL receiver is told to end. Another is started when the startup process wants more log. */
     void endReceiver(PgServer replica) {
         Link link = links.get(replica);
@@ -251,7 +269,7 @@ final class Streaming {
 
     private boolean canServe(PgServer source, PgServer replica) {
         boolean running = source.isConnectable() && !source.isStopping() && !source.life().stalls().isPostmasterFrozen();
-        boolean slot = !slots || source.process() != PgServer.Process.PRIMARY
+        boolean slot = !slots || links.get(replica).proxy.isPresent() || source.process() != PgServer.Process.PRIMARY
                 || source.slots().containsKey(SlotName.of(replica.name()));
         return running && slot && network.isUpBothWays(source.machine().id(), replica.machine().id());
     }
@@ -401,6 +419,7 @@ final class Streaming {
     private static final class Link {
         private Optional<PgServer> upstream = Optional.empty();
         private Optional<PgServer> source = Optional.empty();
+        private Optional<String> proxy = Optional.empty();
         private long flushed = -1;
         private boolean connected;
         private boolean armed;

@@ -3,7 +3,9 @@ package io.matriarch.simulation;
 import io.matriarch.cluster.Lineage;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.ha.Upstream;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** What an agent does to the timeline files of its server, and reads from them. It outlasts the agent. */
@@ -14,6 +16,7 @@ final class TimelineFiles {
     /** The content of the file that names the timeline which a former primary wrote; 0 if there is none. */
     private int own;
     private boolean synchronous;
+    private Optional<Upstream> remote = Optional.empty();
 
     TimelineFiles(PgServer server) {
         this.server = server;
@@ -34,6 +37,15 @@ final class TimelineFiles {
 
     void synchronous(boolean on) {
         synchronous = on;
+    }
+
+    /** The server that a standby cluster follows, by the settings that the agent applied last. */
+    Optional<Upstream> remote() {
+        return remote;
+    }
+
+    void remote(Optional<Upstream> server) {
+        remote = server;
     }
 
     void gotSource() {

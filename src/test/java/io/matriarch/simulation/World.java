@@ -36,7 +36,7 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
     private final Map<String, Host> byName = new LinkedHashMap<>();
     private final Map<String, Host> byAddress = new LinkedHashMap<>();
     private final List<Branch> branches = new ArrayList<>();
-    private final List<Invariant> invariants;
+    private List<Invariant> invariants;
     private final Writers writers;
     private Optional<String> violation = Optional.empty();
     private Optional<Class<?>> foundBy = Optional.empty();
@@ -49,11 +49,20 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
     private long lostCommits;
 
     World(Options options, long seed, Variation variation, Consumer<String> printer) {
+        this(options, seed, variation, printer, Optional.empty());
+    }
+
+    /** Creates a second site. It has its own store, and shares the time and the replication with the first. */
+    World(World first, long seed) {
+        this(first.options, seed, first.variation, null, Optional.of(first));
+    }
+
+    private World(Options options, long seed, Variation variation, Consumer<String> printer, Optional<World> first) {
         this.options = options;
         this.chance = new Chance(seed);
         this.variation = variation;
-        this.loop = new EventLoop(this::checkInvariants);
-        this.stacks = new Stacks(loop);
+        this.loop = first.isPresent() ? first.get().loop : new EventLoop(this::checkInvariants);
+        this.stacks = first.isPresent() ? first.get().stacks : new Stacks(loop);
         this.network = new Network(options.machines(), options.delay(), chance.split());
         this.raft = new SimulatedRaft(loop, network, chance.split(), options.store());
         this.journal = new Journal(loop, printer);
@@ -68,10 +77,11 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
             tally.count("twins of a timeline that no number and no position tells apart", 1);
             journal.happened(replica.name() + " takes the timeline of " + source.name() + " for its own");
         });
-        streaming.onForkSegment(replica -> traps.inForkSegment(byName.get(replica.name().value())));
-        Map<String, PgServer> servers = new LinkedHashMap<>();
-        this.operations = new Operations(servers, streaming, network, chance.split(), options.server());
-        build(streaming, servers);
+        streaming.onForkSegment(replica ->
+                Optional.ofNullable(byName.get(replica.name().value())).ifPresent(traps::inForkSegment));
+        this.operations = first.isPresent() ? first.get().operations
+                : new Operations(new LinkedHashMap<>(), streaming, network, chance.split(), options.server());
+        build(operations.streaming(), first.isPresent() ? "s" : "n");
         network.onChange(raft::topologyChanged);
         raft.onCommit((entry, applied) -> {
             journal.mix(applied.result().revision());
@@ -91,10 +101,11 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
         operatorDeeds.granted(grant, keyHistory.view());
     }
 
-    private void build(Streaming streaming, Map<String, PgServer> servers) {
+    private void build(Streaming streaming, String prefix) {
         for (int id = 0; id < options.machines(); id++) {
             double rate = 1 + chance.between(-options.drift(), options.drift());
-            Machine machine = new Machine(id, options.members().name(id), new HostClock(rate, bootTime()), loop, stacks);
+            Machine machine = new Machine(id, prefix, options.members().name(id),
+                    new HostClock(rate, bootTime()), loop, stacks);
             RaftPeer peer = raft.addPeer(machine);
             Optional<PgServer> server = Optional.empty();
             if (id < options.databases()) {
@@ -103,7 +114,7 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
                     made.guard(new SimulatedGuard(machine, loop, made, chance.split(), this));
                 }
                 streaming.add(made);
-                servers.put(machine.address(), made);
+                operations.add(made);
                 server = Optional.of(made);
             }
             Host host = new Host(machine, peer, server, new AnswerTimes(loop, options.members().firstAnswer()), options.members().tags(id));
@@ -121,6 +132,11 @@ final class World implements PgListener, SimulatedGuard.GuardListener, AutoClose
     /** Has {@link #runUntil} stop exactly at the time it is given. */
     void stopExactly() {
         stacks.fibersOnly();
+    }
+
+    /** Replaces the invariants, most of which assume that all WAL is written in this cluster. */
+    void checkOnly(Invariant... kept) {
+        invariants = List.of(kept);
     }
 
     /** Switches everything on. */

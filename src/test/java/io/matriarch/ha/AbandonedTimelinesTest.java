@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.Lineage;
 import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SiteChange;
@@ -90,6 +91,28 @@ class AbandonedTimelinesTest {
         Lineage later = new Lineage(DRILL, List.of(fork(4500)), false, Timeline.UNKNOWN);
         site.postgres = site.postgres.with(facts -> facts.lineage = later);
         assertEquals(Rule.ACQUIRE, site.decision().rule());
+    }
+
+    @Test
+    void aSourceThatMayBeADivergedStandbyProvesNothing() {
+        Situation site = leader(LEFT, 1);
+        site.operations = SampleSiteChange.stored(SampleSiteChange.stopped().at(SiteChange.Step.FINISHED));
+        assertEquals(Rule.LEADING_STANDBY, site.decision().rule());
+    }
+
+    @Test
+    void theStoppedPrimaryOfTheDrillIsNotTheLastPrimary() {
+        for (TimelineGrants key : List.of(LEFT, LISTED)) {
+            Situation site = drilled(Situation.unlocked().member(Situation.B, PostgresRole.REPLICA, Map.of()), key, 12);
+            site.history = new TimelineHistory(true,
+                    List.of(new TimelineHistory.Entry(11, new Lsn(4500), "", Optional.empty(), Optional.empty())));
+            site.postgres = Situation.withAllWal(PostgresRole.PRIMARY, "shut down").with(facts -> {
+                facts.timeline = DRILL;
+                facts.lineage = new Lineage(DRILL, FORK, true, Timeline.UNKNOWN);
+            });
+            Facts facts = new Facts(site.seen(), HaMemory.EMPTY);
+            assertEquals(key.equals(LEFT), StaleData.isLastPrimary(facts, facts.view().orElseThrow()));
+        }
     }
 
     @Test

@@ -77,6 +77,9 @@ final class AbandonedTimelines {
         if (!local.timeline().isKnown() || view.history().entries().isEmpty()) {
             return false;
         }
+        if (!followsOnlyPrimaries(f.standbyCluster().orElseThrow()) && !isOfOtherSite(local.timeline(), view)) {
+            return false; // a standby at the other site may pass on WAL that this site gave up in a failover
+        }
         for (TimelineHistory.Entry stored : view.history().entries()) {
             if (stored.timeline() >= local.timeline().value()) {
                 return f.postgres().replayed().compareTo(stored.switchpoint()) > 0;
@@ -86,11 +89,20 @@ final class AbandonedTimelines {
             }
         }
         // Both sites may have left the last timeline at the same position.
+        return !local.forks().isEmpty() && !timelines(local).contains(lastRecorded(view))
+                && isOfOtherSite(local.timeline(), view);
+    }
+
+    /** Only with a slot and several hosts does the connection ask for a writable server. */
+    private static boolean followsOnlyPrimaries(StandbyCluster source) {
+        return source.slot().isPresent() && source.host().orElse("").contains(",");
+    }
+
+    /** Checks whether a number is above those of this site, or was left to the other by {@code promote-cluster}. */
+    private static boolean isOfOtherSite(Timeline timeline, ClusterView view) {
         Timeline last = lastRecorded(view);
-        boolean isOfOtherSite = reserved(view).filter(limit -> local.timeline().compareTo(limit) <= 0
-                && limit.compareTo(last) < 0).isPresent();
-        return !local.forks().isEmpty() && !timelines(local).contains(last)
-                && (isOfOtherSite || local.timeline().compareTo(last) > 0);
+        Timeline limit = reserved(view).orElse(last);
+        return timeline.compareTo(last) > 0 || (timeline.compareTo(limit) <= 0 && limit.compareTo(last) < 0);
     }
 
     private static boolean hasFork(Lineage local, TimelineHistory.Entry stored) {

@@ -200,12 +200,16 @@ class SlotsTest {
 
     @Test
     void aFailoverSlotIsCreatedFromVersion17On() {
+        Situation copying = Situation.leading();
+        copying.config = Map.of("postgresql", Map.of("parameters", Map.of("sync_replication_slots", "on")));
         assertEquals(List.of(new SlotStep.CreateLogical("l3", LOGICAL, false)),
-                stepsOfSlot(Situation.leading(), "l3", true, 160_000));
+                stepsOfSlot(copying, "l3", true, 160_000));
         assertEquals(List.of(new SlotStep.CreateLogical("l3", LOGICAL, false)),
-                stepsOfSlot(Situation.leading(), "l3", false, 170_000));
+                stepsOfSlot(copying, "l3", false, 170_000));
+        assertEquals(List.of(new SlotStep.CreateLogical("l3", LOGICAL, false)),
+                stepsOfSlot(Situation.leading(), "l3", true, 170_000), "PostgreSQL would not copy it");
         assertEquals(List.of(new SlotStep.CreateLogical("l3", LOGICAL, true)),
-                stepsOfSlot(Situation.leading(), "l3", true, 170_000));
+                stepsOfSlot(copying, "l3", true, 170_000));
     }
 
     /** The member has the ordinary logical slots l1 and l2. The primary has recorded l2 as a failover slot. */

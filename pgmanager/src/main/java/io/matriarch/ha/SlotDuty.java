@@ -2,6 +2,7 @@ package io.matriarch.ha;
 
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
@@ -107,7 +108,8 @@ final class SlotDuty {
         if (wish.logical().isEmpty()) {
             return Optional.of(new SlotStep.CreatePhysical(name, !UpgradeRules.hasLostReader(f, name)));
         }
-        return Optional.<SlotStep>of(new SlotStep.CreateLogical(name, wish.logical().get(), wantsFailover(f, name)))
+        boolean failover = wantsFailover(f, name) && postgresCopiesSlots(f);
+        return Optional.<SlotStep>of(new SlotStep.CreateLogical(name, wish.logical().get(), failover))
                 .filter(s -> primary && f.holds() && !SlotLedger.hasUnrecordedLoss(f, name));
     }
 
@@ -124,6 +126,12 @@ final class SlotDuty {
             return Optional.of(new SlotStep.Drop(slot.name(), false, SlotStep.Reason.SUPERSEDED));
         }
         return advance(f, slot, wish.target());
+    }
+
+    private static boolean postgresCopiesSlots(Facts f) {
+        return f.view().orElseThrow().config().document().get("postgresql") instanceof Map<?, ?> section
+                && section.get("parameters") instanceof Map<?, ?> parameters
+                && DynamicConfig.isOn(parameters.get("sync_replication_slots"));
     }
 
     private static boolean wantsFailover(Facts f, String name) {

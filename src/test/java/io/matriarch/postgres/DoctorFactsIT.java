@@ -13,6 +13,8 @@ import io.matriarch.harness.Part;
 import io.matriarch.postgres.PostgresFactFinder.Logins;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,14 @@ class DoctorFactsIT extends TwoMembers {
         a.awaitStatus("a subscription", status -> status.connectable() && !status.protection().commitsAwaitFlush());
         a.sql("SET synchronous_commit = local; ALTER SUBSCRIPTION s SET (synchronous_commit = on)");
         a.awaitStatus("a subscription that waits", status -> status.protection().commitsAwaitFlush());
+        Connections.Target target = new Connections.Target("127.0.0.1", a.config.listenPort(), "postgres",
+                a.config.authentication().superuser());
+        try (Connection locker = Connections.open(target, "test", Duration.ofSeconds(30), Duration.ZERO);
+                Statement statement = locker.createStatement()) {
+            statement.execute("BEGIN; LOCK pg_subscription");
+            a.awaitStatus("a lock", status -> status.connectable() && !status.protection().commitsAwaitFlush());
+        }
+        a.awaitStatus("no lock", status -> status.protection().commitsAwaitFlush());
     }
 
     @Test

@@ -84,16 +84,19 @@ final class Heartbeat implements AutoCloseable {
              current_setting('restore_command'), pg_size_bytes(current_setting('wal_segment_size'))::int,
              (SELECT coalesce(wait_event, '') FROM pg_stat_activity WHERE backend_type = 'startup'),
              (SELECT timeline_id FROM pg_control_checkpoint()), current_setting('recovery_min_apply_delay'),
-             current_setting('data_checksums') <> 'off' AS data_checksums,
-             CASE WHEN pg_is_in_recovery() OR current_setting('synchronous_standby_names') = '' THEN false
-              ELSE EXISTS (SELECT FROM pg_settings WHERE name = 'synchronous_commit'
+             current_setting('data_checksums') <> 'off' AS data_checksums
+            """;
+
+    /** Asked separately, because these catalogs can be locked for minutes, as by DROP SUBSCRIPTION. */
+    private static final String COMMITS_AWAIT_FLUSH = """
+            SELECT set_config('lock_timeout', '20ms', true);
+            SELECT EXISTS (SELECT FROM pg_settings WHERE name = 'synchronous_commit'
                AND setting IN ('on', 'remote_apply') AND source IN ('default', 'configuration file', 'command line'))
               AND NOT EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) item
                WHERE lower(split_part(item, '=', 1)) = 'synchronous_commit'
                AND lower(split_part(item, '=', 2)) NOT IN ('on', 'true', 'yes', '1', 'remote_apply'))
               AND NOT EXISTS (SELECT FROM pg_subscription
                WHERE subenabled AND lower(subsynccommit) NOT IN ('on', 'true', 'yes', '1', 'remote_apply'))
-             END AS commits_await_flush
             """;
 
     private final Supplier<Connections.Target> target;
@@ -246,6 +249,23 @@ final class Heartbeat implements AutoCloseable {
         }
     }
 
+    /** Returns false if the catalogs cannot be read now. */
+    private boolean commitsAwaitFlush() throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(COMMITS_AWAIT_FLUSH)) {
+            statement.execute();
+            statement.getMoreResults();
+            try (ResultSet row = statement.getResultSet()) {
+                return row.next() && row.getBoolean(1);
+            }
+        } catch (SQLException e) {
+            if (connection.isClosed()) {
+                throw e;
+            }
+            LOG.debug("synchronous_commit is unknown", e);
+            return false;
+        }
+    }
+
     private static boolean isWorthRepeating(SQLException e) {
         String state = String.valueOf(e.getSQLState());
         boolean timedOut = e.getCause() instanceof java.net.SocketTimeoutException;
@@ -285,7 +305,8 @@ final class Heartbeat implements AutoCloseable {
                 inRecovery && !received.isKnown() && !restores && !row.getBoolean(6) && replaysOwnLog(row.getString(8), row.getString(21)),
                 !inRecovery && row.getInt(22) < row.getInt(4),
                 Duration.ofMillis(inRecovery ? UnitText.parse(row.getString(23), "ms").orElse(0) : 0),
-                row.getBoolean("data_checksums"), row.getBoolean("commits_await_flush"));
+                row.getBoolean("data_checksums"),
+                !inRecovery && !row.getString(17).isEmpty() && commitsAwaitFlush());
     }
 
     /** A replica that has received nothing since its start tells how far it has replayed, which is less than it has until it waits for more. */

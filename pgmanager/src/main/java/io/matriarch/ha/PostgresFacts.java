@@ -102,7 +102,7 @@ public final class PostgresFacts {
         guard = known.guard();
         standbyNames = known.standbyNames();
         cutEpoch = known.cutEpoch();
-        commitsAwaitFlush = known.protection().commitsAwaitFlush();
+        commitsAwaitFlush = known.commitsAwaitFlush();
         vitals = known.vitals();
         handover = known.handover();
     }

@@ -337,6 +337,10 @@ public record PostgresStatus(Data data, Server server, Wal wal, Replication repl
         return protection.standbyNames();
     }
 
+    public boolean commitsAwaitFlush() {
+        return protection.commitsAwaitFlush();
+    }
+
     public Revision cutEpoch() {
         return protection.cutEpoch();
     }

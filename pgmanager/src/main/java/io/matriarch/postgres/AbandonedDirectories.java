@@ -89,7 +89,7 @@ final class AbandonedDirectories {
                 Path wal = OuterDirectories.end(wanted.get());
                 requireOwn(wal, source.isPresent() && holdsWalOf(wal, source.get().identify().systemIdentifier()));
                 List<Path> places = new ArrayList<>(List.of(wal));
-                if (source.isPresent()) { // under the same suffix, because only the newest one is kept
+                if (source.isPresent()) { // under the same suffix, because they belong together
                     places.addAll(tablespaces(source.get(), options));
                 }
                 rename(places);

@@ -428,7 +428,7 @@ final class DataDirectory {
     /** Returns the same, and the places in them where a restore or an upgrade keeps data. */
     List<Path> withCopies() throws IOException {
         List<Path> all = new ArrayList<>(withSiblings());
-        // No server of this user can run on a stranger's directory, such as a copy that root has made.
+        // No server of this user can run in a directory that it cannot enter, such as a copy that root has made.
         all.removeIf(sibling -> !sibling.equals(realPath()) && !Files.isExecutable(sibling)
                 && !endingOf(sibling).matches("(aside|kept)-.*|failed|restore|upgrade"));
         withSiblings().stream().map(sibling -> sibling.resolve("data")).filter(Files::isDirectory).forEach(all::add);

@@ -77,6 +77,19 @@ class TwoSitesIT {
         });
     }
 
+    @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void bothSitesAreDrilledAroundASwap() throws Exception {
+        play(() -> {
+            drill(() -> failOver(active));
+            must(active, "site-switchover", "--force");
+            active = 1 - active;
+            awaitRoles();
+            drill(() -> leader(1 - active).sql().value("select pg_switch_wal()").orElseThrow());
+            replaceTheActiveSite();
+        });
+    }
+
     private interface Sequence {
         void run() throws IOException, InterruptedException;
     }

@@ -47,6 +47,7 @@ class AbandonedTimelinesTest {
     private static Situation standby(Situation site) {
         site.config = Map.of(SiteChange.SOURCE, SOURCE);
         site.settings = site.settings.with(settings -> settings.standby = StandbyCluster.ofSection(SOURCE));
+        site.postgres = site.postgres.with(facts -> facts.otherSiteTimeline = facts.timeline);
         return site;
     }
 
@@ -93,11 +94,24 @@ class AbandonedTimelinesTest {
         assertEquals(Rule.ACQUIRE, site.decision().rule());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSourceThatMayBeADivergedStandbyProvesNothing(boolean hasPrimaryElsewhere) {
+        Timeline written = hasPrimaryElsewhere ? new Timeline(13) : Timeline.UNKNOWN;
+        Situation site = leader(LEFT, 1);
+        site.postgres = site.postgres.with(facts -> facts.otherSiteTimeline = written);
+        assertEquals(Rule.LEADING_STANDBY, site.decision().rule());
+
+        Situation race = standby(drilled(Situation.racing(), LEFT, 1)).postgres(site.postgres);
+        race.settings = race.settings.with(settings -> settings.maximumLagOnFailover = 100);
+        assertEquals(Rule.RACE_NOT_HEALTHIEST, race.decision().rule());
+    }
+
     @Test
-    void aSourceThatMayBeADivergedStandbyProvesNothing() {
+    void aPrimaryIsProofAfterAnyKindOfPromotion() {
         Situation site = leader(LEFT, 1);
         site.operations = SampleSiteChange.stored(SampleSiteChange.stopped().at(SiteChange.Step.FINISHED));
-        assertEquals(Rule.LEADING_STANDBY, site.decision().rule());
+        assertEquals(LISTED, written(site));
     }
 
     @Test

@@ -55,6 +55,7 @@ final class ServerStatus {
             facts.replayed = measured ? new Lsn(server.replay().position()) : Lsn.ZERO;
             facts.replayPaused = server.replay().isStuck();
             facts.receiver = replica ? receiver(server, streaming) : Optional.empty();
+            facts.otherSiteTimeline = streaming.otherSiteTimeline(server);
             facts.following = following(server, streaming);
             facts.applicationName = Optional.of(streaming.configuredName(server)).filter(name -> replica);
             facts.replicas = primary ? replicas(server, streaming) : List.of();

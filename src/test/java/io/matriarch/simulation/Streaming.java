@@ -1,6 +1,7 @@
 package io.matriarch.simulation;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.SlotName;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,6 +93,13 @@ final class Streaming {
                 follow(replica, Optional.of(target));
             }
         }
+    }
+
+    /** Returns the timeline on which the source of a replica accepts writes, if that is at the other site. */
+    Timeline otherSiteTimeline(PgServer replica) {
+        Link link = links.get(replica);
+        boolean isFromPrimary = link.connected && link.proxy.isPresent() && link.source.orElseThrow().acceptsWrites();
+        return isFromPrimary ? new Timeline(link.source.orElseThrow().branch().timeline()) : Timeline.UNKNOWN;
     }
 
     /** Returns the address by which a replica knows its source. */

@@ -20,8 +20,9 @@ import java.util.TreeSet;
 /**
  * Makes a site forget the timelines that it wrote and then gave up to follow the other site, as after a drill.
  *
- * <p>A standby leader proves that when it streams WAL from the other site that contradicts the history key. It then
- * lists those timelines in the timeline key, and replaces the history. Data on a listed timeline does not lead.
+ * <p>A standby leader proves that when it streams WAL that contradicts the history key, and a primary at the other site
+ * writes the timeline of that WAL. It then lists the abandoned timelines in the timeline key, and replaces the history.
+ * Data on a listed timeline does not lead.
  * Without that proof the history counts, because data that was never rewound contradicts it too.
  */
 final class AbandonedTimelines {
@@ -77,8 +78,8 @@ final class AbandonedTimelines {
         if (!local.timeline().isKnown() || view.history().entries().isEmpty()) {
             return false;
         }
-        if (!followsOnlyPrimaries(f.standbyCluster().orElseThrow()) && !isOfOtherSite(local.timeline(), view)) {
-            return false; // a standby at the other site may pass on WAL that this site gave up in a failover
+        if (!f.postgres().otherSiteTimeline().equals(local.timeline())) {
+            return false; // a standby at the other site may pass on WAL that no primary continues
         }
         for (TimelineHistory.Entry stored : view.history().entries()) {
             if (stored.timeline() >= local.timeline().value()) {
@@ -91,11 +92,6 @@ final class AbandonedTimelines {
         // Both sites may have left the last timeline at the same position.
         return !local.forks().isEmpty() && !timelines(local).contains(lastRecorded(view))
                 && isOfOtherSite(local.timeline(), view);
-    }
-
-    /** Only with a slot and several hosts does the connection ask for a writable server. */
-    private static boolean followsOnlyPrimaries(StandbyCluster source) {
-        return source.slot().isPresent() && source.host().orElse("").contains(",");
     }
 
     /** Checks whether a number is above those of this site, or was left to the other by {@code promote-cluster}. */

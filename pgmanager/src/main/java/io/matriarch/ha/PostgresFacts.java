@@ -54,6 +54,7 @@ public final class PostgresFacts {
     public List<String> slots = List.of();
     public List<SlotState> slotStates = List.of();
 
+    public Timeline otherSiteTimeline = Timeline.UNKNOWN;
     public GuardState guard = GuardState.NONE;
     public StandbyNames standbyNames = StandbyNames.NONE;
     public Revision cutEpoch = Revision.ABSENT;
@@ -99,6 +100,7 @@ public final class PostgresFacts {
         replicas = known.replicas();
         slots = known.slots();
         slotStates = known.slotStates();
+        otherSiteTimeline = known.otherSiteTimeline();
         guard = known.guard();
         standbyNames = known.standbyNames();
         cutEpoch = known.cutEpoch();
@@ -113,7 +115,8 @@ public final class PostgresFacts {
                 new PostgresStatus.Server(state, role, mayWrite, alive, connectable, refusesAgent, startTime, serverVersion, pendingRestart, closed),
                 new PostgresStatus.Wal(timeline, flushed, received, replayed, replayedTimestamp, replayPaused, restores, replaysOwnLog,
                         awaitsCheckpoint, outgrown, applyDelay),
-                new PostgresStatus.Replication(receiver, following, applicationName, replicas, slots, slotStates),
+                new PostgresStatus.Replication(receiver, following, applicationName, replicas, slots, slotStates,
+                        otherSiteTimeline),
                 new PostgresStatus.Protection(guard, standbyNames, cutEpoch, commitsAwaitFlush), vitals, handover);
     }
 }

@@ -167,9 +167,17 @@ public record PostgresStatus(Data data, Server server, Wal wal, Replication repl
      * @param replicas        rows of {@code pg_stat_replication}
      * @param slots           names of the physical replication slots
      * @param slotStates      the lasting replication slots
+     * @param otherSiteTimeline on a server that streams from another site, the timeline on which that accepts writes
      */
     public record Replication(Optional<Receiver> receiver, Optional<String> following, Optional<String> applicationName,
-                              List<Replica> replicas, List<String> slots, List<SlotState> slotStates) {
+                              List<Replica> replicas, List<String> slots, List<SlotState> slotStates,
+                              Timeline otherSiteTimeline) {
+
+        /** The replication of a server that knows no primary at another site. */
+        public Replication(Optional<Receiver> receiver, Optional<String> following, Optional<String> applicationName,
+                           List<Replica> replicas, List<String> slots, List<SlotState> slotStates) {
+            this(receiver, following, applicationName, replicas, slots, slotStates, Timeline.UNKNOWN);
+        }
 
         public Replication {
             replicas = List.copyOf(replicas);
@@ -335,6 +343,10 @@ public record PostgresStatus(Data data, Server server, Wal wal, Replication repl
 
     public StandbyNames standbyNames() {
         return protection.standbyNames();
+    }
+
+    public Timeline otherSiteTimeline() {
+        return replication.otherSiteTimeline();
     }
 
     public boolean commitsAwaitFlush() {

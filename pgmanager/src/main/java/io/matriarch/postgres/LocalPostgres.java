@@ -103,7 +103,7 @@ public final class LocalPostgres implements Postgres {
         SlotProofs proofs = new SlotProofs(upstream -> new UpstreamServer(upstream, settings.get(), pgpass));
         slots = new Slots(sql, proofs);
         monitor = new Monitor(dataDirectory, control, server, heartbeat, new PendingRestart(heartbeat, control, settings::get), proofs,
-                new HandoverProbe(heartbeat, dataDirectory.path(), new CrashProbe(dataDirectory.path(), control, server, exits)));
+                new HandoverProbe(heartbeat, dataDirectory.path(), new CrashProbe(dataDirectory.path(), control, server, exits)), settings::get);
         RecoverySync sync = new RecoverySync(() -> programs.binaries().majorVersion(), name -> files.mention(settings.get(), name));
         Starter starter = new Starter(dataDirectory, files, control, server, sql, sync, settings::get);
         Founding founding = new Founding(dataDirectory, programs, files, starter, bootstrap,

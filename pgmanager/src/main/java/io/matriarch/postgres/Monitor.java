@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,8 @@ final class Monitor {
     private final SlotMarks slotMarks;
     private final SlotInvalidations invalidations = new SlotInvalidations();
     private final HandoverProbe handover;
+    private final Supplier<ServerSettings> settings;
+    private final OtherSitePrimary otherSite;
     private ProcessTable.Identity current;
     private Heartbeat.Facts known;
     private String refusal = "";
@@ -43,7 +46,8 @@ final class Monitor {
     private Optional<WalOnDisk.End> walEnd = Optional.empty();
 
     Monitor(DataDirectory dataDirectory, ControlFile control, ServerProcess server, Heartbeat heartbeat,
-            PendingRestart pendingRestart, SlotProofs slotProofs, HandoverProbe handover) {
+            PendingRestart pendingRestart, SlotProofs slotProofs, HandoverProbe handover,
+            Supplier<ServerSettings> settings) {
         this.dataDirectory = dataDirectory;
         this.control = control;
         this.server = server;
@@ -53,6 +57,9 @@ final class Monitor {
         this.slotProofs = slotProofs;
         this.slotMarks = new SlotMarks(dataDirectory.path(), new OwnThread("slot-marks"));
         this.handover = handover;
+        this.settings = settings;
+        this.otherSite = new OtherSitePrimary(new OtherSiteServers(settings)::writableTimeline,
+                new OwnThread("other-site"), System::nanoTime);
     }
 
     /** @param shown the state that a running operation shows */
@@ -171,7 +178,17 @@ final class Monitor {
                     f.inRecovery(), f.startTime());
             facts.standbyNames = new StandbyNames(f.standbyNames(), f.standbyNames(), false);
             facts.commitsAwaitFlush = f.commitsAwaitFlush();
+            facts.otherSiteTimeline = otherSite.timeline(streamFromOtherSite(f));
         });
+    }
+
+    private Optional<OtherSitePrimary.Stream> streamFromOtherSite(Heartbeat.Facts f) {
+        boolean streams = f.receiver().isPresent() && f.receiver().get().status().equals("streaming");
+        if (!streams || !settings.get().leads(f.primaryConninfo())) {
+            return Optional.empty();
+        }
+        PostgresStatus.Receiver receiver = f.receiver().get();
+        return Optional.of(new OtherSitePrimary.Stream(f.startTime(), receiver.senderHost(), receiver.timeline()));
     }
 
     private static Optional<String> following(String conninfo) {

@@ -1,20 +1,26 @@
 package io.matriarch.postgres;
 
+import io.matriarch.cluster.Timeline;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Internal;
 import io.matriarch.ha.StandbyCluster;
 import io.matriarch.site.Sighting;
 import io.matriarch.site.SplitBrain;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Logs in to the servers of another cluster as the replication user. Any thread; a silent server takes seconds. */
 @Internal
 public final class OtherSiteServers {
+    private static final Logger LOG = LoggerFactory.getLogger(OtherSiteServers.class);
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private final Supplier<ServerSettings> settings;
@@ -36,6 +42,23 @@ public final class OtherSiteServers {
         } catch (SQLException e) {
             return Sighting.failed(address.toString(), String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
         }
+    }
+
+    /** Returns the timeline of the first host of {@code standby_cluster} that accepts writes, or unknown. */
+    Timeline writableTimeline() {
+        for (HostPort address : settings.get().standbyCluster().map(OtherSiteServers::addresses).orElse(List.of())) {
+            try (Connection connection = open(address, "Matriarch");
+                    Statement statement = connection.createStatement()) {
+                if (isWritable(connection)) { // first, because a standby's timeline ends with its promotion
+                    ResultSet row = statement.executeQuery("IDENTIFY_SYSTEM");
+                    row.next();
+                    return new Timeline(row.getInt("timeline"));
+                }
+            } catch (SQLException e) {
+                LOG.debug("cannot ask {} whether it accepts writes", address, e);
+            }
+        }
+        return Timeline.UNKNOWN;
     }
 
     /** Opens the session by which a primary tells another one that both accept writes. */

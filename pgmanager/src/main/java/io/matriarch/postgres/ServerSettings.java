@@ -96,7 +96,7 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
                 : leads(source.get().conninfo()) ? PostgresRole.STANDBY_LEADER : PostgresRole.REPLICA;
     }
 
-    private boolean leads(String conninfo) {
+    boolean leads(String conninfo) {
         Map<String, String> source = Conninfo.parse(conninfo);
         return standbyCluster().filter(cluster -> cluster.host().equals(Optional.ofNullable(source.get("host")))
                 && (cluster.host().isEmpty() || Integer.toString(cluster.port()).equals(source.get("port")))).isPresent();

@@ -4,7 +4,9 @@ import io.matriarch.cluster.ClusterDocuments;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Operations;
+import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.StoredKey;
@@ -41,6 +43,17 @@ public final class SampleSiteChange {
                 new SiteChange.Opening(systemIdentifier, Optional.empty(), Optional.of(new Timeline(11)));
         return new SiteChange(SiteChange.KIND, "s2", "ops@far", demoting().begun(), SiteChange.Step.FINISHED,
                 Optional.empty(), Optional.empty(), Optional.of(opening));
+    }
+
+    /** Returns the record of a finished restore to this timeline. */
+    public static RestoreOperation restoreInDrill(String systemIdentifier, Timeline timeline) {
+        RestoreOperation.Target latest = new RestoreOperation.Target(RestoreOperation.TargetKind.LATEST, "");
+        RestoreOperation.Order order =
+                new RestoreOperation.Order(latest, timeline, "", new MemberName("c"), false, false, true);
+        return RestoreOperation.begin("r1", "ops", demoting().begun(), order, Optional.empty()).with(next -> {
+            next.step = RestoreOperation.Step.FINISHED;
+            next.floor = Optional.of(new RestoreOperation.Floor("r1", systemIdentifier, timeline, Optional.empty()));
+        });
     }
 
     /** Returns the operations of a cluster whose key has this text. */

@@ -16,7 +16,6 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
-import io.matriarch.cluster.Versioned;
 import io.matriarch.config.ClientConfig;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
@@ -239,7 +238,7 @@ public final class FakeWorld {
                 leader.map(l -> new LeaderLock(new MemberName(l), new LeaseId(1), new Revision(2))), members,
                 new DynamicConfig(Map.copyOf(config), new Revision(5)), failover, history,
                 new ClusterStatus(new Lsn(POSITION), Map.of(), List.of()), sync, Map.of(), Optional.empty(), stored.backup(), stored.operation(),
-                Versioned.absent(), stored.operations(), stored.logicalSlots());
+                stored.timelines(), stored.operations(), stored.logicalSlots());
     }
 
     private Member member(String name) {

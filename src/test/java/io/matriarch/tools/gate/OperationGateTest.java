@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.RunningCommand;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.Versioned;
 import io.matriarch.dcs.ReplicatedStore;
+import io.matriarch.harness.SampleSiteChange;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
 import io.matriarch.tools.FakeWorld;
@@ -233,6 +235,27 @@ class OperationGateTest {
         assertEquals(0, world.run("", "operation", "discard", "--force", "--drop-floor"));
         assertEquals(Optional.empty(), Operations.floor(world.view()));
         assertEquals(List.of(), OperationGate.lines(world.view()));
+    }
+
+    @Test
+    void theFloorOfARestoreInADrillCanBeDroppedIfNobodyReachesIt() {
+        put(KEYS.initialize(), "42");
+        put(KEYS.operation(), Versioned.text(SampleSiteChange.restoreInDrill("42", new Timeline(12))));
+        world.leader = Optional.empty();
+        assertNothingIsDropped();
+        put(KEYS.siteChange(), Versioned.text(SampleSiteChange.promotedBlindly("42")));
+        world.timeline = new Timeline(12);
+        assertNothingIsDropped();
+        world.timeline = new Timeline(1);
+        assertEquals(1, world.run("n\n", "operation", "discard", "--drop-floor"));
+        assertTrue(Operations.floor(world.view()).isPresent());
+        assertEquals(0, world.run("y\n", "operation", "discard", "--drop-floor"));
+        assertEquals(Optional.empty(), Operations.floor(world.view()));
+    }
+
+    private void assertNothingIsDropped() {
+        assertEquals(0, world.run("", "operation", "discard", "--force", "--drop-floor"));
+        assertTrue(Operations.floor(world.view()).isPresent());
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * The timeline key. It gives each promotion a number of its own, so that elections can compare members by timeline
- * first, as Raft compares them by term. Only the holder of the leader lock writes it.
+ * first, as Raft compares them by term. While the leader lock is held, only its holder writes it.
  *
  * @param highest the highest number that is known to be in use
  * @param current the timeline on which a primary was last seen to run

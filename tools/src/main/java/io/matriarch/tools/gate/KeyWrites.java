@@ -22,7 +22,11 @@ final class KeyWrites {
 
     /** Returns why the changes were not made, or may not have been; empty if they were. */
     static Optional<String> write(CtlSession session, Operations seen, List<Op> changes) {
-        List<Compare> unchanged = new ArrayList<>();
+        return write(session, seen, List.of(), changes);
+    }
+
+    static Optional<String> write(CtlSession session, Operations seen, List<Compare> conditions, List<Op> changes) {
+        List<Compare> unchanged = new ArrayList<>(conditions);
         for (String key : Operations.keys(session.keys())) {
             Revision modified = seen.entries().stream().filter(entry -> entry.stored().key().equals(key))
                     .map(entry -> entry.stored().modified()).findFirst().orElse(Revision.ABSENT);

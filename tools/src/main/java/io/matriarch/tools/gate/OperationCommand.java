@@ -59,6 +59,10 @@ public final class OperationCommand implements Runnable {
             Optional<Entry> found = open.stream()
                     .filter(entry -> entry.isRunning() || entry.source() == Source.UNKNOWN
                             || (entry.source() == Source.SITE && SiteOrders.isDecided(view))).findFirst();
+            Optional<DrillFloor> ofDrill = DrillFloor.in(view);
+            if (found.isEmpty() && dropFloor && ofDrill.isPresent()) {
+                return drop(session, ofDrill.get(), force);
+            }
             if (found.isEmpty()) {
                 terminal.line("There is nothing to discard");
                 open.forEach(entry -> terminal.line(OpenOperation.of(entry, view).text()));
@@ -83,6 +87,23 @@ public final class OperationCommand implements Runnable {
             OperationGate.lines(session.store().read()).forEach(terminal::line);
             return 0;
         }
+    }
+
+    private static int drop(CtlSession session, DrillFloor drill, boolean force) {
+        Terminal terminal = session.terminal();
+        terminal.line(drill.meaning());
+        terminal.line("The restored data and all commits on it are given up, also on members that are down.");
+        if (!force && !terminal.confirm("Drop the floor?")) {
+            throw new AbortedError();
+        }
+        Optional<String> failure = KeyWrites.write(session, drill.view().operations(),
+                drill.unchanged(session.keys()), List.of(drill.drop(session.keys())));
+        if (failure.isPresent()) {
+            throw new CtlError(failure.get() + ". Run the command again");
+        }
+        session.note("operation", "dropped the floor: " + drill.meaning(), Map.of("key", session.keys().timeline()));
+        terminal.line("Success: the floor was dropped. Now name the new primary: matriarch failover --candidate");
+        return 0;
     }
 
     private static String consequence(Entry entry, boolean dropFloor) {

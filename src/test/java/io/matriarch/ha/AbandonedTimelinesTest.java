@@ -1,6 +1,7 @@
 package io.matriarch.ha;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.cluster.Versioned;
 import io.matriarch.harness.SampleSiteChange;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -151,6 +153,33 @@ class AbandonedTimelinesTest {
     }
 
     @Test
+    void aRefusedMemberOfALeaderlessSiteTurnsToTheOtherSite() {
+        Situation race = standby(drilled(Situation.racing(), LEFT, 1));
+        race.settings = race.settings.with(settings -> settings.maximumLagOnFailover = 100);
+        race.postgres = race.postgres.with(facts -> {
+            facts.receiver = Optional.empty();
+            facts.following = Optional.of("lost-leader:5432");
+        });
+        Effect follow = new Effect.Begin(new Operation.Follow(race.settings.options().standby().get().upstream()));
+        assertFalse(race.decision().effects().contains(follow));
+        race.memory = race.memory.with(m -> m.unlockedSince = Optional.of(Situation.NOW.plus(Duration.ofMinutes(-1))));
+        assertTrue(race.decision().effects().contains(follow));
+        race.postgres = race.postgres.with(facts -> facts.following = Optional.of("host-b:5432"));
+        assertFalse(race.decision().effects().contains(follow));
+    }
+
+    @Test
+    void aListedFloorLetsAForcedCandidateLead() {
+        TimelineGrants dropped = LEFT.withAbandoned(List.of(new TimelineGrants.Abandoned(DRILL, Optional.empty())));
+        Situation race = drilled(Situation.racing(), dropped, 1).failover(null, Situation.A);
+        race.restore = restoredTo(DRILL);
+        assertEquals(Rule.ACQUIRE, race.decision().rule());
+        Situation holder = drilled(Situation.leading(), dropped, 1).failover(null, Situation.A);
+        holder.restore = race.restore;
+        assertEquals(Rule.PROMOTE, holder.decision().rule());
+    }
+
+    @Test
     void abandonedDataLeadsOnlyIfItIsForced() {
         assertEquals(Rule.SITE_LACKS_WAL, drilled(Situation.racing(), LISTED, 12).decision().rule());
         Situation holder = drilled(Situation.leading(), LISTED, 12);
@@ -181,13 +210,7 @@ class AbandonedTimelinesTest {
     }
 
     private static Versioned<RestoreOperation> restoredTo(Timeline timeline) {
-        RestoreOperation.Target latest = new RestoreOperation.Target(RestoreOperation.TargetKind.LATEST, "");
-        RestoreOperation.Order order =
-                new RestoreOperation.Order(latest, timeline, "", Situation.C, false, false, true);
-        RestoreOperation begun = RestoreOperation.begin("r1", "ops", Situation.WALL, order, Optional.empty());
-        return new Versioned<>(Optional.of(begun.with(next -> {
-            next.step = RestoreOperation.Step.FINISHED;
-            next.floor = Optional.of(new RestoreOperation.Floor("r1", Situation.SYSTEM, timeline, Optional.empty()));
-        })), new Revision(6));
+        RestoreOperation restore = SampleSiteChange.restoreInDrill(Situation.SYSTEM, timeline);
+        return new Versioned<>(Optional.of(restore), new Revision(6));
     }
 }

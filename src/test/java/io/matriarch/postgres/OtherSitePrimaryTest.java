@@ -12,12 +12,12 @@ class OtherSitePrimaryTest {
 
     private static final Timeline THIRD = new Timeline(3);
     private static final Optional<OtherSitePrimary.Stream> STREAM =
-            Optional.of(new OtherSitePrimary.Stream("noon", "host-b", THIRD));
+            Optional.of(new OtherSitePrimary.Stream("42", "noon", "host-b", THIRD));
 
     private final Queue<Runnable> questions = new ArrayDeque<>();
     private Timeline written = THIRD;
     private long now;
-    private final OtherSitePrimary primary = new OtherSitePrimary(() -> written, questions::add, () -> now);
+    private final OtherSitePrimary primary = new OtherSitePrimary(system -> written, questions::add, () -> now);
 
     @Test
     void aSilentSiteIsAskedOnceAndNotWaitedFor() {

@@ -15,6 +15,8 @@ import java.util.function.Consumer;
 final class Streaming {
 
     private static final long OWN_RETRY = 4_700_000_000L;
+    /** How long an agent waits for a host of the other site before it asks the next. */
+    private static final long SILENT_HOST = 3_000_000_000L;
     private static final long RECONNECT = 40_000_000L;
     private static final long RETRANSMITTED = 400_000_000L;
     /** An agent looks every two seconds, unless it is frozen; then the guard ends its primary. */
@@ -98,7 +100,8 @@ final class Streaming {
     /** Returns the timeline on which the source of a replica accepts writes, if that is at the other site. */
     Timeline otherSiteTimeline(PgServer replica) {
         Link link = links.get(replica);
-        boolean isFromPrimary = link.connected && link.proxy.isPresent() && link.source.orElseThrow().acceptsWrites();
+        boolean hasAsked = link.connected && link.proxy.isPresent() && loop.now() - link.connectedAt >= SILENT_HOST;
+        boolean isFromPrimary = hasAsked && link.source.orElseThrow().acceptsWrites();
         return isFromPrimary ? new Timeline(link.source.orElseThrow().branch().timeline()) : Timeline.UNKNOWN;
     }
 
@@ -262,6 +265,7 @@ final class Streaming {
         boolean served = wanted && canServe(source, replica) && source.isPresent();
         if (served && replica.wal().takes(source.wal(), source.branch(), source.end()).isPresent()) {
             link.connected = true;
+            link.connectedAt = loop.now();
             link.source = link.upstream;
             link.name = link.configuredName;
             arm(replica, link);
@@ -430,6 +434,7 @@ final class Streaming {
         private Optional<String> proxy = Optional.empty();
         private long flushed = -1;
         private boolean connected;
+        private long connectedAt;
         private boolean armed;
         private boolean ending;
         private boolean inForkSegment;

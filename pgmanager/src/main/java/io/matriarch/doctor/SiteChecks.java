@@ -44,8 +44,10 @@ final class SiteChecks {
         if (refused.isPresent() && !isSwitching && !cluster.view().isPaused()) {
             found.add(Check.FAILOVER_SITE, Severity.CRITICAL, "If the primary site is lost now, the standby leader "
                     + refused.get().text() + ".", Remedy.run("Update any older agent of this site, and let its leader"
-                    + " catch up with the other site. If that is lost already, name the member with its data after"
-                    + " promote-cluster", "matriarch failover --candidate " + Words.shell(refused.get().leader())));
+                    + " catch up with the other site, whose primary must be in standby_cluster.host and admit one more"
+                    + " replication connection. If that site is lost already, run promote-cluster, after a restore in"
+                    + " a drill also operation discard --drop-floor, and then",
+                    "matriarch failover --candidate " + Words.shell(refused.get().leader())));
         }
     }
 

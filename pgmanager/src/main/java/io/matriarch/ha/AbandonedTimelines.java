@@ -47,6 +47,21 @@ final class AbandonedTimelines {
         return Optional.empty();
     }
 
+    /** Without a leader, a member that the store's records refuse gets WAL and proof only from the other site. */
+    static Optional<Decision> seekProof(Facts f, ClusterView view) {
+        Optional<Upstream> remote = f.standbyCluster().flatMap(StandbyCluster::upstream);
+        if (remote.isEmpty() || f.paused() || f.settings().nofailover() || Election.isForced(f)) {
+            return Optional.empty();
+        }
+        boolean isRefused = RestoreFloor.isBelow(f, f.postgres().timeline()) || LeaderRace.isTooFarBehind(f, view);
+        boolean follows = remote.map(Upstreams::address).equals(f.postgres().following());
+        if (!isRefused || follows || f.ended().isPresent() || !f.memory().backoff().isOver(f.now())) {
+            return Optional.empty();
+        }
+        return Optional.of(f.decide(Rule.SITE_LACKS_WAL, "following the other site: this one has no leader, and this"
+                + " member may not lead yet", Facts.SOON, new Effect.Begin(new Operation.Follow(remote))));
+    }
+
     /** Returns the history by which the local data is judged in a leader race. */
     static TimelineHistory history(Facts f, ClusterView view) {
         return streamsFromOtherSite(f) && contradicts(f, view) ? TimelineHistory.ABSENT : view.history();

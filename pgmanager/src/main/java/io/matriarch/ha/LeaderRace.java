@@ -56,7 +56,7 @@ final class LeaderRace {
             return f.decide(Rule.STARTING_UNLOCKED, "Still starting up as a standby.", Facts.SOON);
         }
         Optional<Decision> restart = f.memory().unlockedSince().filter(t -> f.now().since(t).compareTo(LEADERLESS) >= 0)
-                .flatMap(t -> OperatorRequests.restartUnled(f));
+                .flatMap(t -> OperatorRequests.restartUnled(f).or(() -> AbandonedTimelines.seekProof(f, view)));
         if (restart.isPresent()) {
             return restart.get();
         }

@@ -55,7 +55,7 @@ public record SitePromotion(MemberName leader, Optional<String> obstacle) {
         return switch (decision.rule()) {
             case PROMOTE, PREPARE_PROMOTION -> Optional.empty();
             case RELEASE_STALE_DATA -> Optional.of("it is on timeline " + timeline + ", but the store has the"
-                    + " history of a later one, as Matriarch 0.2.0 leaves it after a drill");
+                    + " history of a later one, as after a drill");
             case RESTORE_SUPERSEDED -> Optional.of("its data is from before the last restore");
             default -> Optional.of(decision.reason());
         };

@@ -188,7 +188,8 @@ final class Monitor {
             return Optional.empty();
         }
         PostgresStatus.Receiver receiver = f.receiver().get();
-        return Optional.of(new OtherSitePrimary.Stream(f.startTime(), receiver.senderHost(), receiver.timeline()));
+        return Optional.of(new OtherSitePrimary.Stream(f.systemIdentifier(), f.startTime(), receiver.senderHost(),
+                receiver.timeline()));
     }
 
     private static Optional<String> following(String conninfo) {

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +19,7 @@ final class OtherSitePrimary {
     static final Duration AGAIN = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger(OtherSitePrimary.class);
 
-    private final Supplier<Timeline> question;
+    private final Function<String, Timeline> question;
     private final Executor executor;
     private final LongSupplier clock;
     private CompletableFuture<Timeline> answer = CompletableFuture.completedFuture(Timeline.UNKNOWN);
@@ -29,10 +29,10 @@ final class OtherSitePrimary {
     private Timeline known = Timeline.UNKNOWN;
 
     /** A stream from the other site. */
-    record Stream(String serverStart, String sender, Timeline timeline) {
+    record Stream(String systemIdentifier, String serverStart, String sender, Timeline timeline) {
     }
 
-    OtherSitePrimary(Supplier<Timeline> question, Executor executor, LongSupplier clock) {
+    OtherSitePrimary(Function<String, Timeline> question, Executor executor, LongSupplier clock) {
         this.question = question;
         this.executor = executor;
         this.clock = clock;
@@ -53,7 +53,8 @@ final class OtherSitePrimary {
         if (askedDuring.isEmpty() || clock.getAsLong() - askedAt >= AGAIN.toNanos()) {
             askedDuring = stream;
             askedAt = clock.getAsLong();
-            answer = CompletableFuture.supplyAsync(question, executor).exceptionally(failure -> {
+            String system = stream.get().systemIdentifier();
+            answer = CompletableFuture.supplyAsync(() -> question.apply(system), executor).exceptionally(failure -> {
                 LOG.warn("cannot find the primary of the other site", failure);
                 return Timeline.UNKNOWN;
             });

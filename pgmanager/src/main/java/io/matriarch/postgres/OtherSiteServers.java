@@ -44,15 +44,16 @@ public final class OtherSiteServers {
         }
     }
 
-    /** Returns the timeline of the first host of {@code standby_cluster} that accepts writes, or unknown. */
-    Timeline writableTimeline() {
+    /** Returns the timeline of the first primary in {@code standby_cluster.host} that has this data, or unknown. */
+    Timeline writableTimeline(String systemIdentifier) {
         for (HostPort address : settings.get().standbyCluster().map(OtherSiteServers::addresses).orElse(List.of())) {
             try (Connection connection = open(address, "Matriarch");
                     Statement statement = connection.createStatement()) {
                 if (isWritable(connection)) { // first, because a standby's timeline ends with its promotion
                     ResultSet row = statement.executeQuery("IDENTIFY_SYSTEM");
-                    row.next();
-                    return new Timeline(row.getInt("timeline"));
+                    if (row.next() && row.getString("systemid").equals(systemIdentifier)) {
+                        return new Timeline(row.getInt("timeline"));
+                    }
                 }
             } catch (SQLException e) {
                 LOG.debug("cannot ask {} whether it accepts writes", address, e);

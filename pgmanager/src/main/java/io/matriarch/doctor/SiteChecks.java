@@ -45,8 +45,8 @@ final class SiteChecks {
             found.add(Check.FAILOVER_SITE, Severity.CRITICAL, "If the primary site is lost now, the standby leader "
                     + refused.get().text() + ".", Remedy.run("Update any older agent of this site, and let its leader"
                     + " catch up with the other site, whose primary must be in standby_cluster.host and admit one more"
-                    + " replication connection. If that site is lost already, run promote-cluster, after a restore in"
-                    + " a drill also operation discard --drop-floor, and then",
+                    + " replication connection. If that site is lost already, run promote-cluster. If the drill"
+                    + " included a restore, also run operation discard --drop-floor. While promote-cluster waits",
                     "matriarch failover --candidate " + Words.shell(refused.get().leader())));
         }
     }

@@ -50,13 +50,18 @@ final class AbandonedTimelines {
     /** Without a leader, a member that the store's records refuse gets WAL and proof only from the other site. */
     static Optional<Decision> seekProof(Facts f, ClusterView view) {
         Optional<Upstream> remote = f.standbyCluster().flatMap(StandbyCluster::upstream);
-        if (remote.isEmpty() || f.paused() || f.settings().nofailover() || Election.isForced(f)) {
+        // The other site's slot serves one member, which must be able to lead.
+        boolean mayLead = !f.settings().nofailover() && !f.settings().nostream()
+                && f.postgres().guard().trouble().isEmpty() && LeaderRace.failsafe(f, view).isEmpty();
+        if (remote.isEmpty() || f.paused() || !mayLead || Election.isForced(f)) {
             return Optional.empty();
         }
         boolean isRefused = RestoreFloor.isBelow(f, f.postgres().timeline()) || LeaderRace.isTooFarBehind(f, view);
-        boolean follows = remote.map(Upstreams::address).equals(f.postgres().following());
-        if (!isRefused || follows || f.ended().isPresent() || !f.memory().backoff().isOver(f.now())) {
+        if (!isRefused || f.ended().isPresent() || !f.memory().backoff().isOver(f.now())) {
             return Optional.empty();
+        }
+        if (remote.map(Upstreams::address).equals(f.postgres().following())) {
+            return Following.whyNotStreaming(f, remote.get());
         }
         return Optional.of(f.decide(Rule.SITE_LACKS_WAL, "following the other site: this one has no leader, and this"
                 + " member may not lead yet", Facts.SOON, new Effect.Begin(new Operation.Follow(remote))));

@@ -183,7 +183,7 @@ final class LeaderRace {
     }
 
     /** A member that leads without the store needs the word of everyone on the list, and nobody else may take the lock. */
-    private static Optional<Decision> failsafe(Facts f, ClusterView view) {
+    static Optional<Decision> failsafe(Facts f, ClusterView view) {
         Optional<MemberName> leader = f.seen().intent().promise().flatMap(OperatorIntent.Promise::to);
         if (leader.isPresent()) {
             return Optional.of(f.decide(Rule.FAILSAFE_PROMISED, "no action. I am (" + f.me()

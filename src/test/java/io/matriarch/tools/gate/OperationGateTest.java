@@ -9,6 +9,7 @@ import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.RunningCommand;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.Versioned;
 import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.harness.SampleSiteChange;
@@ -242,19 +243,25 @@ class OperationGateTest {
         put(KEYS.initialize(), "42");
         put(KEYS.operation(), Versioned.text(SampleSiteChange.restoreInDrill("42", new Timeline(12))));
         world.leader = Optional.empty();
-        assertNothingIsDropped();
+        assertNothingIsDropped(0);
         put(KEYS.siteChange(), Versioned.text(SampleSiteChange.promotedBlindly("42")));
         world.timeline = new Timeline(12);
-        assertNothingIsDropped();
+        assertNothingIsDropped(1);
+        Timeline later = new Timeline(13);
+        put(KEYS.timeline(), Versioned.text(new TimelineGrants("42", later, later, List.of())));
         world.timeline = new Timeline(1);
         assertEquals(1, world.run("n\n", "operation", "discard", "--drop-floor"));
         assertTrue(Operations.floor(world.view()).isPresent());
-        assertEquals(0, world.run("y\n", "operation", "discard", "--drop-floor"));
+        try (OperationGate waiting = new OperationGate(world.session(), LongCommand.PROMOTE_CLUSTER)) {
+            waiting.enter();
+            assertEquals(0, world.run("y\n", "operation", "discard", "--drop-floor"));
+        }
+        assertTrue(TimelineGrants.hasAbandoned(world.view(), later));
         assertEquals(Optional.empty(), Operations.floor(world.view()));
     }
 
-    private void assertNothingIsDropped() {
-        assertEquals(0, world.run("", "operation", "discard", "--force", "--drop-floor"));
+    private void assertNothingIsDropped(int exitCode) {
+        assertEquals(exitCode, world.run("", "operation", "discard", "--force", "--drop-floor"));
         assertTrue(Operations.floor(world.view()).isPresent());
     }
 

@@ -7,6 +7,7 @@ import io.matriarch.cluster.RestoreOperation.Floor;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineGrants.Abandoned;
+import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.cluster.Versioned;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Compare;
@@ -14,23 +15,36 @@ import io.matriarch.store.Op;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
- * The floor of a restore from before the site's last change of role, which lets no member lead. It remains after a
- * drill if production is lost before the standby leader has proved that the restored timeline was given up.
+ * The floor of a restore from before the site's last change of role. It remains after a drill if production is lost
+ * before the standby leader has proved that the restored timeline was given up.
  */
 record DrillFloor(ClusterView view, Floor floor) {
 
     static Optional<DrillFloor> in(ClusterView view) {
         Optional<Floor> floor = Operations.restoreFloor(view);
         boolean hasChangedRole = view.operations().site().modified().value() > view.operation().modified().value();
-        if (floor.isEmpty() || !hasChangedRole || view.leader().isPresent()) {
-            return Optional.empty();
+        return hasChangedRole ? floor.map(found -> new DrillFloor(view, found)) : Optional.empty();
+    }
+
+    /** Returns why it cannot be dropped now. Afterwards any running member may win the leader race. */
+    Optional<String> obstacle() {
+        if (view.leader().isPresent()) {
+            return Optional.of(view.leader().get().holder() + " holds the leader lock");
         }
-        List<Timeline> timelines = view.members().values().stream()
-                .flatMap(member -> member.record().timeline().stream()).toList();
-        boolean isReached = timelines.stream().anyMatch(timeline -> timeline.compareTo(floor.get().timeline()) >= 0);
-        return timelines.isEmpty() || isReached ? Optional.empty() : Optional.of(new DrillFloor(view, floor.get()));
+        List<Timeline> running = running();
+        if (running.size() != 1 || running.get(0).compareTo(floor.timeline()) >= 0) {
+            return Optional.of("the running members must be on one timeline below " + floor.timeline()
+                    + ", but are on " + running + ". Run PostgreSQL only on members with the data that is to lead");
+        }
+        return Optional.empty();
+    }
+
+    private List<Timeline> running() {
+        return view.members().values().stream().flatMap(member -> member.record().timeline().stream())
+                .distinct().sorted().toList();
     }
 
     String meaning() {
@@ -43,12 +57,17 @@ record DrillFloor(ClusterView view, Floor floor) {
                 Compare.modified(Bytes.of(keys.timeline()), view.timelines().modified().value()));
     }
 
-    /** Lists the timeline as abandoned, as the standby leader would have. */
+    /** Lists the later timelines of this site as abandoned, as the standby leader would have. */
     Op drop(ClusterKeys keys) {
         TimelineGrants key = TimelineGrants.in(view)
                 .orElse(new TimelineGrants(floor.systemIdentifier(), floor.timeline(), floor.timeline(), List.of()));
         List<Abandoned> abandoned = new ArrayList<>(TimelineGrants.abandonedIn(view));
-        abandoned.add(new Abandoned(floor.timeline(), Optional.empty()));
+        int surviving = running().get(0).value();
+        int highest = key.reserving(floor.timeline()).highest().value();
+        IntStream recorded = view.history().entries().stream().mapToInt(TimelineHistory.Entry::timeline);
+        IntStream.concat(recorded, IntStream.rangeClosed(floor.timeline().value(), highest))
+                .filter(number -> number > surviving).distinct()
+                .forEach(number -> abandoned.add(new Abandoned(new Timeline(number), Optional.empty())));
         return KeyWrites.put(keys.timeline(), Versioned.text(key.withAbandoned(abandoned)), 0);
     }
 }

@@ -60,7 +60,9 @@ public final class OperationCommand implements Runnable {
                     .filter(entry -> entry.isRunning() || entry.source() == Source.UNKNOWN
                             || (entry.source() == Source.SITE && SiteOrders.isDecided(view))).findFirst();
             Optional<DrillFloor> ofDrill = DrillFloor.in(view);
-            if (found.isEmpty() && dropFloor && ofDrill.isPresent()) {
+            // promote-cluster may still be waiting for a leader.
+            boolean hasNoRecord = found.isEmpty() || found.get().isRunning();
+            if (hasNoRecord && dropFloor && ofDrill.isPresent()) {
                 return drop(session, ofDrill.get(), force);
             }
             if (found.isEmpty()) {
@@ -91,6 +93,9 @@ public final class OperationCommand implements Runnable {
 
     private static int drop(CtlSession session, DrillFloor drill, boolean force) {
         Terminal terminal = session.terminal();
+        if (drill.obstacle().isPresent()) {
+            throw new CtlError("the floor of the last restore stays: " + drill.obstacle().get());
+        }
         terminal.line(drill.meaning());
         terminal.line("The restored data and all commits on it are given up, also on members that are down.");
         if (!force && !terminal.confirm("Drop the floor?")) {
@@ -102,7 +107,7 @@ public final class OperationCommand implements Runnable {
             throw new CtlError(failure.get() + ". Run the command again");
         }
         session.note("operation", "dropped the floor: " + drill.meaning(), Map.of("key", session.keys().timeline()));
-        terminal.line("Success: the floor was dropped. Now name the new primary: matriarch failover --candidate");
+        terminal.line("Success: the floor was dropped. If no member takes over: matriarch failover --candidate NAME");
         return 0;
     }
 

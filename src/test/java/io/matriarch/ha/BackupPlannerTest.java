@@ -24,6 +24,8 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.Versioned;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.harness.SampleUpgrade;
+import io.matriarch.site.SiteOrder;
+import io.matriarch.site.SiteOrders;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -189,5 +191,31 @@ class BackupPlannerTest {
 
     private static WalRun run(long from, long to) {
         return new WalRun(FIRST, new Lsn(from * SEGMENT), new Lsn(to * SEGMENT), Instant.EPOCH);
+    }
+
+    @Test
+    void theTestOfADrillDoesNotCountAfterThePromotionOfTheSite() {
+        Optional<BackupState.Stanza> production = state.stanza();
+        for (String repository : List.of("/drill", "/backup")) {
+            boolean isShared = repository.equals("/backup");
+            BackupState drill = BackupState.EMPTY.with(next -> {
+                next.stanza = Optional.of(new BackupState.Stanza(repository, IDENTIFIER));
+                next.catalog = planner().catalog();
+                next.lastTest = outcome(Optional.empty());
+                next.proof = next.lastTest;
+            });
+            ClusterKeys keys = ClusterKeys.of("service", "main");
+            Map<String, String> stored = Map.of(keys.initialize(), IDENTIFIER, keys.backup(), Versioned.text(drill),
+                    keys.config(), "{\"backup\": {\"repository\": {\"path\": \"/backup\"}}}");
+            ClusterView view = ClusterDocuments.view(keys, new Revision(9), stored.entrySet().stream()
+                    .map(key -> new StoredKey(key.getKey(), key.getValue(), new Revision(8), LeaseId.NONE)).toList());
+            SiteOrder order = new SiteOrder(SiteOrder.Action.PROMOTE, 0, "p", "", Optional.empty(), Optional.empty(),
+                    Optional.of(new SiteOrder.Promotion(Optional.empty(), isShared ? Optional.empty() : production)));
+            state = SiteOrders.continuedBackups(view, order).orElse(drill)
+                    .answering(List.of("p"), outcome(Optional.empty()).orElseThrow());
+            assertEquals(Optional.empty(), state.proof());
+            assertEquals(isShared, state.catalog().isPresent());
+            assertEquals(Optional.of(new BackupPlanner.OrderTest(REPLICA, "I", List.of())), planner().next());
+        }
     }
 }

@@ -86,7 +86,8 @@ final class SiteEndpoints {
         Optional<ClusterView> promoted = ports.dcs().view(Duration.ZERO, LOOK)
                 .filter(now -> SiteChange.in(now).map(SiteChange::id).equals(Optional.of(order.id())));
         if (promoted.isEmpty() || !writeBackups(promoted.get(), order)) {
-            LOG.warn("backups: those of the other site may count as inherited, which do not expire by default");
+            LOG.warn("backups: those of the other site may count as inherited, which do not expire by default,"
+                    + " and the last restore test may be from before this promotion");
         }
     }
 

@@ -144,16 +144,32 @@ public final class SiteOrders {
                 Optional.empty(), Optional.of(opening)).writeAsPrimary(view, order.section().orElse(source.get()));
     }
 
-    /** Returns the backup key of a cluster that continues the backups of the other site, and takes one at once. */
+    /**
+     * Returns the backup key after a promotion, if it changes. Earlier restore tests may be those of a drill, and count
+     * no more. A cluster that continues the backups of the other site takes one at once.
+     */
     public static Optional<BackupState> continuedBackups(ClusterView view, SiteOrder order) {
+        if (order.action() != SiteOrder.Action.PROMOTE || view.backup().isUnreadable()) {
+            return Optional.empty();
+        }
+        BackupState stored = view.backup().value().orElse(BackupState.EMPTY);
+        BackupState untested = stored.with(state -> {
+            state.test = Optional.empty();
+            state.lastTest = Optional.empty();
+            state.proof = Optional.empty();
+            state.amcheck = stored.amcheck().filter(found -> !found.damaged().isEmpty());
+        });
         Optional<String> location = BackupSettings.of(view.config().document()).map(BackupSettings::location);
         Optional<BackupState.Stanza> stanza = order.promotion().flatMap(SiteOrder.Promotion::stanza);
         boolean isSameStanza = stanza.isPresent() && location.equals(Optional.of(stanza.get().location()))
                 && view.initialize().equals(Optional.of(stanza.get().systemIdentifier()));
-        if (!isSameStanza || view.backup().isUnreadable()) {
-            return Optional.empty();
+        if (!isSameStanza) {
+            return untested.equals(stored) ? Optional.empty() : Optional.of(untested);
         }
-        return Optional.of(view.backup().value().orElse(BackupState.EMPTY).with(state -> state.stanza = stanza)
-                .asking(order.id(), BackupState.Kind.INCREMENTAL));
+        boolean isSameRepository = stored.stanza().map(BackupState.Stanza::location).equals(location);
+        return Optional.of(untested.with(state -> {
+            state.stanza = stanza;
+            state.catalog = isSameRepository ? stored.catalog() : Optional.empty();
+        }).asking(order.id(), BackupState.Kind.INCREMENTAL));
     }
 }

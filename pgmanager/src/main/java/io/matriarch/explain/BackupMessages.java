@@ -30,7 +30,8 @@ final class BackupMessages {
 
     private static String coverage(BackupStatus status, Function<Instant, String> time) {
         return switch (status.coverage()) {
-            case RESTORABLE -> status.window().map(window -> "A restore can reach any time from " + time.apply(window.from()) + " to " + time.apply(window.to())
+            case RESTORABLE -> status.window().map(window -> "A restore can reach any time from "
+                    + time.apply(window.earliest()) + " to " + time.apply(window.latest())
                     + (window.gap() ? ", where the archive has a GAP." : ", the end of the archive.")).orElseThrow();
             case NO_BACKUP -> "Nothing can be restored: there is no backup yet.";
             case NO_WAL -> "Nothing can be restored: the archive lacks WAL that each backup needs.";

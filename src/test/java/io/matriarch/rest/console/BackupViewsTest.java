@@ -99,7 +99,7 @@ class BackupViewsTest {
 
     @Test
     void everyViewHasTheWindowAndTheProof() {
-        List<String> lines = List.of("A restore can reach any time from 2026-12-22T02:01:00Z to 2026-12-22T03:00:00Z, the end of the archive.",
+        List<String> lines = List.of("A restore can reach any time from 2026-12-22T02:01:01Z to 2026-12-22T03:00:00Z, the end of the archive.",
                 "A restore was last proven at 2026-12-22T02:03:00Z on node2, and took 95 s.");
         assertTrue(assessment().isHealthy());
         assertTrue(text().endsWith("Backups:\n  " + String.join("\n  ", lines)), text());

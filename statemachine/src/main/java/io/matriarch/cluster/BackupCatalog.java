@@ -81,6 +81,15 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
      * @param gap  whether the archive has later WAL that no backup reaches, because a segment is missing at {@code end}
      */
     public record Window(Instant from, Instant to, Lsn end, boolean gap) {
+
+        /** Returns the first time that {@code restore --to} accepts: the end of a backup is known in whole seconds. */
+        public Instant earliest() {
+            return from.plusSeconds(1);
+        }
+
+        public Instant latest() {
+            return to.isBefore(earliest()) ? earliest() : to;
+        }
     }
 
     /** Returns the parts that cannot change in the repository, so that a listing reads all WAL again and no manifest. */

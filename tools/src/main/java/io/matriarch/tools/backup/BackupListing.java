@@ -53,7 +53,8 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
         lines.addAll(entries().isEmpty() ? List.of("There is no backup.") : table().lines().toList());
         state.catalog().filter(catalog -> !cluster.owns(catalog)).ifPresent(catalog -> lines.add("These backups belong to another cluster (system identifier "
                 + catalog.systemIdentifier() + "). To replace this cluster's data with them: matriarch restore --to latest"));
-        lines.add("Restorable: " + window().map(window -> "from " + BackupText.second(earliest(window)) + " to " + BackupText.second(latest(window)) + " (timeline "
+        lines.add("Restorable: " + window().map(window -> "from " + BackupText.second(window.earliest())
+                + " to " + BackupText.second(window.latest()) + " (timeline "
                 + timeline().orElseThrow() + ", WAL up to " + window.end() + ")").orElse("nothing"));
         gaps().forEach(gap -> lines.add("Gap: the archive breaks off at " + gap + ". Earlier backups cannot be recovered past it."));
         if (window().filter(Window::gap).isPresent()) {
@@ -105,7 +106,8 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
         return object("repository", cluster.settings().location(), "stale", stale, "system_identifier", state.catalog().map(BackupCatalog::systemIdentifier),
                 "same_cluster", state.catalog().map(cluster::owns), "timeline", timeline().map(Timeline::value),
                 "encrypted", inventory().map(BackupInventory::encrypted), "backups", entries().stream().map(this::describe).toList(),
-                "restorable", window().map(window -> object("from", earliest(window), "to", latest(window), "end_lsn", window.end(), "gap", window.gap())),
+                "restorable", window().map(window -> object("from", window.earliest(), "to", window.latest(),
+                        "end_lsn", window.end(), "gap", window.gap())),
                 "gaps", gaps().stream().map(Lsn::toString).toList(), "last_backup", state.lastBackup().map(BackupListing::document),
                 "last_test", state.lastTest().map(BackupListing::document), "last_passed_test", state.proof().map(BackupListing::document),
                 "amcheck", state.amcheck().map(BackupListing::amcheck),
@@ -158,15 +160,6 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
 
     private static String type(Backup backup) {
         return backup.full() ? "full" : "incremental";
-    }
-
-    /** Returns the first time that {@code restore --to} accepts: the end of a backup is known in whole seconds. */
-    private static Instant earliest(Window window) {
-        return window.from().plusSeconds(1);
-    }
-
-    private static Instant latest(Window window) {
-        return window.to().isBefore(earliest(window)) ? earliest(window) : window.to();
     }
 
     private Optional<Timeline> timeline() {

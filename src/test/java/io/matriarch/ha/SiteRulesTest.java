@@ -136,4 +136,21 @@ class SiteRulesTest {
         Situation promoted = sectionRemoved(SampleSiteChange.promotedBlindly(Situation.SYSTEM));
         assertEquals(new Timeline(11), Grants.highest(new Facts(promoted.seen(), promoted.memory)));
     }
+
+    @Test
+    void theJournalSaysWhoseFinalWalAPromotedMemberHas() {
+        SiteChange aborted = stopped().aborted(Situation.SYSTEM);
+        assertEquals("own", finalWal(aborted, 1, 6001));
+        assertEquals("other", finalWal(aborted.at(SiteChange.Step.FINISHED), 1, 6001));
+        assertEquals("none", finalWal(aborted, 1, 6000));
+        assertEquals("none", finalWal(aborted, 2, 7000));
+        assertEquals("none", finalWal(SampleSiteChange.promotedBlindly(Situation.SYSTEM), 1, 6001));
+    }
+
+    private static Object finalWal(SiteChange change, int timeline, long position) {
+        Situation forced = sectionRemoved(change).failover(null, A).postgres(Situation.replicaOnTimeline(timeline));
+        forced.postgres = forced.postgres.with(facts -> facts.received = new Lsn(position));
+        return new Chronicle().tell(forced.seen(), forced.decision(), Optional.empty(), Optional.empty())
+                .orElseThrow().facts().getOrDefault("final_wal_of_site", "none");
+    }
 }

@@ -71,4 +71,33 @@ class OutageTest {
         assertTrue(changes.get(0).lowerBound());
         assertTrue(Messages.loss(changes.get(0).loss()).contains("other site"));
     }
+
+    @Test
+    void anAbortedSiteSwitchoverLastsFromTheDemotionAndLosesNothing() {
+        for (String meanwhile : List.of("LEADING_STANDBY", "START_STANDBY_LEADER")) {
+            List<LeaderChange> changes = LeaderChanges.in(List.of(event(0, "a", "LEADING"),
+                    event(1_000, "a", "DEMOTE_CLUSTER"), event(3_000, "a", "DRAINED"), event(5_000, "a", meanwhile),
+                    promotion("own"), event(40_000, "a", "LEADING")));
+            assertEquals(List.of("a site switchover was aborted, and this site became primary again"),
+                    changes.stream().map(Messages::cause).toList());
+            assertEquals("about 37.0 s", Messages.length(changes.get(0)));
+            assertEquals("No acknowledged commit is lost.", Messages.loss(changes.get(0).loss()));
+        }
+    }
+
+    @Test
+    void theFinalPositionOfASiteCountsForItsPromotionButNotForALaterFailover() {
+        LeaderChange promoted = LeaderChanges.in(List.of(event(0, "a", "LEADING_STANDBY"), promotion("other"),
+                event(40_000, "a", "LEADING"))).get(0);
+        assertEquals("No commit is lost up to the final position that was given for the other site.",
+                Messages.loss(promoted.loss()));
+        LeaderChange failover = LeaderChanges.in(List.of(event(0, "b", "DEMOTE_CLUSTER"), event(9_000, "b", "LEADING"),
+                promotion("own"), event(40_000, "a", "LEADING"))).get(0);
+        assertEquals(LeaderChange.Loss.Reason.ASYNCHRONOUS, failover.loss().reason());
+    }
+
+    private static JournalEvent promotion(String site) {
+        return new JournalEvent(Instant.ofEpochMilli(39_000), new MemberName("a"), "PROMOTE", "",
+                Map.of("final_wal_of_site", site));
+    }
 }

@@ -68,7 +68,8 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         UPGRADE_UNDONE,
         /** An upgrade or its undo stopped the primary, and the journals show no commit, as after an abort. */
         UPGRADE_NOT_COMMITTED,
-        SITE_PROMOTED
+        SITE_PROMOTED,
+        SITE_SWITCHOVER_ABORTED
     }
 
     /**
@@ -80,7 +81,7 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
     public record Loss(Truth lost, Reason reason, long bytes) {
 
         public enum Reason { SAME_PRIMARY, HANDED_OVER, SYNCHRONOUS, ASYNCHRONOUS, FORCED, JOURNAL_INCOMPLETE, RESTORED, RESTORE_UNCERTAIN, BY_HAND,
-            UPGRADE_UNDONE, UPGRADE_UNCERTAIN, SITE_PROMOTED }
+            UPGRADE_UNDONE, UPGRADE_UNCERTAIN, SITE_PROMOTED, SITE_CAUGHT_UP }
     }
 
     public boolean isFailover() {
@@ -130,7 +131,7 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
             return hasSucceeded(Rule.UPGRADE_COMMITS) || hasSucceeded(Rule.UPGRADE_INSTALLS) ? Cause.UPGRADE : Cause.UPGRADE_NOT_COMMITTED;
         }
         if (ofSite) {
-            return Cause.SITE_PROMOTED;
+            return hasFinalWal("own") ? Cause.SITE_SWITCHOVER_ABORTED : Cause.SITE_PROMOTED;
         }
         if (isPlanned()) {
             return Cause.SWITCHOVER;
@@ -194,6 +195,14 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         if (isUpgrade() && isFailover()) {
             return new Loss(Truth.UNKNOWN, Loss.Reason.UPGRADE_UNCERTAIN, 0);
         }
+        boolean isOnlyPromotion = during(Rule.PROMOTE).allMatch(event -> event.member().equals(to));
+        if (hasFinalWal("own")) {
+            return isOnlyPromotion ? new Loss(Truth.NO, Loss.Reason.HANDED_OVER, 0)
+                    : new Loss(Truth.UNKNOWN, Loss.Reason.JOURNAL_INCOMPLETE, 0);
+        }
+        if (hasFinalWal("other") && isOnlyPromotion) {
+            return new Loss(Truth.NO, Loss.Reason.SITE_CAUGHT_UP, 0);
+        }
         if (ofSite) {
             return new Loss(Truth.UNKNOWN, Loss.Reason.SITE_PROMOTED, 0);
         }
@@ -222,6 +231,10 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
                 .flatMap(event -> LeaderChanges.fact(event, "last_position").flatMap(end -> LeaderChanges.fact(event, "position")
                         .map(has -> Math.max(0, Lsn.parse(end).value() - Lsn.parse(has).value())))).orElse(0L);
         return new Loss(Truth.UNKNOWN, Loss.Reason.ASYNCHRONOUS, bytes); // the missing WAL need not contain a commit
+    }
+
+    private boolean hasFinalWal(String site) {
+        return ofSite && during(Rule.PROMOTE).anyMatch(event -> LeaderChanges.promotesWithFinalWal(event, site));
     }
 
     private Stream<JournalEvent> during(Rule... rules) {

@@ -58,8 +58,11 @@ public final class LeaderChanges {
         List<JournalEvent> between = events.stream().filter(event -> event.at().isAfter(after) && event.at().isBefore(leads.at())).toList();
         Optional<MemberName> from = last.map(JournalEvent::member).or(() -> between.stream().flatMap(event -> fact(event, "former_leader").stream())
                 .reduce((first, second) -> second).map(MemberName::new));
-        Optional<Instant> began = began(between, from, after);
-        boolean ofSite = is(leads, Rule.LEADING) && last.filter(event -> is(event, Rule.LEADING_STANDBY)).isPresent();
+        boolean isAborted = between.stream().anyMatch(event -> promotesWithFinalWal(event, "own"));
+        Optional<Instant> demoted = isAborted ? demotedBefore(events, leads.at()) : Optional.empty();
+        Optional<Instant> began = demoted.or(() -> began(between, from, after));
+        boolean wasStandby = demoted.isPresent() || last.filter(event -> is(event, Rule.LEADING_STANDBY)).isPresent();
+        boolean ofSite = is(leads, Rule.LEADING) && wasStandby;
         boolean isSameLeader = !ofSite && from.equals(Optional.of(leads.member()));
         if (from.isEmpty() || (isSameLeader && (began.isEmpty() || keptRunning(between, from.get())))) {
             return Optional.empty(); // the first leader, or an agent that was restarted while PostgreSQL kept running
@@ -71,9 +74,27 @@ public final class LeaderChanges {
         List<JournalEvent> later = Stream.concat(recent.stream(), events.stream().filter(event -> event.at().isAfter(leads.at())))
                 .filter(event -> event.member().equals(from.get())).takeWhile(event -> !event.at().isAfter(leads.at())
                         || (!from.get().equals(leads.member()) && !is(event, LEADS) && !is(event, Rule.FOLLOW, Rule.START_REPLICA))).toList();
+        boolean isLowerBound = demoted.isEmpty() && (ofSite || began.isEmpty()
+                || !isStartRecorded(recent, from.get(), start) || mayHaveBegunEarlier(between, from.get(), start));
         return Optional.of(new LeaderChange(from, leads.member(), drained(between, from, start).orElse(start), leads.at(), window,
-                ofSite || began.isEmpty() || !isStartRecorded(recent, from.get(), start)
-                        || mayHaveBegunEarlier(between, from.get(), start), later, ofSite));
+                isLowerBound, later, ofSite));
+    }
+
+    /** Checks whether an event promotes a member that has all WAL of the site {@code own} or {@code other}. */
+    static boolean promotesWithFinalWal(JournalEvent event, String site) {
+        return site.equals(event.facts().get("final_wal_of_site"));
+    }
+
+    /** Returns when a demotion ended the writes of this site; empty if it has had a primary since. */
+    private static Optional<Instant> demotedBefore(List<JournalEvent> events, Instant time) {
+        Optional<JournalEvent> last = events.stream()
+                .filter(event -> event.at().isBefore(time) && is(event, Rule.LEADING, Rule.DEMOTE_CLUSTER))
+                .reduce((first, second) -> second);
+        if (last.isEmpty() || is(last.get(), Rule.LEADING)) {
+            return Optional.empty();
+        }
+        Instant decided = last.get().at();
+        return Optional.of(drained(events, Optional.of(last.get().member()), decided).orElse(decided));
     }
 
     /**

@@ -235,6 +235,7 @@ public final class Messages {
             case UPGRADE_UNDONE -> "an operator undid a major upgrade";
             case UPGRADE_NOT_COMMITTED -> former + " was stopped for a major upgrade or its undo, and the journals do not show a commit";
             case SITE_PROMOTED -> "this standby cluster was promoted";
+            case SITE_SWITCHOVER_ABORTED -> "a site switchover was aborted, and this site became primary again";
             case DECISION -> former + ": " + change.decision().orElseThrow().text();
             case GUARD -> "the guard on " + former + " fenced PostgreSQL, because the agent did not renew the leader lock in time";
             case NO_MAJORITY -> former + " was running, but could not reach a majority of the store: it was partitioned, or the other voters were down";
@@ -259,6 +260,7 @@ public final class Messages {
             case UPGRADE_UNCERTAIN -> "It is unknown whether commits are lost: a major upgrade or its undo was under way.";
             case SITE_PROMOTED -> "Recent commits of the other site may be lost, unless it was a site switchover or"
                     + " a promotion with --after.";
+            case SITE_CAUGHT_UP -> "No commit is lost up to the final position that was given for the other site.";
             case FORCED -> "Acknowledged commits may be lost: an operator forced the promotion.";
             case BY_HAND -> "Acknowledged commits may be lost: the new primary was promoted by hand.";
             case JOURNAL_INCOMPLETE -> "It is unknown whether commits are lost: another member may have been the primary in between.";

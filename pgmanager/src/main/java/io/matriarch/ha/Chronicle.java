@@ -6,6 +6,7 @@ import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SiteChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
@@ -160,7 +161,24 @@ public final class Chronicle {
         facts.putAll(new TreeMap<>(DroppedRequest.facts(decision)));
         demotion(seen, decision).ifPresent(how -> facts.put("demotion", how));
         failed.ifPresent(effect -> facts.put("failed", effect.getClass().getSimpleName()));
+        if (decision.rule() == Rule.PROMOTE) {
+            siteOfFinalWal(seen).ifPresent(site -> facts.put("final_wal_of_site", site));
+        }
         return facts;
+    }
+
+    /** Returns {@code own} or {@code other} if this member has all WAL that the primary of that site last wrote. */
+    private static Optional<String> siteOfFinalWal(Observation seen) {
+        Optional<SiteChange.End> end =
+                seen.cluster().flatMap(SiteChange::openingIn).flatMap(SiteChange.Opening::required);
+        PostgresStatus local = seen.postgres();
+        // On a later timeline, the record is that of an earlier promotion.
+        boolean applies = end.isPresent() && end.get().timeline().equals(local.timeline());
+        if (!applies || !end.get().isReachedBy(local.timeline(), local.position())) {
+            return Optional.empty();
+        }
+        boolean isAborted = seen.cluster().flatMap(SiteChange::in).orElseThrow().step() == SiteChange.Step.ABORTED;
+        return Optional.of(isAborted ? "own" : "other");
     }
 
     private static Optional<Map<String, Object>> positions(Observation seen) {

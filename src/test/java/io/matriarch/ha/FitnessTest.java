@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A member that cannot archive loses ties, and nothing else. */
+/** A member that lacks a slot copy or cannot archive loses ties, and nothing else. */
 class FitnessTest {
 
     private static final Map<String, Object> NO_PROGRAM = new BackupReport(List.of(),
@@ -54,6 +54,25 @@ class FitnessTest {
                     .answer(B, replicaAt(5000)).answer(C, replicaAt(4990));
             assertEquals(C, primary.failover(A, null).decision().memory().switchover().orElseThrow().candidate());
             assertEquals(B, primary.failover(A, B).decision().memory().switchover().orElseThrow().candidate());
+        }
+    }
+
+    private static Situation raceWithCopies(long rivalBehind, Map<String, Boolean> own, Map<String, Boolean> rival) {
+        Situation race = Situation.racing();
+        race.postgres = race.postgres.with(facts -> facts.handover = new HandoverFacts(own, false, Optional.empty()));
+        return race.answer(C,
+                replicaAt(race.postgres.position().value() - rivalBehind).withSlotCopies(Optional.of(rival)));
+    }
+
+    @Test
+    void yieldsToAnEqualWithMoreSlotCopiesEvenIfThatCannotArchive() {
+        Map<String, Boolean> feed = Map.of("feed", true);
+        assertEquals(Rule.RACE_YIELDS, raceWithCopies(0, Map.of(), feed).decision().rule());
+        assertEquals(Rule.RACE_YIELDS, raceWithCopies(0, Map.of(), feed).publishing(C, NO_PROGRAM).decision().rule());
+        for (Situation wins : List.of(raceWithCopies(1, Map.of(), feed), raceWithCopies(0, feed, feed),
+                raceWithCopies(0, feed, Map.of()).publishing(A, NO_PROGRAM),
+                raceWithCopies(0, Map.of(), feed).failover(null, A))) {
+            assertEquals(Rule.ACQUIRE, wins.decision().rule());
         }
     }
 }

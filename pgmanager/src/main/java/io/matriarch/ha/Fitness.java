@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Prefers a replica that could archive as the primary. That only breaks ties. It ranks below
+ * Prefers a replica that has the logical slots, and then one that could archive. That only breaks ties. It ranks below
  * {@code failover_priority}, because agents of earlier releases yield to a higher priority whatever the key says.
  */
 final class Fitness {
@@ -37,13 +37,24 @@ final class Fitness {
                 name -> isImpaired(f, name) && Tags.failoverPriority(answers.get(name).tags()) <= ofAble)).toList();
     }
 
-    /** Lets an equal member that can archive take the free lock first. For a member that may take it. */
+    /** Lets an equal member that is fitter take the free lock first. For a member that may take it. */
     static Optional<Decision> yielding(Facts f, Map<MemberName, PeerReport> answers) {
-        if (!isImpaired(f, f.me())) {
-            return Optional.empty();
+        Optional<Decision> forSlots = yieldTo(f, answers, HEAD_START, "this member lacks a copy of a logical slot",
+                name -> extraCopies(f, answers.get(name)) > 0 && isEqual(f, name, answers.get(name)));
+        if (forSlots.isPresent() || !isImpaired(f, f.me())) {
+            return forSlots;
         }
         return yieldTo(f, answers, HEAD_START, "this member cannot archive WAL",
-                name -> !isImpaired(f, name) && isEqual(f, name, answers.get(name)));
+                name -> !isImpaired(f, name) && extraCopies(f, answers.get(name)) >= 0
+                        && isEqual(f, name, answers.get(name)));
+    }
+
+    /** Returns how many more slots a rival has, or 0 if unknown. With counts, no two members yield to each other. */
+    private static int extraCopies(Facts f, PeerReport rival) {
+        if (rival.slotCopies().isEmpty() || f.standbyCluster().isPresent()) {
+            return 0;
+        }
+        return rival.slotCopies().get().size() - f.postgres().handover().slotCopies().size();
     }
 
     private static boolean isEqual(Facts f, MemberName name, PeerReport report) {

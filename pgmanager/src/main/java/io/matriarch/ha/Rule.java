@@ -80,7 +80,7 @@ public enum Rule {
     RACE_AWAITS_PRIMARY,
     /** The store was away for so long that it has forgotten members, one of which may be ahead. */
     RACE_AWAITS_MEMBERS,
-    /** This member cannot archive or is at another site, and gives an equally advanced one a head start. */
+    /** This member lacks a slot, cannot archive or is at another site, and gives an equal one a head start. */
     RACE_YIELDS,
     /** Members that are alive have not answered yet, and one of them may be ahead. */
     RACE_AWAITS_ANSWERS,

@@ -75,4 +75,15 @@ class FailoverSlotTest {
         patient.plant("a", "server.slots", List.of(Map.of("name", "feed", "logical", true, "kept", true)));
         patient.assertSays("copy of the failover slot feed");
     }
+
+    @Test
+    void aCandidateWithoutACompleteCopyIsReported() {
+        patient.plant("a", "server.slots", List.of(Map.of("name", "feed", "logical", true, "kept", true)));
+        MemberName b = new MemberName("b");
+        patient.reports.put(b, patient.reports.get(b).withSlotCopies(Optional.of(Map.of())));
+        assertEquals(List.of("warning slots-logical b"), patient.summary());
+        patient.assertSays("Let the consumer read");
+        patient.reports.put(b, patient.reports.get(b).withSlotCopies(Optional.of(Map.of("feed", true))));
+        assertEquals(List.of(), patient.summary());
+    }
 }

@@ -3,10 +3,13 @@ package io.matriarch.doctor;
 import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.Tags;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.StandbyCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Whether PostgreSQL copies the slots with {@code failover = true}, which the agents leave to it. */
@@ -36,7 +39,39 @@ final class FailoverSlotChecks {
                     "The slots with failover = true (" + String.join(", ", slots) + ") are not copied, because "
                             + String.join(" and ", faults) + ". A switchover there fails, and a failover loses them.",
                     Remedy.run("matriarch edit-config -p sync_replication_slots=on -p hot_standby_feedback=on"));
+        } else if (StandbyCluster.of(cluster.dynamic()).isEmpty()) {
+            cluster.view().members().values().forEach(member -> incompleteCopies(cluster, member, found));
         }
+    }
+
+    private static void incompleteCopies(ClusterFacts cluster, Member member, Findings found) {
+        PeerReport report = cluster.reports().get(member.name());
+        if (!isCandidate(cluster, member) || report == null || report.slotCopies().isEmpty()) {
+            return;
+        }
+        Map<String, Boolean> copies = report.slotCopies().get();
+        for (ServerFacts.Slot slot : cluster.primary().orElseThrow().slots()) {
+            if (slot.logical() && slot.kept() && !slot.status().equals("lost") && !copies.containsKey(slot.name())) {
+                found.add(Check.SLOTS_LOGICAL, Severity.WARNING, member.name(),
+                        "This replica has no complete copy of the failover slot " + slot.name()
+                                + ". A switchover to it fails, and a failover to it loses the unread changes.",
+                        Remedy.of(cure(cluster, report)));
+            }
+        }
+    }
+
+    private static String cure(ClusterFacts cluster, PeerReport replica) {
+        boolean cascades = cluster.view().members().keySet().stream().anyMatch(name ->
+                !cluster.view().isLockedBy(name) && name.value().equals(replica.tags().get("replicatefrom")));
+        if (cascades || Tags.nostream(replica.tags())) {
+            return "PostgreSQL copies it only to replicas that stream from the primary. Remove the tag "
+                    + (cascades ? "replicatefrom" : "nostream") + ", or set nofailover";
+        }
+        List<String> unset = replica.slots().unset().orElse(List.of());
+        if (!unset.isEmpty()) {
+            return "Correct the setting of " + String.join(" and ", unset) + " on this replica";
+        }
+        return "Let the consumer read: PostgreSQL completes the copy only after the slot has advanced";
     }
 
     /** PostgreSQL neither synchronizes nor drops a copy unless the server streams from a slot of a primary. */

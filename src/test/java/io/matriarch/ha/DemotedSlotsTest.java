@@ -30,8 +30,10 @@ class DemotedSlotsTest {
                 new SlotState("feed", logical, false, false, new Lsn(9), false, false),
                 new SlotState("sub", logical, false, false, new Lsn(9), false, true)));
         Facts f = new Facts(s.seen(), s.memory);
-        return SlotDuty.steps(f, WantedSlots.of(f, f.view().orElseThrow())).stream()
-                .filter(SlotStep.Drop.class::isInstance).map(SlotStep::name).toList();
+        List<SlotStep.Drop> drops = SlotDuty.steps(f, WantedSlots.of(f, f.view().orElseThrow())).stream()
+                .filter(SlotStep.Drop.class::isInstance).map(SlotStep.Drop.class::cast).toList();
+        drops.forEach(drop -> assertEquals("OTHER_SITE", drop.reason().name()));
+        return drops.stream().map(SlotStep::name).toList();
     }
 
     @Test

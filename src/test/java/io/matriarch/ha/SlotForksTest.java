@@ -165,6 +165,8 @@ class SlotForksTest {
         store(new LogicalSlots(stored().slots(), Optional.of(new LogicalSlots.Primary(Situation.C, Situation.SYSTEM,
                 new Timeline(2), Optional.empty(), Map.of()))));
         promoteAgain();
+        assertEquals(List.of(new Lsn(4800).toString()), SlotLedger.update(new Facts(s.seen(), s.memory)).orElseThrow()
+                .events().stream().map(event -> event.facts().get("fork")).toList(), "each fork has its event");
         assertEquals("critical", resume(4500));
     }
 

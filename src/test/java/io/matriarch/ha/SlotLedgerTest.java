@@ -8,6 +8,7 @@ import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.Versioned;
 import io.matriarch.harness.SampleSiteChange;
 import java.util.List;
@@ -108,6 +109,26 @@ class SlotLedgerTest {
         assertEquals(Set.of(), see());
         s.postgres = primary;
         assertEquals(Set.of("feed"), see(feed("1")));
+        String finding = stored().unacknowledged().get("feed").describe("feed");
+        assertTrue(finding.contains("other site") && !finding.contains("created again"), finding);
+    }
+
+    @Test
+    void theFindingsOfADrillEndWithItsTimelineButTheNextPromotionHasItsOwn() {
+        PostgresStatus primary = s.postgres;
+        Timeline drill = new Timeline(7);
+        see(feed("1"));
+        see(feed("2"));
+        store(new LogicalSlots(stored().slots(), Optional.of(
+                new LogicalSlots.Primary(Situation.A, Situation.SYSTEM, drill, Optional.empty(), Map.of()))));
+        s.config = Map.of("slots", PERMANENT, "standby_cluster", Map.of("host", "far"));
+        s.postgres = Situation.replica();
+        assertEquals(Set.of("feed"), see(), "a demotion alone clears nothing");
+        s.timelines = new Versioned<>(Optional.of(new TimelineGrants(Situation.SYSTEM, drill, drill, List.of())
+                .withAbandoned(List.of(new TimelineGrants.Abandoned(drill, Optional.empty())))), new Revision(8));
+        assertEquals(Set.of(), see());
+        s.postgres = primary;
+        assertEquals(Set.of("feed"), see(feed("3")));
     }
 
     @Test

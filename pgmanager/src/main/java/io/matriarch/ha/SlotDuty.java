@@ -8,6 +8,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.Tags;
 import io.matriarch.ha.Decision.Note;
 import java.time.Duration;
@@ -65,7 +66,7 @@ final class SlotDuty {
             boolean mayGo = !f.paused() && !f.settings().options().slots().isIgnored(slot) && !slot.failover();
             boolean changed = wish != null && !f.paused() && !wish.logical().equals(slot.logical());
             if (!slot.active() && (stale || gone && mayGo || changed)) {
-                steps.add(new SlotStep.Drop(slot.name(), wish == null, reason(slot, stale, changed)));
+                steps.add(new SlotStep.Drop(slot.name(), wish == null, reason(f, slot, stale, changed)));
             }
         }
         wanted.forEach((name, wish) -> {
@@ -83,9 +84,14 @@ final class SlotDuty {
         return StandbySlots.withoutFalseConfirmations(f, steps);
     }
 
-    private static SlotStep.Reason reason(SlotState slot, boolean stale, boolean changed) {
+    private static SlotStep.Reason reason(Facts f, SlotState slot, boolean stale, boolean changed) {
         if (slot.lost()) {
             return SlotStep.Reason.INVALIDATED;
+        }
+        boolean wasPrimarySite = f.standbyCluster().isPresent() && (SiteChange.in(f.view().orElseThrow()).isPresent()
+                || LogicalSlots.in(f.view().orElseThrow()).primary().isPresent());
+        if (wasPrimarySite && slot.logical().isPresent()) {
+            return SlotStep.Reason.OTHER_SITE;
         }
         if (stale) {
             return SlotStep.Reason.FORMER_PRIMARY;

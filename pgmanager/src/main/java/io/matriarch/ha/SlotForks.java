@@ -70,11 +70,11 @@ final class SlotForks {
         return Optional.of(new SlotFork(now, f.me(), left.switchpoint(), false, Optional.empty()));
     }
 
-    /** Returns the record of a slot that was not lost. The earliest of its most severe findings stays. */
+    /** Returns the record of a slot that was not lost. Its finding is only what is new in this check. */
     Slot judge(Slot known, SlotState state) {
         Optional<SlotFork> watched = toWatch(known, state);
         if (watched.isEmpty()) {
-            return known;
+            return known.withForks(Optional.empty(), watched);
         }
         Optional<SlotFork> found = fork.filter(last -> last.undone() || !wasProtected(state.name()));
         Optional<Lsn> start = state.reader().start();
@@ -85,12 +85,9 @@ final class SlotForks {
         if (!isLate && start.isPresent() && start.get().compareTo(position) > 0) {
             found = Optional.of(watched.get().resumedAt(start.get()));
         }
-        boolean isWorse = found.filter(SlotFork::isCritical).isPresent()
-                && known.forked().filter(SlotFork::isCritical).isEmpty();
         // Once a consumer has read from this server, it rightly asks for positions beyond the fork.
         boolean hasResumed = start.isPresent() || state.position().compareTo(position) > 0;
-        return known.withForks(isWorse || known.forked().isEmpty() ? found : known.forked(),
-                hasResumed ? Optional.empty() : watched);
+        return known.withForks(found, hasResumed ? Optional.empty() : watched);
     }
 
     /** Returns the earliest fork since which the consumer is known not to have read. */

@@ -9,6 +9,7 @@ import io.matriarch.cluster.LogicalSlots.Recreation;
 import io.matriarch.cluster.LogicalSlots.Slot;
 import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.SlotFork;
+import io.matriarch.cluster.TimelineGrants;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ final class SlotLedger {
             return Optional.empty();
         }
         LogicalSlots stored = LogicalSlots.in(view);
-        SlotLedger ledger = new SlotLedger(f, stored);
+        SlotLedger ledger = new SlotLedger(f, withoutDrill(f, stored));
         ledger.compare(view);
         LogicalSlots next =
                 new LogicalSlots(ledger.slots, ledger.slots.isEmpty() ? Optional.empty() : ledger.forks.primary());
@@ -58,6 +59,19 @@ final class SlotLedger {
         }
         return Optional.of(
                 new Effect.WriteLogicalSlots(next, view.logicalSlots().modified(), List.copyOf(ledger.events)));
+    }
+
+    /** Findings end when the site abandons their timeline. The names stay as losses, for the next promotion. */
+    private static LogicalSlots withoutDrill(Facts f, LogicalSlots stored) {
+        boolean isAbandoned = stored.primary().isPresent()
+                && TimelineGrants.hasAbandoned(f.view().orElseThrow(), stored.primary().get().timeline());
+        if (!isAbandoned || f.postgres().isRunningPrimary()) {
+            return stored;
+        }
+        Loss loss = Loss.atStandbySite(f.seen().wall().truncatedTo(ChronoUnit.SECONDS));
+        Map<String, Slot> lost = new TreeMap<>(stored.slots());
+        lost.replaceAll((name, slot) -> new Slot(Optional.empty(), Optional.of(loss), Optional.empty()));
+        return new LogicalSlots(lost);
     }
 
     /** Checks whether the store has yet to learn that a slot is missing. A new slot would hide the loss. */
@@ -105,7 +119,8 @@ final class SlotLedger {
     private void noteLoss(String name, boolean invalidated) {
         Slot known = slots.getOrDefault(name, Slot.NEW);
         if (known.loss().isEmpty()) {
-            slots.put(name, new Slot(Optional.empty(), Optional.of(new Loss(now, invalidated)), known.recreated(),
+            Loss loss = f.postgres().isRunningPrimary() ? new Loss(now, invalidated) : Loss.atStandbySite(now);
+            slots.put(name, new Slot(Optional.empty(), Optional.of(loss), known.recreated(),
                     known.forked(), Optional.empty()));
         }
     }
@@ -119,21 +134,26 @@ final class SlotLedger {
         }
         boolean isReplaced = known.identity().isPresent() && identity.orElseThrow().replaces(known.identity().get());
         Optional<Recreation> recreated = known.recreated();
-        Slot judged = known.withForks(known.forked(), Optional.empty());
+        Slot judged = Slot.NEW;
         if (isReplaced || known.loss().isPresent()) {
-            Loss loss = known.loss().orElse(new Loss(now, false));
+            Recreation latest = new Recreation(known.loss().orElse(new Loss(now, false)), now, f.me());
             events.add(new JournalEvent(f.seen().wall(), f.me(), "SLOT_RECREATED",
-                    "the " + new Recreation(loss, now, f.me()).describe(state.name()), Map.of("slot", state.name())));
-            recreated = Optional.of(new Recreation(recreated.map(Recreation::loss).orElse(loss), now, f.me()));
+                    "the " + latest.describe(state.name()), Map.of("slot", state.name())));
+            recreated = Optional.of(recreated.isPresent() ? recreated.get().followedBy(latest) : latest);
         } else if (slots.containsKey(state.name())) {
             judged = forks.judge(known, state);
         }
-        if (!judged.forked().equals(known.forked())) {
-            SlotFork fork = judged.forked().orElseThrow();
+        Optional<SlotFork> forked = known.forked();
+        if (judged.forked().isPresent()) {
+            SlotFork fork = judged.forked().get();
+            // The earliest of the most severe findings stays.
+            if (forked.isEmpty() || (fork.isCritical() && !forked.get().isCritical())) {
+                forked = judged.forked();
+            }
             events.add(new JournalEvent(f.seen().wall(), f.me(), "SLOT_FORKED", "the " + fork.describe(state.name()),
                     Map.of("slot", state.name(), "fork", fork.position().toString())));
         }
-        slots.put(state.name(), new Slot(identity, Optional.empty(), recreated, judged.forked(), judged.watched()));
+        slots.put(state.name(), new Slot(identity, Optional.empty(), recreated, forked, judged.watched()));
     }
 
     /** Some consumers use a new name each time, and the key must stay small. */

@@ -45,6 +45,7 @@ public sealed interface SlotStep {
         INVALIDATED("PostgreSQL has invalidated it"),
         REDEFINED("its type, database or plugin differs from the configuration"),
         FORMER_PRIMARY("a former primary's failover slot blocks the copy from the new primary"),
+        OTHER_SITE("the other site has become primary, and logical slots do not move between sites"),
         SUPERSEDED("it has failover: true, and this copy blocks the one that PostgreSQL makes"),
         HOLDS_XMIN("it is unused here, and holds back vacuum"),
         UNRESERVED("it retains no WAL, so it cannot be advanced"),

@@ -83,17 +83,46 @@ public record LogicalSlots(Map<String, Slot> slots, Optional<Primary> primary) {
         }
     }
 
-    /** When a leader noticed that a slot was invalidated or missing. */
+    /**
+     * When a leader noticed that a slot was invalidated or missing.
+     *
+     * @param standby true if this was a standby site then, so that the slot was at the other one
+     */
     @Internal
-    public record Loss(Instant at, boolean invalidated) {
+    public record Loss(Instant at, boolean invalidated, Optional<Boolean> standby) {
+
+        public Loss(Instant at, boolean invalidated) {
+            this(at, invalidated, Optional.empty());
+        }
+
+        public static Loss atStandbySite(Instant at) {
+            return new Loss(at, false, Optional.of(true));
+        }
+
+        boolean wasAtStandbySite() {
+            return standby.orElse(false);
+        }
     }
 
     /** The first loss since the last acknowledgment, and the latest creation after it. */
     @Internal
     public record Recreation(Loss loss, Instant at, MemberName member) {
 
+        /** Returns the one finding for this and a later one. A loss at this site outranks a change of site. */
+        public Recreation followedBy(Recreation later) {
+            if (loss.wasAtStandbySite()) {
+                return later;
+            }
+            return later.loss.wasAtStandbySite() ? this : new Recreation(loss, later.at, later.member);
+        }
+
         /** Returns a sentence without its article and period. */
         public String describe(String name) {
+            if (loss.wasAtStandbySite()) {
+                return "logical slot " + name + ", found on " + member + " at " + at + " after this site's promotion,"
+                        + " is new or an unverified copy: its consumer can miss changes that it had not read at the"
+                        + " other site, or receive some twice";
+            }
             return "logical slot " + name + " was created again on " + member + " at " + at + ", after it was found "
                     + (loss.invalidated ? "invalidated" : "missing") + " at " + loss.at
                     + ": its consumer will not receive the earlier changes that it had not read";

@@ -85,7 +85,7 @@ class TwoSitesIT {
             must(active, "site-switchover", "--force");
             active = 1 - active;
             awaitRoles();
-            drill(() -> leader(1 - active).sql().value("select pg_switch_wal()").orElseThrow());
+            drill(() -> assertTrue(leader(1 - active).sql().value("select pg_switch_wal()").isPresent()));
             replaceTheActiveSite();
         });
     }

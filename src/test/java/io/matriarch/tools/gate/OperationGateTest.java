@@ -257,6 +257,7 @@ class OperationGateTest {
             assertEquals(0, world.run("y\n", "operation", "discard", "--drop-floor"));
         }
         assertTrue(TimelineGrants.hasAbandoned(world.view(), later));
+        assertTrue(world.out().contains("the timelines [12, 13] are given up"), world.out());
         assertEquals(Optional.empty(), Operations.floor(world.view()));
     }
 

@@ -57,17 +57,24 @@ record DrillFloor(ClusterView view, Floor floor) {
                 Compare.modified(Bytes.of(keys.timeline()), view.timelines().modified().value()));
     }
 
-    /** Lists the later timelines of this site as abandoned, as the standby leader would have. */
-    Op drop(ClusterKeys keys) {
-        TimelineGrants key = TimelineGrants.in(view)
-                .orElse(new TimelineGrants(floor.systemIdentifier(), floor.timeline(), floor.timeline(), List.of()));
-        List<Abandoned> abandoned = new ArrayList<>(TimelineGrants.abandonedIn(view));
+    /** Returns the recorded timelines above that of the running members. */
+    List<Timeline> givenUp() {
         int surviving = running().get(0).value();
-        int highest = key.reserving(floor.timeline()).highest().value();
+        int highest = key().reserving(floor.timeline()).highest().value();
         IntStream recorded = view.history().entries().stream().mapToInt(TimelineHistory.Entry::timeline);
-        IntStream.concat(recorded, IntStream.rangeClosed(floor.timeline().value(), highest))
-                .filter(number -> number > surviving).distinct()
-                .forEach(number -> abandoned.add(new Abandoned(new Timeline(number), Optional.empty())));
-        return KeyWrites.put(keys.timeline(), Versioned.text(key.withAbandoned(abandoned)), 0);
+        return IntStream.concat(recorded, IntStream.rangeClosed(floor.timeline().value(), highest))
+                .filter(number -> number > surviving).distinct().mapToObj(Timeline::new).toList();
+    }
+
+    /** Lists those timelines as abandoned, as the standby leader would have. */
+    Op drop(ClusterKeys keys) {
+        List<Abandoned> abandoned = new ArrayList<>(TimelineGrants.abandonedIn(view));
+        givenUp().forEach(timeline -> abandoned.add(new Abandoned(timeline, Optional.empty())));
+        return KeyWrites.put(keys.timeline(), Versioned.text(key().withAbandoned(abandoned)), 0);
+    }
+
+    private TimelineGrants key() {
+        return TimelineGrants.in(view)
+                .orElse(new TimelineGrants(floor.systemIdentifier(), floor.timeline(), floor.timeline(), List.of()));
     }
 }

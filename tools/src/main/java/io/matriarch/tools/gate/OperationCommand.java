@@ -61,7 +61,7 @@ public final class OperationCommand implements Runnable {
                             || (entry.source() == Source.SITE && SiteOrders.isDecided(view))).findFirst();
             Optional<DrillFloor> ofDrill = DrillFloor.in(view);
             // promote-cluster may still be waiting for a leader.
-            boolean hasNoRecord = found.isEmpty() || found.get().isRunning();
+            boolean hasNoRecord = found.isEmpty() || open.stream().allMatch(Entry::isRunning);
             if (hasNoRecord && dropFloor && ofDrill.isPresent()) {
                 return drop(session, ofDrill.get(), force);
             }
@@ -97,7 +97,8 @@ public final class OperationCommand implements Runnable {
             throw new CtlError("the floor of the last restore stays: " + drill.obstacle().get());
         }
         terminal.line(drill.meaning());
-        terminal.line("The restored data and all commits on it are given up, also on members that are down.");
+        terminal.line("All commits on the timelines " + drill.givenUp() + " are given up, also on members that are"
+                + " down. If one of those has later data from production, start it first.");
         if (!force && !terminal.confirm("Drop the floor?")) {
             throw new AbortedError();
         }

@@ -7,7 +7,10 @@ import static io.matriarch.ha.Situation.replicaAt;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.matriarch.cluster.BackupReport;
+import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.Versioned;
 import io.matriarch.ha.HaMemory.Purpose;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +62,8 @@ class FitnessTest {
 
     private static Situation raceWithCopies(long rivalBehind, Map<String, Boolean> own, Map<String, Boolean> rival) {
         Situation race = Situation.racing();
+        race.logicalSlots = new Versioned<>(Optional.of(new LogicalSlots(Map.of("feed", LogicalSlots.Slot.NEW))),
+                new Revision(3));
         race.postgres = race.postgres.with(facts -> facts.handover = new HandoverFacts(own, false, Optional.empty()));
         return race.answer(C,
                 replicaAt(race.postgres.position().value() - rivalBehind).withSlotCopies(Optional.of(rival)));
@@ -70,6 +75,7 @@ class FitnessTest {
         assertEquals(Rule.RACE_YIELDS, raceWithCopies(0, Map.of(), feed).decision().rule());
         assertEquals(Rule.RACE_YIELDS, raceWithCopies(0, Map.of(), feed).publishing(C, NO_PROGRAM).decision().rule());
         for (Situation wins : List.of(raceWithCopies(1, Map.of(), feed), raceWithCopies(0, feed, feed),
+                raceWithCopies(0, feed, Map.of("feed", false, "own", true, "other", true)),
                 raceWithCopies(0, feed, Map.of()).publishing(A, NO_PROGRAM),
                 raceWithCopies(0, Map.of(), feed).failover(null, A))) {
             assertEquals(Rule.ACQUIRE, wins.decision().rule());

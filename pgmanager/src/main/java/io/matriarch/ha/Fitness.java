@@ -3,6 +3,7 @@ package io.matriarch.ha;
 import io.matriarch.cluster.Archiving;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.FailoverRequest;
+import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Tags;
 import java.time.Duration;
@@ -54,7 +55,13 @@ final class Fitness {
         if (rival.slotCopies().isEmpty() || f.standbyCluster().isPresent()) {
             return 0;
         }
-        return rival.slotCopies().get().size() - f.postgres().handover().slotCopies().size();
+        return usable(f, rival.slotCopies().get()) - usable(f, f.postgres().handover().slotCopies());
+    }
+
+    /** A replica may also have logical slots of its own, which no primary has recorded. */
+    private static int usable(Facts f, Map<String, Boolean> copies) {
+        return (int) LogicalSlots.in(f.view().orElseThrow()).slots().keySet().stream()
+                .filter(name -> copies.getOrDefault(name, false)).count();
     }
 
     private static boolean isEqual(Facts f, MemberName name, PeerReport report) {

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader records the re-creation of logical slots. No memory is passed on, as if each tick were a new agent's. */
 class SlotLedgerTest {
@@ -113,11 +115,14 @@ class SlotLedgerTest {
         assertTrue(finding.contains("other site") && !finding.contains("created again"), finding);
     }
 
-    @Test
-    void theFindingsOfADrillEndWithItsTimelineButTheNextPromotionHasItsOwn() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theFindingsOfADrillEndWithItsTimelineButTheNextPromotionHasItsOwn(boolean wasLostHere) {
         PostgresStatus primary = s.postgres;
         Timeline drill = new Timeline(7);
-        see(feed("1"));
+        LogicalSlots.Loss loss = new LogicalSlots.Loss(Situation.WALL, false, Optional.of(!wasLostHere));
+        store(new LogicalSlots(
+                Map.of("feed", new LogicalSlots.Slot(Optional.empty(), Optional.of(loss), Optional.empty()))));
         see(feed("2"));
         store(new LogicalSlots(stored().slots(), Optional.of(
                 new LogicalSlots.Primary(Situation.A, Situation.SYSTEM, drill, Optional.empty(), Map.of()))));
@@ -126,7 +131,7 @@ class SlotLedgerTest {
         assertEquals(Set.of("feed"), see(), "a demotion alone clears nothing");
         s.timelines = new Versioned<>(Optional.of(new TimelineGrants(Situation.SYSTEM, drill, drill, List.of())
                 .withAbandoned(List.of(new TimelineGrants.Abandoned(drill, Optional.empty())))), new Revision(8));
-        assertEquals(Set.of(), see());
+        assertEquals(wasLostHere ? Set.of("feed") : Set.of(), see());
         s.postgres = primary;
         assertEquals(Set.of("feed"), see(feed("3")));
     }

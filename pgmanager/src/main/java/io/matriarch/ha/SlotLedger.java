@@ -61,7 +61,7 @@ final class SlotLedger {
                 new Effect.WriteLogicalSlots(next, view.logicalSlots().modified(), List.copyOf(ledger.events)));
     }
 
-    /** Findings end when the site abandons their timeline. The names stay as losses, for the next promotion. */
+    /** The findings of a promotion end with its timeline. The names stay as losses, for the next promotion. */
     private static LogicalSlots withoutDrill(Facts f, LogicalSlots stored) {
         boolean isAbandoned = stored.primary().isPresent()
                 && TimelineGrants.hasAbandoned(f.view().orElseThrow(), stored.primary().get().timeline());
@@ -70,7 +70,9 @@ final class SlotLedger {
         }
         Loss loss = Loss.atStandbySite(f.seen().wall().truncatedTo(ChronoUnit.SECONDS));
         Map<String, Slot> lost = new TreeMap<>(stored.slots());
-        lost.replaceAll((name, slot) -> new Slot(Optional.empty(), Optional.of(loss), Optional.empty()));
+        lost.replaceAll((name, slot) -> new Slot(Optional.empty(), Optional.of(loss),
+                slot.recreated().filter(finding -> !finding.loss().wasAtStandbySite()), slot.forked(),
+                Optional.empty()));
         return new LogicalSlots(lost);
     }
 

@@ -99,7 +99,7 @@ public record LogicalSlots(Map<String, Slot> slots, Optional<Primary> primary) {
             return new Loss(at, false, Optional.of(true));
         }
 
-        boolean wasAtStandbySite() {
+        public boolean wasAtStandbySite() {
             return standby.orElse(false);
         }
     }
@@ -108,12 +108,10 @@ public record LogicalSlots(Map<String, Slot> slots, Optional<Primary> primary) {
     @Internal
     public record Recreation(Loss loss, Instant at, MemberName member) {
 
-        /** Returns the one finding for this and a later one. A loss at this site outranks a change of site. */
+        /** Returns the one finding for this and a later one. It spans both gaps. */
         public Recreation followedBy(Recreation later) {
-            if (loss.wasAtStandbySite()) {
-                return later;
-            }
-            return later.loss.wasAtStandbySite() ? this : new Recreation(loss, later.at, later.member);
+            Loss first = later.loss.wasAtStandbySite() ? loss : new Loss(loss.at, loss.invalidated);
+            return new Recreation(first, later.at, later.member);
         }
 
         /** Returns a sentence without its article and period. */

@@ -11,6 +11,8 @@
     <matriarch.test.default.groups>default</matriarch.test.default.groups>
     <matriarch.sim.seeds>50</matriarch.sim.seeds>
     <matriarch.test.long>false</matriarch.test.long>
+    <matriarch.test.release>false</matriarch.test.release>
+    <matriarch.test.excluded>long,release</matriarch.test.excluded>
     <matriarch.beside></matriarch.beside>
     <!-- .ci/run selects parts of the full run by skipping the others -->
     <skip.default>${skipTests}</skip.default>
@@ -52,6 +54,7 @@
           <skipTests>${skip.default}</skipTests>
           <workingDirectory>${project.basedir}/../..</workingDirectory>
           <trimStackTrace>false</trimStackTrace>
+          <excludedGroups>${matriarch.test.excluded}</excludedGroups>
           <!-- -Dtest=CLASS names a test of only one of the two executions -->
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <systemPropertyVariables>
@@ -63,7 +66,8 @@
         </configuration>
         <executions>
           <execution><id>default-test</id>
-            <configuration><excludedGroups>simulation</excludedGroups><forkCount>2</forkCount>
+            <configuration><excludedGroups>simulation,${matriarch.test.excluded}</excludedGroups>
+              <forkCount>2</forkCount>
               <!-- these tests finish before the C2 JIT compiler would pay off -->
               <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine></configuration>
           </execution>
@@ -77,6 +81,7 @@
         <configuration>
           <workingDirectory>${project.basedir}/../..</workingDirectory>
           <trimStackTrace>false</trimStackTrace>
+          <excludedGroups>${matriarch.test.excluded}</excludedGroups>
           <!-- the C2 JIT compiler would take CPU time from the servers that the tests start -->
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <systemPropertyVariables>
@@ -84,6 +89,7 @@
             <matriarch.test.strict>${matriarch.test.strict}</matriarch.test.strict>
             <matriarch.test.outcomes>${matriarch.test.outcomes}</matriarch.test.outcomes>
             <matriarch.test.long>${matriarch.test.long}</matriarch.test.long>
+            <matriarch.test.release>${matriarch.test.release}</matriarch.test.release>
             <matriarch.beside>${matriarch.beside}</matriarch.beside>
           </systemPropertyVariables>
           <!-- Testcontainers: no container of its own that cleans up, and the engine is on this machine, whatever it looks like -->
@@ -115,7 +121,13 @@
     <profile>
       <id>named</id>
       <activation><property><name>it.test</name></property></activation>
-      <properties><matriarch.test.default.groups>any() | none()</matriarch.test.default.groups></properties>
+      <properties><matriarch.test.default.groups>any() | none()</matriarch.test.default.groups>
+        <matriarch.test.excluded>nothing</matriarch.test.excluded></properties>
+    </profile>
+    <profile>
+      <id>named-unit</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><matriarch.test.excluded>nothing</matriarch.test.excluded></properties>
     </profile>
     <!-- The full run. The tags are described in io.matriarch.harness.Part. -->
     <profile>
@@ -124,6 +136,7 @@
         <matriarch.test.strict>true</matriarch.test.strict>
         <matriarch.sim.seeds>500</matriarch.sim.seeds>
         <matriarch.test.long>true</matriarch.test.long>
+        <matriarch.test.excluded>release</matriarch.test.excluded>
         <matriarch.beside>all</matriarch.beside>
       </properties>
       <build>
@@ -132,7 +145,9 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution><id>components</id><goals><goal>integration-test</goal></goals>
-                <configuration><skipTests>${skip.components}</skipTests><excludedGroups>default,clusters,newest,hosts,patroni,timing</excludedGroups>
+                <configuration><skipTests>${skip.components}</skipTests>
+                  <excludedGroups>
+                    default,clusters,newest,hosts,patroni,timing,${matriarch.test.excluded}</excludedGroups>
                   <forkCount>3</forkCount></configuration>
               </execution>
               <execution><id>clusters</id><goals><goal>integration-test</goal></goals>
@@ -172,6 +187,14 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- With the profile full: every test. -->
+    <profile>
+      <id>release</id>
+      <properties>
+        <matriarch.test.release>true</matriarch.test.release>
+        <matriarch.test.excluded>nothing</matriarch.test.excluded>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -20,7 +20,16 @@ public final class Part {
     public static final String PATRONI = "patroni";
     /** Uses production deadlines or measures time. These tests run last, one at a time. */
     public static final String TIMING = "timing";
+    /** A test, class or method, of the part {@code default} that {@code mvn verify} leaves to the full run. */
+    public static final String LONG = "long";
+    /** A test, class or method, that only {@code .ci/run --release} runs, in the part of its other tag. */
+    public static final String RELEASE = "release";
 
     private Part() {
+    }
+
+    /** Checks whether this run includes what {@link #RELEASE} marks. For lists of arguments. */
+    public static boolean isRelease() {
+        return Boolean.getBoolean("matriarch.test.release");
     }
 }

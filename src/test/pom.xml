@@ -22,6 +22,10 @@
     <skip.hosts>${skipTests}</skip.hosts>
     <skip.patroni>${skipTests}</skip.patroni>
     <skip.timing>${skipTests}</skip.timing>
+    <!-- .ci/run prints the summary itself, and in a long run takes its exit code for that of the unit tests -->
+    <skip.summary>false</skip.summary>
+    <matriarch.test.continue>${maven.test.failure.ignore}</matriarch.test.continue>
+    <maven.test.failure.ignore>false</maven.test.failure.ignore>
     <skipTests>false</skipTests>
   </properties>
   <dependencies>
@@ -43,7 +47,7 @@
           <!-- results of an earlier run must neither be counted nor fail this one -->
           <execution><id>earlier-results</id><phase>initialize</phase><goals><goal>clean</goal></goals>
             <configuration><excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets><fileset><directory>${matriarch.test.outcomes}</directory></fileset>
+              <filesets><fileset><directory>${project.build.directory}/test-outcomes</directory></fileset>
                 <fileset><directory>${project.build.directory}/failsafe-reports</directory></fileset></filesets></configuration>
           </execution>
         </executions>
@@ -55,11 +59,13 @@
           <workingDirectory>${project.basedir}/../..</workingDirectory>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${matriarch.test.excluded}</excludedGroups>
+          <testFailureIgnore>${matriarch.test.continue}</testFailureIgnore>
           <!-- -Dtest=CLASS names a test of only one of the two executions -->
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <systemPropertyVariables>
             <matriarch.test.strict>${matriarch.test.strict}</matriarch.test.strict>
             <matriarch.test.outcomes>${matriarch.test.outcomes}</matriarch.test.outcomes>
+            <matriarch.test.execution>${mojoExecution.executionId}</matriarch.test.execution>
             <matriarch.sim.seeds>${matriarch.sim.seeds}</matriarch.sim.seeds>
             <matriarch.test.long>${matriarch.test.long}</matriarch.test.long>
           </systemPropertyVariables>
@@ -88,6 +94,7 @@
             <matriarch.home>${project.basedir}/../../packaging/target/matriarch</matriarch.home>
             <matriarch.test.strict>${matriarch.test.strict}</matriarch.test.strict>
             <matriarch.test.outcomes>${matriarch.test.outcomes}</matriarch.test.outcomes>
+            <matriarch.test.execution>${mojoExecution.executionId}</matriarch.test.execution>
             <matriarch.test.long>${matriarch.test.long}</matriarch.test.long>
             <matriarch.test.release>${matriarch.test.release}</matriarch.test.release>
             <matriarch.beside>${matriarch.beside}</matriarch.beside>
@@ -110,7 +117,10 @@
         <executions>
           <execution><id>summary</id><phase>post-integration-test</phase><goals><goal>exec</goal></goals>
             <configuration><executable>${project.basedir}/summary</executable>
-              <arguments><argument>${matriarch.test.outcomes}</argument></arguments></configuration>
+              <skip>${skip.summary}</skip>
+              <arguments><argument>${matriarch.test.outcomes}</argument><argument>0</argument></arguments>
+              <!-- Failsafe fails the build, with the better message -->
+              <successCodes><successCode>0</successCode><successCode>1</successCode></successCodes></configuration>
           </execution>
         </executions>
       </plugin>
@@ -167,6 +177,7 @@
               <execution><id>postgresql-19</id><goals><goal>integration-test</goal></goals>
                 <configuration><skipTests>${skip.newest}</skipTests><groups>any() | none()</groups>
                   <forkCount>2</forkCount><reportNameSuffix>postgresql-19</reportNameSuffix>
+                  <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests> <!-- none may be left to resume -->
                   <test>AdviceSqlIT,
                     VersionDifferencesIT,ServerParameterTest,LongWalIT,ClosedStandbyIT,WalTailIT,NextLogIT,
                     LostCommitsIT,ComparisonIT,HandOverIT#aQuery*,CrashHandoverIT#inAsynchronous*,RestoreIT#aDropped*</test>

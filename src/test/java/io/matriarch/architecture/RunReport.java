@@ -1,28 +1,36 @@
 package io.matriarch.architecture;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.io.UncheckedIOException;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.UniqueId;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Prints a line for each test class as it ends, also in a quiet build. If the system property {@code matriarch.test.outcomes} names a
- * directory, each JVM records there a line for each test, which {@code src/test/summary} adds up.
+ * Prints a line for each test class as it ends, also in a quiet build, and records the {@link Outcomes}.
  */
 public final class RunReport implements TestExecutionListener {
 
     private final Map<String, Tally> running = new ConcurrentHashMap<>();
+    private final Optional<Outcomes> outcomes;
+    private final Consumer<String> printer;
     private volatile TestPlan plan;
+
+    public RunReport() {
+        this(Outcomes.ofThisRun(), line -> System.out.println(line));
+    }
+
+    RunReport(Optional<Outcomes> outcomes, Consumer<String> printer) {
+        this.outcomes = outcomes;
+        this.printer = printer;
+    }
 
     @Override
     public void testPlanExecutionStarted(TestPlan testPlan) {
@@ -32,13 +40,16 @@ public final class RunReport implements TestExecutionListener {
     @Override
     public void executionStarted(TestIdentifier test) {
         if (isTopClass(test)) {
-            running.put(test.getUniqueId(), new Tally());
+            running.put(className(test), new Tally());
+            outcomes.ifPresent(kept -> kept.began(className(test), System.currentTimeMillis()));
         }
     }
 
     @Override
     public void executionSkipped(TestIdentifier test, String reason) {
-        skip(test, isTopClass(test) ? className(test) : test.getDisplayName(), reason);
+        executionStarted(test);
+        skip(test, reason);
+        finish(test);
     }
 
     @Override
@@ -47,38 +58,32 @@ public final class RunReport implements TestExecutionListener {
         boolean aborted = result.getStatus() == TestExecutionResult.Status.ABORTED;
         boolean failed = result.getStatus() == TestExecutionResult.Status.FAILED;
         if (aborted) {
-            skip(test, test.getDisplayName(), result.getThrowable().map(Throwable::getMessage).orElse(""));
+            skip(test, result.getThrowable().map(Throwable::getMessage).orElse(""));
         } else if (test.isTest() || failed) {
             tally.count(failed);
-            record(failed ? "failed" : "passed");
+            if (failed) {
+                outcomes.ifPresent(kept -> kept.failed(className(test), test.getLegacyReportingName()));
+            } else {
+                outcomes.ifPresent(kept -> kept.passed(className(test)));
+            }
         }
+        finish(test);
+    }
+
+    private void finish(TestIdentifier test) {
         if (isTopClass(test)) {
-            print(tally.line(className(test)));
-            running.remove(test.getUniqueId());
+            outcomes.ifPresent(kept -> kept.ended(className(test), System.currentTimeMillis()));
+            printer.accept(running.remove(className(test)).line(className(test)));
         }
     }
 
     /** Counts every test of a container that is skipped as a whole. */
-    private void skip(TestIdentifier test, String name, String reason) {
+    private void skip(TestIdentifier test, String reason) {
         long tests = Math.max(1, plan.getDescendants(test).stream().filter(child -> plan.getChildren(child).isEmpty()).count());
         String why = reason.replaceFirst("^Assumption failed: ", "").replace('\n', ' ');
         for (long i = 0; i < tests; i++) {
             tally(test).skip();
-            record("skipped " + why);
-        }
-        print("    skipped: " + name + ": " + why);
-    }
-
-    private static synchronized void record(String outcome) {
-        String directory = System.getProperty("matriarch.test.outcomes");
-        if (directory == null) {
-            return;
-        }
-        try {
-            Path file = Files.createDirectories(Path.of(directory)).resolve(Long.toString(ProcessHandle.current().pid()));
-            Files.writeString(file, outcome + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            outcomes.ifPresent(kept -> kept.skipped(className(test), test.getLegacyReportingName(), why));
         }
     }
 
@@ -88,25 +93,18 @@ public final class RunReport implements TestExecutionListener {
     }
 
     private static String className(TestIdentifier test) {
-        return test.getSource().map(s -> ((ClassSource) s).getClassName()).orElse(test.getDisplayName())
-            .replace("io.matriarch.", "");
+        return className(test.getUniqueIdObject());
+    }
+
+    /** Returns the outermost class of a test, or the name of the engine for the engine itself. */
+    static String className(UniqueId test) {
+        return test.getSegments().get(Math.min(1, test.getSegments().size() - 1)).getValue()
+                .replace("io.matriarch.", "");
     }
 
     /** The tally of the class that a test belongs to. */
     private Tally tally(TestIdentifier test) {
-        TestIdentifier at = test;
-        for (int depth = 0; depth < 20 && at != null; depth++) {
-            Tally found = running.get(at.getUniqueId());
-            if (found != null) {
-                return found;
-            }
-            at = plan.getParent(at).orElse(null);
-        }
-        return new Tally();
-    }
-
-    private static void print(String line) {
-        System.out.println(line);
+        return running.getOrDefault(className(test), new Tally());
     }
 
     /** Counts of one class. */

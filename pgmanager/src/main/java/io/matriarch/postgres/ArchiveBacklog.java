@@ -2,7 +2,9 @@ package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
 import io.matriarch.removal.Removals;
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -26,6 +28,8 @@ final class ArchiveBacklog {
     private static final int SHARE_OF_FREE_SPACE = 4;
     private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
     private static final int PAGE_ADDRESS = 8;
+    /** A segment begins with a magic number, unless the archive has encrypted it. */
+    private static final int MAGIC_BYTES = 2;
     private static final String COPYING = ".copying";
 
     /** The state of a WAL file, stored as the suffix of its name. */
@@ -62,6 +66,23 @@ final class ArchiveBacklog {
         this.directory = data.resolveSibling(data.getFileName().toString().replaceAll("[^\\w.-]", "_") + ".unarchived").resolve(systemIdentifier);
         this.segmentBytes = segmentBytes;
         this.maxBytes = maxBytes;
+    }
+
+    /** Checks whether two segments have different records. What follows the last record may be zeroed in only one. */
+    static boolean differ(Path one, Path other) throws IOException {
+        long at = Files.mismatch(one, other);
+        return Files.size(one) == Files.size(other) && at >= MAGIC_BYTES && goesOn(one, at) && goesOn(other, at);
+    }
+
+    private static boolean goesOn(Path segment, long offset) throws IOException {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(segment))) {
+            in.skipNBytes(offset);
+            int next = in.read();
+            while (next == 0) {
+                next = in.read();
+            }
+            return next > 0;
+        }
     }
 
     static boolean isSegment(String name) {

@@ -55,7 +55,8 @@ record ArchiveCommands(ReadyWal shell, ArchiveBacklog backlog, String archiveCom
         Path own = backlog.file(name, ArchiveBacklog.State.WAITING);
         try {
             boolean delivered = shell.restore(fetch.get(), backlog.placeholder(fetched), name).ok() && Files.exists(fetched) && Files.size(fetched) > 0;
-            if (delivered && ArchiveBacklog.isSegment(name) && Files.exists(own) && ContestedWal.differ(fetched, own)) {
+            if (delivered && ArchiveBacklog.isSegment(name) && Files.exists(own)
+                    && ArchiveBacklog.differ(fetched, own)) {
                 return Presence.CONTESTED;
             }
             // other content is no fault: the command may compress or encrypt

@@ -44,7 +44,7 @@ record CarriedFiles(DataDirectory live) {
 
     /** Gives a directory on the same file system these files, in place of its own of the same names. */
     void linkInto(Path target) throws IOException {
-        for (Path entry : CopyDirectory.entries(data(), "(?!(?:" + OF_THE_DATA + ")$).*")) {
+        for (Path entry : DataDirectory.entries(data(), "(?!(?:" + OF_THE_DATA + ")$).*")) {
             link(entry, target.resolve(entry.getFileName()));
         }
     }

@@ -111,7 +111,7 @@ final class CatalogPack {
         all.removeIf(Files::isSymbolicLink);
         String own = DataExchange.ofVersion(new DataDirectory(data).majorVersion().orElseThrow());
         for (Path link : DataDirectory.entries(data.resolve("pg_tblspc"))) {
-            for (Path files : CopyDirectory.entries(link.resolve("."), own)) {
+            for (Path files : DataDirectory.entries(link.resolve("."), own)) {
                 all.add(files.normalize());
                 all.addAll(DataDirectory.below(files.normalize()));
             }

@@ -1,8 +1,6 @@
 package io.matriarch.postgres;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -20,25 +18,6 @@ import org.slf4j.LoggerFactory;
 record ContestedWal(DataDirectory live, ControlFile.Contents control, Repository repository) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ContestedWal.class);
-    /** A segment begins with a magic number, unless the archive has encrypted it. */
-    private static final int MAGIC_BYTES = 2;
-
-    /** Checks whether two segments have different records. What follows the last record may be zeroed in only one. */
-    static boolean differ(Path one, Path other) throws IOException {
-        long at = Files.mismatch(one, other);
-        return Files.size(one) == Files.size(other) && at >= MAGIC_BYTES && goesOn(one, at) && goesOn(other, at);
-    }
-
-    private static boolean goesOn(Path segment, long offset) throws IOException {
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(segment))) {
-            in.skipNBytes(offset);
-            int next = in.read();
-            while (next == 0) {
-                next = in.read();
-            }
-            return next > 0;
-        }
-    }
 
     /** Marks the first such segment of each timeline, and returns the one at which PostgreSQL's archiver is stuck. */
     Optional<String> mark(String lastFailed) throws IOException {
@@ -68,7 +47,8 @@ record ContestedWal(DataDirectory live, ControlFile.Contents control, Repository
 
     private static boolean isForeign(Path archived, Path own) throws IOException {
         try {
-            return differ(archived, own) && Files.exists(own); // a segment is renamed before it is overwritten
+            // a segment is renamed before it is overwritten
+            return ArchiveBacklog.differ(archived, own) && Files.exists(own);
         } catch (NoSuchFileException e) {
             return false; // archived and recycled meanwhile
         }

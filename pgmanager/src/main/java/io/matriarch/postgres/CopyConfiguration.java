@@ -14,7 +14,6 @@ import java.util.Optional;
  */
 record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) {
 
-    static final String AUTO = "postgresql.auto.conf";
     private static final String ALL_SETTINGS = ".*\\.conf|patroni\\.dynamic\\.json";
     private static final String ACCESS_RULES = "pg_(hba|ident)\\.conf";
     private static final String ARCHIVING =
@@ -27,7 +26,7 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
     /** Sets the member's files aside, if it still has its data. */
     void save() throws IOException {
         Files.createDirectories(saved());
-        for (Path file : CopyDirectory.entries(directory.live().path(), ALL_SETTINGS)) {
+        for (Path file : DataDirectory.entries(directory.live().path(), ALL_SETTINGS)) {
             Files.copy(file, saved().resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
         }
         Optional<String> identifier = identifier(directory.live().path());
@@ -42,7 +41,7 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
         if (!isSameCluster()) {
             disableArchiving();
         }
-        for (Path file : CopyDirectory.entries(saved(), isSameCluster() ? ALL_SETTINGS : ACCESS_RULES)) {
+        for (Path file : DataDirectory.entries(saved(), isSameCluster() ? ALL_SETTINGS : ACCESS_RULES)) {
             DurableFiles.replace(data.resolve(file.getFileName()), Files.readAllBytes(file),
                     new DataDirectory(data).groupMayRead());
         }
@@ -50,7 +49,7 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
 
     /** These settings would replace the agents' own, and name programs and files of other machines. */
     private void disableArchiving() throws IOException {
-        for (Path file : CopyDirectory.entries(data, ".*\\.conf")) {
+        for (Path file : DataDirectory.entries(data, ".*\\.conf")) {
             DurableFiles.edit(file, text -> text.replaceAll(ARCHIVING, "# before the restore: $0"),
                     new DataDirectory(data).groupMayRead());
         }
@@ -73,7 +72,7 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
         if (inUse) {
             values.putAll(SettingsTree.read(data.resolve(name + ".conf")));
         }
-        values.putAll(SettingsTree.read(data.resolve(AUTO)));
+        values.putAll(SettingsTree.read(data.resolve(ConfigurationFiles.AUTO)));
         return values;
     }
 
@@ -86,7 +85,7 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
         Map<String, String> values = SettingsTree.read(Files.exists(installed) ? installed : firstBase());
         Parameters parameters = settings.parameters(PostgresRole.PRIMARY);
         values.putAll(new KnownParameters(programs, data).accepted(parameters.file()));
-        values.putAll(SettingsTree.read(data.resolve(AUTO)));
+        values.putAll(SettingsTree.read(data.resolve(ConfigurationFiles.AUTO)));
         values.putAll(parameters.controlled());
         return values;
     }

@@ -10,7 +10,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -21,20 +20,23 @@ record CopyDirectory(DataDirectory live, Path home) {
         return home.resolve("data");
     }
 
+    Path mappedTablespaces() {
+        return home.resolve("tablespaces");
+    }
+
     void create() throws IOException {
         Files.createDirectories(home.getParent());
         Files.createDirectories(home, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     /** Clears what an earlier attempt has left and pgBackRest would not: replay reuses the files of a tablespace that it creates. */
-    Repository.Place place(List<Long> tablespaces, boolean realLocations) throws IOException {
+    void prepare(List<Long> tablespaces) throws IOException {
         create();
         Removals.remove(data().resolve("pg_tblspc"), tablespaceFiles(data(), oid -> !tablespaces.contains(oid)),
                 ownCopy(), Map.of());
         if (Stream.of("PG_VERSION", "backup.manifest").noneMatch(name -> Files.exists(data().resolve(name)))) {
             removeData(data(), ownCopy());
         }
-        return new Repository.Place(data(), Optional.of(home.resolve("tablespaces")).filter(mapped -> !realLocations));
     }
 
     private static Proof ownCopy() throws IOException {
@@ -62,7 +64,7 @@ record CopyDirectory(DataDirectory live, Path home) {
         List<Path> outside = tablespaceFiles(directory, oid -> true);
         Path wal = directory.resolve("pg_wal");
         if (Files.isSymbolicLink(wal) && !usedByOthers(directory).contains(OuterDirectories.end(wal))) {
-            outside.addAll(entries(OuterDirectories.end(wal), "(?!lost\\+found).*"));
+            outside.addAll(DataDirectory.entries(OuterDirectories.end(wal), "(?!lost\\+found).*"));
         }
         new OldData(live, directory).remove(outside, proof);
     }
@@ -73,7 +75,7 @@ record CopyDirectory(DataDirectory live, Path home) {
         for (long oid : tablespaces(directory)) {
             Path location = OuterDirectories.end(directory.resolve("pg_tblspc").resolve(Long.toString(oid)));
             if (which.test(oid) && !usedByOthers(directory).contains(location)) {
-                files.addAll(entries(location, ofThisVersion));
+                files.addAll(DataDirectory.entries(location, ofThisVersion));
             }
         }
         return files;
@@ -87,17 +89,12 @@ record CopyDirectory(DataDirectory live, Path home) {
 
     /** Returns the OIDs of the tablespaces of a data directory, in ascending order. */
     static List<Long> tablespaces(Path directory) throws IOException {
-        return entries(directory.resolve("pg_tblspc"), "\\d{1,10}").stream().map(link -> Long.valueOf(link.getFileName().toString())).sorted().toList();
+        return DataDirectory.entries(directory.resolve("pg_tblspc"), "\\d{1,10}").stream()
+                .map(link -> Long.valueOf(link.getFileName().toString())).sorted().toList();
     }
 
     /** Checks whether a data directory has tablespaces, or its WAL elsewhere. */
     static boolean isLinked(Path directory) throws IOException {
         return !OuterDirectories.ends(List.of(directory)).isEmpty();
-    }
-
-    /** Returns the entries whose names match, in order; none if there is no such directory. */
-    static List<Path> entries(Path directory, String name) throws IOException {
-        return DataDirectory.entries(directory).stream().filter(entry -> entry.getFileName().toString().matches(name))
-                .sorted().toList();
     }
 }

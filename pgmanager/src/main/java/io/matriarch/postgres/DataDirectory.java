@@ -432,7 +432,7 @@ final class DataDirectory {
         all.removeIf(sibling -> !sibling.equals(realPath()) && !Files.isExecutable(sibling)
                 && !endingOf(sibling).matches("(aside|kept)-.*|failed|restore|upgrade"));
         withSiblings().stream().map(sibling -> sibling.resolve("data")).filter(Files::isDirectory).forEach(all::add);
-        all.add(new UpgradeHome(this).oldData());
+        all.add(OldData.duringUpgrade(this));
         return all;
     }
 
@@ -461,6 +461,12 @@ final class DataDirectory {
             }
         }
         return entries;
+    }
+
+    /** Returns the entries whose names match, in order; none if there is no such directory. */
+    static List<Path> entries(Path directory, String name) throws IOException {
+        return entries(directory).stream().filter(entry -> entry.getFileName().toString().matches(name))
+                .sorted().toList();
     }
 
     /** Lists everything below a directory, parents first; empty if there is none. Symbolic links are not followed. */

@@ -77,7 +77,7 @@ record DataExchange(UpgradeHome home) {
     }
 
     private static void moveEntries(Path from, Path to) throws IOException {
-        for (Path entry : CopyDirectory.entries(from, WAL_FILES)) {
+        for (Path entry : DataDirectory.entries(from, WAL_FILES)) {
             Files.move(entry, to.resolve(entry.getFileName()), StandardCopyOption.ATOMIC_MOVE);
         }
         AtomicFile.sync(to);
@@ -121,7 +121,7 @@ record DataExchange(UpgradeHome home) {
     private static void putWalBack(Path place, Proof proof) throws IOException {
         Path moving = place.resolve(OLD_WAL_MOVING);
         if (Files.exists(place.resolve(OLD_WAL))) {
-            Removals.remove(place, CopyDirectory.entries(place, WAL_FILES), proof, Map.of());
+            Removals.remove(place, DataDirectory.entries(place, WAL_FILES), proof, Map.of());
             DurableFiles.move(place.resolve(OLD_WAL), moving);
         }
         if (Files.exists(moving)) {
@@ -141,7 +141,7 @@ record DataExchange(UpgradeHome home) {
         Optional<Path> wal = outerWal(old);
         if (wal.isPresent()) {
             String names = isTakenOver ? Pattern.quote(OLD_WAL) : "(?!lost\\+found).*";
-            outside.addAll(CopyDirectory.entries(wal.get(), names));
+            outside.addAll(DataDirectory.entries(wal.get(), names));
         }
         new OldData(live(), old).remove(outside, proof);
     }
@@ -166,7 +166,7 @@ record DataExchange(UpgradeHome home) {
         List<Path> files = new ArrayList<>();
         if (version.isPresent()) {
             for (Path location : locations(data).values()) {
-                files.addAll(CopyDirectory.entries(location, ofVersion(version.get())));
+                files.addAll(DataDirectory.entries(location, ofVersion(version.get())));
             }
         }
         return files;

@@ -231,7 +231,8 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
     private void awaitArchive(String segment, boolean withBacklog, Duration stalled) throws IOException, InterruptedException, OperationFailedException {
         long fewest = Long.MAX_VALUE;
         for (long moved = System.nanoTime(); System.nanoTime() - moved < stalled.toNanos(); Thread.sleep(POLL.toMillis())) {
-            long waiting = (withBacklog ? backlog() : 0) + CopyDirectory.entries(live().path().resolve("pg_wal/archive_status"), ".*\\.ready").stream()
+            long waiting = (withBacklog ? backlog() : 0)
+                    + DataDirectory.entries(live().path().resolve("pg_wal/archive_status"), ".*\\.ready").stream()
                     .filter(mark -> mark.getFileName().toString().compareTo(segment + ".ready") <= 0).count();
             if (waiting == 0) {
                 return;

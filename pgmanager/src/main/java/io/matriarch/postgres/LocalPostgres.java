@@ -38,8 +38,6 @@ public final class LocalPostgres implements Postgres {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalPostgres.class);
 
-    private static final Duration QUESTION = Duration.ofSeconds(1);
-
     private final AtomicReference<ServerSettings> settings;
     private final DataDirectory dataDirectory;
     private final ConfigCache cache;
@@ -111,7 +109,9 @@ public final class LocalPostgres implements Postgres {
         hooks = new Hooks(settings::get, programs);
         drain = new Drain(new ClientSessions(sql, server), guard, exits::tell);
         Operations.Parts parts = new Operations.Parts(dataDirectory, files, control, server, sql, starter,
-                new ReplicaCreation(dataDirectory, programs, new BaseBackup(dataDirectory, programs), ports), new Rewind(dataDirectory, control, files, programs), founding, hooks);
+                new ReplicaCreation(dataDirectory, programs, new BaseBackup(dataDirectory, programs), ports,
+                        new RepositoryClone(dataDirectory, programs)::run),
+                new Rewind(dataDirectory, control, files, programs), founding, hooks);
         diverged = new DivergedWal(dataDirectory, sql, new OwnThread("keep-wal"));
         operations = new Operations(parts, settings::get, pgpass, drain, diverged);
         restores = new LocalRestoreSite(dataDirectory, programs, settings::get, exits::tell);
@@ -270,16 +270,7 @@ public final class LocalPostgres implements Postgres {
 
     @Override
     public boolean resumeReplay() {
-        try {
-            boolean resumed = sql.resumeReplay(QUESTION);
-            if (!resumed) {
-                LOG.warn("the replica is paused at a recovery target; restart it to resume replication");
-            }
-            return resumed;
-        } catch (SQLException e) {
-            LOG.warn("cannot resume the replay: {}", e.getMessage());
-            return false;
-        }
+        return PausedReplay.resume(sql);
     }
 
     @Override

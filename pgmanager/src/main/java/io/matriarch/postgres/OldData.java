@@ -89,4 +89,9 @@ record OldData(DataDirectory live, Path path) {
             return Optional.empty(); // proves nothing, so the data stays
         }
     }
+
+    /** Returns where a major upgrade keeps the old data while it converts it. */
+    static Path duringUpgrade(DataDirectory live) {
+        return live.sibling("upgrade").resolve("old");
+    }
 }

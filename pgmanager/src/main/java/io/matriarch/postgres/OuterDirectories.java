@@ -183,7 +183,7 @@ final class OuterDirectories {
                 continue;
             }
             if (before.stillHoldsFor(place)) {
-                Removals.remove(place, CopyDirectory.entries(place, "(?!lost\\+found).*"),
+                Removals.remove(place, DataDirectory.entries(place, "(?!lost\\+found).*"),
                         Proof.ownCopy("it was empty before an unfinished copy", before), Map.of());
             } else {
                 String text = place + " is not emptied: a volume may have been mounted there since the copy began";

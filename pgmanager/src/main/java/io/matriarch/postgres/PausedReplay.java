@@ -29,4 +29,18 @@ final class PausedReplay {
             return false;
         }
     }
+
+    /** Resumes a paused replay. Returns false, and logs why, if it stays paused. */
+    static boolean resume(LocalSql sql) {
+        try {
+            boolean resumed = sql.resumeReplay(QUESTION);
+            if (!resumed) {
+                LOG.warn("the replica is paused at a recovery target; restart it to resume replication");
+            }
+            return resumed;
+        } catch (SQLException e) {
+            LOG.warn("cannot resume the replay: {}", e.getMessage());
+            return false;
+        }
+    }
 }

@@ -331,4 +331,9 @@ final class Programs {
             return text.toString();
         }
     }
+
+    /** Checks whether a program of PostgreSQL is installed. */
+    boolean has(String name) {
+        return binaries().has(name);
+    }
 }

@@ -23,8 +23,18 @@ final class ReplicaCreation {
     private final Programs programs;
     private final BaseBackup baseBackup;
     private final PortCheck ports;
+    private final Shortcut shortcut;
 
-    ReplicaCreation(DataDirectory dataDirectory, Programs programs, BaseBackup baseBackup, PortCheck ports) {
+    /** A way to fill the data directory that is tried before a base backup, unless the user has named methods. */
+    @FunctionalInterface
+    interface Shortcut {
+        /** Returns false, with the data directory still empty, if it does not apply or fails. */
+        boolean run(Work work, UpstreamServer source, ServerSettings settings) throws OperationFailedException;
+    }
+
+    ReplicaCreation(DataDirectory dataDirectory, Programs programs, BaseBackup baseBackup, PortCheck ports,
+            Shortcut shortcut) {
+        this.shortcut = shortcut;
         this.ports = ports;
         this.dataDirectory = dataDirectory;
         this.programs = programs;
@@ -56,7 +66,7 @@ final class ReplicaCreation {
         new AbandonedDirectories(dataDirectory, settings)
                 .setAsideLinkedWal(source, settings.tools().basebackupOptions());
         ReplicaMethods methods = settings.replicaMethods(source.isEmpty() || source.get().isRemote());
-        if (methods.names().isEmpty() && source.isPresent() && new RepositoryClone(dataDirectory, programs).run(work, source.get(), settings)) {
+        if (methods.names().isEmpty() && source.isPresent() && shortcut.run(work, source.get(), settings)) {
             return;
         }
         OperationFailedException last = new OperationFailedException("no method of create_replica_methods can do without a source");

@@ -163,7 +163,7 @@ final class RestoredCopy {
         if (limit.isZero()) {
             return before.prevented("backup.amcheck is off");
         }
-        if (!programs.binaries().has(Amcheck.PROGRAM)) {
+        if (!programs.has(Amcheck.PROGRAM)) {
             return before.prevented(programs.binaries().program(Amcheck.PROGRAM)
                     + " is missing; it is part of PostgreSQL 14 and later");
         }
@@ -227,7 +227,9 @@ final class RestoredCopy {
         }
         server.kill();
         progress.accept(Phase.RESTORING, Optional.empty());
-        repository.restore(backup.label(), directory.place(backup.tablespaces(), order.overOwnData()),
+        directory.prepare(backup.tablespaces());
+        Optional<Path> mapped = order.overOwnData() ? Optional.empty() : Optional.of(directory.mappedTablespaces());
+        repository.restore(backup.label(), new Repository.Place(directory.data(), mapped),
                 percent -> progress.accept(Phase.RESTORING, Optional.of(percent)));
     }
 
@@ -255,7 +257,7 @@ final class RestoredCopy {
                 throw new OperationFailedException(refusal.get());
             }
         } else {
-            DurableFiles.delete(data.resolve(CopyConfiguration.AUTO)); // it would overrule the copy's file
+            DurableFiles.delete(data.resolve(ConfigurationFiles.AUTO)); // it would overrule the copy's file
         }
         server.configure(leads ? both.forLeading() : both.forReading());
         return both;

@@ -56,7 +56,7 @@ final class Rewind {
         if (!settings.tools().usePgRewind()) {
             return Optional.of("use_pg_rewind is off");
         }
-        if (!programs.binaries().has("pg_rewind")) {
+        if (!programs.has("pg_rewind")) {
             return Optional.of("pg_rewind is not installed in " + programs.binaries().directory());
         }
         return data.dataChecksums() || data.walLogHints() ? Optional.empty()

@@ -60,7 +60,7 @@ final class SettingsTree {
             List<Path> included = List.of();
             switch (name) {
                 case "include", "include_if_exists" -> included = List.of(file.resolveSibling(value));
-                case "include_dir" -> included = CopyDirectory.entries(file.resolveSibling(value), "[^.].*\\.conf");
+                case "include_dir" -> included = DataDirectory.entries(file.resolveSibling(value), "[^.].*\\.conf");
                 default -> values.put(name, value);
             }
             for (Path next : included) {

@@ -27,9 +27,9 @@ public final class Tablespaces {
         if (new DataDirectory(data).kind() != PostgresStatus.DataDirectory.PRESENT) {
             return missing;
         }
-        for (Path link : CopyDirectory.entries(data.resolve("pg_tblspc"), "\\d+")) {
+        for (Path link : DataDirectory.entries(data.resolve("pg_tblspc"), "\\d+")) {
             String version = new DataDirectory(data).majorVersion().map(String::valueOf).orElse("\\d+");
-            if (Files.isSymbolicLink(link) && CopyDirectory.entries(link, "PG_" + version + "_\\d+").isEmpty()) {
+            if (Files.isSymbolicLink(link) && DataDirectory.entries(link, "PG_" + version + "_\\d+").isEmpty()) {
                 missing.add(OuterDirectories.end(link).resolve("PG_" + version + "_" + catalogVersion(data)));
             }
         }

@@ -114,7 +114,7 @@ final class UpgradeCheck {
             if (location.startsWith(data)) {
                 found.obstacle("The tablespace " + location + " is inside the data directory. Move it out.");
             }
-            CopyDirectory.entries(location, DataExchange.ofVersion(order.to())).forEach(foreign ->
+            DataDirectory.entries(location, DataExchange.ofVersion(order.to())).forEach(foreign ->
                     found.obstacle(foreign + " is in the way. Remove it, unless another cluster uses it."));
         }
         if (data.toString().contains("/postgresql/" + order.from() + "/")) {
@@ -201,7 +201,7 @@ final class UpgradeCheck {
         Path data = home.scratch().resolve("trial");
         cluster.initdb(next, data);
         new CarriedFiles(home.live()).linkInto(data);
-        Files.deleteIfExists(data.resolve(CopyConfiguration.AUTO)); // its values are among those in effect
+        Files.deleteIfExists(data.resolve(ConfigurationFiles.AUTO)); // its values are among those in effect
         PrivateServer server = cluster.server(next, data);
         cluster.start(server, configuration.after(), Map.of());
         try (PatientSession session = PatientSession.open(server.target())) {

@@ -65,7 +65,7 @@ record UpgradeHome(DataDirectory live) {
     }
 
     Path oldData() {
-        return path().resolve("old");
+        return OldData.duringUpgrade(live);
     }
 
     Path newData() {
@@ -110,7 +110,7 @@ record UpgradeHome(DataDirectory live) {
         for (Path data : List.of(oldData(), newData())) {
             Proof.require(Files.notExists(data), path() + " is not removed: " + data + " may be the only copy");
         }
-        for (Path entry : CopyDirectory.entries(path(), "(?!marker$).*")) {
+        for (Path entry : DataDirectory.entries(path(), "(?!marker$).*")) {
             Removals.scratch(entry);
         }
         Removals.scratch(path());

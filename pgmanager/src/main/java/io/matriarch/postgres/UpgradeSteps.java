@@ -26,7 +26,7 @@ record UpgradeSteps(UpgradeHome home, Operations.Parts parts, Programs programs,
                     PgPass pgpass) {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeSteps.class);
     private static final List<String> WRITTEN_BY_INITDB =
-            List.of("postgresql.conf", CopyConfiguration.AUTO, "pg_hba.conf", "pg_ident.conf", "postmaster.opts");
+            List.of("postgresql.conf", ConfigurationFiles.AUTO, "pg_hba.conf", "pg_ident.conf", "postmaster.opts");
 
     /** Returns a sentence for the outcome. */
     String run(Work work, UpgradeStep step) throws OperationFailedException, IOException {

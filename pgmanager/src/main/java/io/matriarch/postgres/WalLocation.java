@@ -161,6 +161,6 @@ public final class WalLocation {
     }
 
     private static boolean isEmpty(Path place) throws IOException {
-        return CopyDirectory.entries(place, "(?!lost\\+found$).*").isEmpty();
+        return DataDirectory.entries(place, "(?!lost\\+found$).*").isEmpty();
     }
 }

@@ -44,21 +44,21 @@ import org.junit.jupiter.api.io.TempDirFactory;
  * A member on real PostgreSQL for tests, in a directory of its own. PostgreSQL refuses to run as root; when the tests
  * do, the server programs run as the user postgres.
  */
-final class TestMember implements AutoCloseable {
+public final class TestMember implements AutoCloseable {
 
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    public static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Credentials SUPERUSER = new Credentials("boss", Optional.of(new Secret("b:o\\ss word")), Map.of());
     private static final Credentials REPLICATION = new Credentials("stream", Optional.of(new Secret("st'ream")), Map.of());
     private static final Credentials REWIND = new Credentials("rewinder", Optional.of(new Secret("rewind")), Map.of());
     private static final boolean ROOT = LocalPostgres.rootComplaint().isPresent();
 
-    final String name;
-    final Path home;
-    final PostgresqlConfig config;
+    public final String name;
+    public final Path home;
+    public final PostgresqlConfig config;
     final BootstrapConfig bootstrap;
     final Map<String, Object> dynamic;
     final GuardSetup guarding;
-    LocalPostgres postgres;
+    public LocalPostgres postgres;
 
     private TestMember(String name, Path home, PostgresqlConfig config, BootstrapConfig bootstrap, GuardSetup guarding) {
         this.name = name;
@@ -150,7 +150,7 @@ final class TestMember implements AutoCloseable {
     }
 
     /** Owned by postgres, reachable by it. */
-    static void giveToPostgres(Path directory) throws IOException {
+    public static void giveToPostgres(Path directory) throws IOException {
         if (ROOT) {
             var principals = directory.getFileSystem().getUserPrincipalLookupService();
             Files.setOwner(directory, principals.lookupPrincipalByName("postgres"));
@@ -166,7 +166,7 @@ final class TestMember implements AutoCloseable {
         Files.deleteIfExists(root);
     }
 
-    static CommandPrefix prefix() {
+    public static CommandPrefix prefix() {
         return ROOT ? new CommandPrefix(List.of("/usr/bin/setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups",
                 "--", "/usr/bin/env", "HOME=/nonexistent")) : CommandPrefix.NONE;
     }
@@ -192,12 +192,12 @@ final class TestMember implements AutoCloseable {
         return outcome;
     }
 
-    void mustRun(Operation operation) {
+    public void mustRun(Operation operation) {
         LongTaskStatus.Outcome outcome = run(operation, () -> true);
         assertTrue(outcome.success(), outcome.message());
     }
 
-    PostgresStatus look() {
+    public PostgresStatus look() {
         return postgres.observe(Duration.ofSeconds(10));
     }
 
@@ -216,18 +216,18 @@ final class TestMember implements AutoCloseable {
                 .anyMatch(r -> r.applicationName().equals(name) && r.state().equals("streaming")));
     }
 
-    Connection connect() throws SQLException {
+    public Connection connect() throws SQLException {
         return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + config.listenPort() + "/postgres?socketTimeout=20",
                 SUPERUSER.username(), SUPERUSER.password().orElseThrow().reveal());
     }
 
-    void sql(String statement) throws SQLException {
+    public void sql(String statement) throws SQLException {
         try (Connection connection = connect(); Statement s = connection.createStatement()) {
             s.execute(statement);
         }
     }
 
-    String ask(String query) throws SQLException {
+    public String ask(String query) throws SQLException {
         try (Connection connection = connect(); Statement s = connection.createStatement(); ResultSet row = s.executeQuery(query)) {
             return row.next() ? row.getString(1) : null;
         }
@@ -250,7 +250,7 @@ final class TestMember implements AutoCloseable {
         new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + pid).start().waitFor();
     }
 
-    static Tick now() {
+    public static Tick now() {
         return new Tick(System.nanoTime());
     }
 

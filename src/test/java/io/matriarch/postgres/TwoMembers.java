@@ -15,15 +15,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests with two members on real PostgreSQL, both still empty. */
-abstract class TwoMembers {
+public abstract class TwoMembers {
 
-    static final Duration START = Duration.ofSeconds(30);
+    public static final Duration START = Duration.ofSeconds(30);
 
     @TempDir(factory = TestMember.InMemory.class)
     Path directory;
 
-    TestMember a;
-    TestMember b;
+    public TestMember a;
+    public TestMember b;
 
     @BeforeEach
     void members() throws Exception {

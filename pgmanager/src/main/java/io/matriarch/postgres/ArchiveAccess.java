@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
 import io.matriarch.ha.ArchiveAdvice;
 import io.matriarch.ha.Closed;
@@ -33,15 +34,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any thread. The loop's observations are acted on by a thread of this class, since the data volume may hang.
  */
-final class ArchiveAccess implements AutoCloseable {
+@Internal
+public final class ArchiveAccess implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveAccess.class);
     private static final Duration FAILOVER_LIMIT = Duration.ofSeconds(5);
     private static final Duration TO_STREAM = Duration.ofSeconds(3);
 
     /** The collaborators. */
-    record Parts(DataDirectory data, ConfigurationFiles files, ControlFile control, ServerProcess server,
-                 PgPass pgpass) {
+    public record Parts(DataDirectory data, ConfigurationFiles files, ControlFile control, ServerProcess server,
+                        PgPass pgpass) {
     }
 
     private final Parts parts;
@@ -66,14 +68,14 @@ final class ArchiveAccess implements AutoCloseable {
     private Optional<Set<Long>> segmentsAtLastCheck = Optional.empty();
     private String lastError = "";
 
-    ArchiveAccess(Parts parts, Supplier<ServerSettings> settings) {
+    public ArchiveAccess(Parts parts, Supplier<ServerSettings> settings) {
         this.parts = parts;
         this.gate = parts.files.gate();
         this.settings = settings;
     }
 
     /** Never waits. */
-    void advise(ArchiveAdvice now) {
+    public void advise(ArchiveAdvice now) {
         if (!now.equals(advice)) {
             advice = now;
             background.execute(this::update);
@@ -81,7 +83,7 @@ final class ArchiveAccess implements AutoCloseable {
     }
 
     /** Never waits. */
-    void observed(PostgresStatus status) {
+    public void observed(PostgresStatus status) {
         seen = Optional.of(status);
         background.execute(() -> {
             if (status.alive() && !status.connectable()) {
@@ -92,7 +94,7 @@ final class ArchiveAccess implements AutoCloseable {
     }
 
     /** Runs an operation with the gate as that operation needs it. */
-    String during(Work work, OperationRunner.Steps steps) throws OperationFailedException {
+    public String during(Work work, OperationRunner.Steps steps) throws OperationFailedException {
         Operation operation = work.operation();
         work.beforeStandbyStart(this::beforeStart);
         try {
@@ -125,7 +127,7 @@ final class ArchiveAccess implements AutoCloseable {
     }
 
     /** Ends the use of the archive on behalf of the present source. */
-    synchronized void revoke() {
+    public synchronized void revoke() {
         changes++;
         gap = Optional.empty();
         bareCopy = false;

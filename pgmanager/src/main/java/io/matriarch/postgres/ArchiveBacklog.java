@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
+import io.matriarch.config.Internal;
 import io.matriarch.removal.Removals;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -21,7 +22,8 @@ import java.util.stream.Stream;
  * rewind or a new base backup does not affect it. It holds copies, not hard links, because PostgreSQL overwrites the segments that it
  * recycles. Any thread.
  */
-final class ArchiveBacklog {
+@Internal
+public final class ArchiveBacklog {
 
     static final long MAX_BYTES = 4L << 30;
     /** The backlog may take up to one part in this many of the space that would be free without it. */
@@ -33,7 +35,7 @@ final class ArchiveBacklog {
     private static final String COPYING = ".copying";
 
     /** The state of a WAL file, stored as the suffix of its name. */
-    enum State {
+    public enum State {
         /** This member has to archive the file. */
         WAITING(".waiting"),
         /** The primary has not archived the file yet; this replica will if it is promoted. */
@@ -55,12 +57,12 @@ final class ArchiveBacklog {
     private final int segmentBytes;
     private final long maxBytes;
 
-    ArchiveBacklog(DataDirectory dataDirectory, ControlFile.Contents control) {
+    public ArchiveBacklog(DataDirectory dataDirectory, ControlFile.Contents control) {
         this(dataDirectory, control.data().systemIdentifier(), control.walSegmentBytes(), MAX_BYTES);
     }
 
     /** @param systemIdentifier names a subdirectory, so that WAL of an earlier cluster never reaches the archive of a later one */
-    ArchiveBacklog(DataDirectory dataDirectory, String systemIdentifier, int segmentBytes, long maxBytes) {
+    public ArchiveBacklog(DataDirectory dataDirectory, String systemIdentifier, int segmentBytes, long maxBytes) {
         this.data = dataDirectory.realPath();
         // the name becomes part of %p, which most commands do not quote
         this.directory = data.resolveSibling(data.getFileName().toString().replaceAll("[^\\w.-]", "_") + ".unarchived").resolve(systemIdentifier);
@@ -69,7 +71,7 @@ final class ArchiveBacklog {
     }
 
     /** Checks whether two segments have different records. What follows the last record may be zeroed in only one. */
-    static boolean differ(Path one, Path other) throws IOException {
+    public static boolean differ(Path one, Path other) throws IOException {
         long at = Files.mismatch(one, other);
         return Files.size(one) == Files.size(other) && at >= MAGIC_BYTES && goesOn(one, at) && goesOn(other, at);
     }
@@ -85,41 +87,41 @@ final class ArchiveBacklog {
         }
     }
 
-    static boolean isSegment(String name) {
+    public static boolean isSegment(String name) {
         return SEGMENT.matcher(name).matches();
     }
 
     /** Returns the number of the segment that a file name begins with, counted from WAL position zero. */
-    long number(String name) {
+    public long number(String name) {
         return Long.parseLong(name.substring(8, 16), 16) * ((1L << 32) / segmentBytes) + Long.parseLong(name.substring(16, 24), 16);
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
-    Path file(String name, State state) {
+    public Path file(String name, State state) {
         return directory.resolve(name + state.suffix);
     }
 
     /** Lists the WAL files in a state, oldest first. */
-    List<String> names(State state) throws IOException {
+    public List<String> names(State state) throws IOException {
         return DataDirectory.entries(directory).stream().map(file -> file.getFileName().toString())
                 .filter(name -> name.endsWith(state.suffix))
                 .map(name -> name.substring(0, name.length() - state.suffix.length())).sorted().toList();
     }
 
-    boolean isInPgWal(String name) {
+    public boolean isInPgWal(String name) {
         return Files.exists(data.resolve("pg_wal").resolve(name));
     }
 
     /** Checks whether the file is marked for PostgreSQL's own archiver. */
-    boolean isMarkedReady(String name) {
+    public boolean isMarkedReady(String name) {
         return Files.exists(mark(name, ".ready"));
     }
 
     /** Lists the segments of {@code pg_wal} below a number that are not marked as archived. A primary gives them to its archiver. */
-    List<String> notMarkedDone(long end) throws IOException {
+    public List<String> notMarkedDone(long end) throws IOException {
         try (Stream<Path> files = Files.list(data.resolve("pg_wal"))) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> isSegment(name) && number(name) < end && !Files.exists(mark(name, ".done"))).sorted().toList();
@@ -127,7 +129,7 @@ final class ArchiveBacklog {
     }
 
     /** Keeps PostgreSQL from archiving a complete segment that was {@linkplain #add added}, even if it had no mark. */
-    void markDone(String name) throws IOException {
+    public void markDone(String name) throws IOException {
         DurableFiles.write(mark(name, ".done"), "", false);
         Files.deleteIfExists(mark(name, ".ready"));
     }
@@ -137,7 +139,7 @@ final class ArchiveBacklog {
      *
      * @return false if the file is gone or does not fit; it is then recorded as missing
      */
-    boolean add(String name) throws IOException {
+    public boolean add(String name) throws IOException {
         create(directory);
         Path waiting = file(name, State.WAITING);
         if (Files.exists(file(name, State.HELD))) {
@@ -155,41 +157,41 @@ final class ArchiveBacklog {
     }
 
     /** Copies a segment that the primary has not archived, if it is in {@code pg_wal} and fits. */
-    void hold(String name) throws IOException {
+    public void hold(String name) throws IOException {
         if (!Files.exists(file(name, State.WAITING))) {
             copy(name, file(name, State.HELD));
         }
     }
 
     /** Gives up archiving a waiting file, and keeps it. */
-    void setAside(String name) throws IOException {
+    public void setAside(String name) throws IOException {
         Files.move(file(name, State.WAITING), file(name, State.CONTESTED), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Removes a file, unless it has been set aside. */
-    void remove(String name) throws IOException {
+    public void remove(String name) throws IOException {
         for (State state : List.of(State.WAITING, State.HELD, State.MISSING)) {
             Files.deleteIfExists(file(name, state));
         }
     }
 
     /** Returns the path, not yet in use, under which a command gets or delivers a file. Archive tools need its original name. */
-    Path scratch(String name) throws IOException {
+    public Path scratch(String name) throws IOException {
         Path scratch = directory.resolve("scratch");
         Removals.scratch(scratch);
         return create(scratch).resolve(name);
     }
 
     /** Returns a path as {@code %p}: relative to the data directory, where the commands run. */
-    String placeholder(Path file) {
+    public String placeholder(Path file) {
         return data.relativize(file).toString();
     }
 
-    void create() throws IOException {
+    public void create() throws IOException {
         create(directory);
     }
 
-    static Path create(Path directory) throws IOException {
+    public static Path create(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             create(directory.getParent());
             Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(

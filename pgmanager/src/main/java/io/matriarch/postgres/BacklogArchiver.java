@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
 import io.matriarch.doctor.ArchiveFacts;
 import io.matriarch.ha.Operation;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * Archives the {@link ArchiveBacklog} while the server runs, in any role, and retries each file until the archive has it. One thread
  * runs the user's commands and another one runs {@link PredecessorWal}, so a command that hangs delays nothing else.
  */
-final class BacklogArchiver implements AutoCloseable {
+@Internal
+public final class BacklogArchiver implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BacklogArchiver.class);
     private static final Duration ROUND = Duration.ofSeconds(2);
@@ -35,7 +37,8 @@ final class BacklogArchiver implements AutoCloseable {
     private static final int MAX_ROUNDS_BETWEEN_ATTEMPTS = 15;
 
     /** The collaborators. {@code operation} returns the operation that is running. */
-    record Parts(DataDirectory dataDirectory, ControlFile control, ServerProcess server, LocalSql sql, ReadyWal shell, PredecessorWal predecessor,
+    public record Parts(DataDirectory dataDirectory, ControlFile control, ServerProcess server, LocalSql sql,
+            ReadyWal shell, PredecessorWal predecessor,
                  Supplier<Optional<Operation>> operation) {
     }
 
@@ -61,7 +64,7 @@ final class BacklogArchiver implements AutoCloseable {
     private boolean started;
     private long round;
 
-    BacklogArchiver(Parts parts, Supplier<ServerSettings> settings) {
+    public BacklogArchiver(Parts parts, Supplier<ServerSettings> settings) {
         this.parts = parts;
         this.settings = settings;
         this.placeholders = new PlaceholderArchiver(parts.dataDirectory);
@@ -73,7 +76,7 @@ final class BacklogArchiver implements AutoCloseable {
 
     /** Starts the threads unless they are running. */
     @SuppressWarnings("FutureReturnValueIgnored") // run() handles the exceptions, and close() cancels the tasks
-    synchronized void start() {
+    public synchronized void start() {
         if (!started) {
             started = true;
             tracking.scheduleWithFixedDelay(() -> run(this::track), ROUND.toMillis(), ROUND.toMillis(), TimeUnit.MILLISECONDS);
@@ -82,7 +85,7 @@ final class BacklogArchiver implements AutoCloseable {
     }
 
     /** Announces an operation and returns immediately. A promotion has the remaining unarchived segments copied in parallel. */
-    void onOperation(Operation operation) {
+    public void onOperation(Operation operation) {
         start();
         parts.predecessor.onOperation(operation);
         if (operation instanceof Operation.Promote) {
@@ -217,7 +220,7 @@ final class BacklogArchiver implements AutoCloseable {
     }
 
     /** Reports the files that could not be archived; empty if there are none. Any thread. */
-    Optional<ArchiveFacts> facts() {
+    public Optional<ArchiveFacts> facts() {
         Optional<ControlFile.Contents> control = parts.control.read();
         if (control.isEmpty()) {
             return Optional.empty();

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
+import io.matriarch.config.Internal;
 import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +14,8 @@ import java.nio.file.attribute.PosixFilePermissions;
  * The files of a data directory that are not PostgreSQL's data: configuration, certificates, logs. They wait in
  * {@code main.carried}, as hard links, from the end of the old data until the first start of the new.
  */
-record CarriedFiles(DataDirectory live) {
+@Internal
+public record CarriedFiles(DataDirectory live) {
     private static final String OF_THE_DATA = "base|global|PG_VERSION|pg_(commit_ts|dynshmem|logical|multixact|notify"
             + "|replslot|serial|snapshots|stat|stat_tmp|subtrans|tblspc|twophase|wal|xact|upgrade_output\\.d)"
             + "|postmaster\\.(pid|opts)|(backup_label|tablespace_map)(\\.old)?|backup_manifest|promote"
@@ -24,7 +26,7 @@ record CarriedFiles(DataDirectory live) {
         return live.sibling("carried");
     }
 
-    void save() throws IOException {
+    public void save() throws IOException {
         Path building = live.sibling("carrying");
         discard();
         Files.createDirectory(building, PosixFilePermissions.asFileAttribute(Files.getPosixFilePermissions(data())));
@@ -43,7 +45,7 @@ record CarriedFiles(DataDirectory live) {
     }
 
     /** Gives a directory on the same file system these files, in place of its own of the same names. */
-    void linkInto(Path target) throws IOException {
+    public void linkInto(Path target) throws IOException {
         for (Path entry : DataDirectory.entries(data(), "(?!(?:" + OF_THE_DATA + ")$).*")) {
             link(entry, target.resolve(entry.getFileName()));
         }
@@ -75,14 +77,14 @@ record CarriedFiles(DataDirectory live) {
     }
 
     /** Puts the files into the data directory. They keep waiting until {@link #discard}, so this may be repeated. */
-    void deliver() throws IOException {
+    public void deliver() throws IOException {
         for (Path entry : DataDirectory.entries(place())) {
             link(entry, data().resolve(entry.getFileName()));
         }
         AtomicFile.sync(data());
     }
 
-    void discard() throws IOException {
+    public void discard() throws IOException {
         Path building = live.sibling("carrying");
         Removals.scratch(building);
         if (areWaiting()) {

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -16,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * A timeout that restarts whenever the checkpointer has written a page. If the kernel does not report the I/O of that process, the timeout
  * is fixed. For one wait; one thread.
  */
-final class CheckpointProgress {
+@Internal
+public final class CheckpointProgress {
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointProgress.class);
     private static final Duration POLL = Duration.ofMillis(200);
@@ -29,7 +31,7 @@ final class CheckpointProgress {
     private long checkedAt = System.nanoTime();
     private long progressAt = checkedAt;
 
-    CheckpointProgress(List<ProcessTable.Identity> processes, Duration timeout) {
+    public CheckpointProgress(List<ProcessTable.Identity> processes, Duration timeout) {
         this.checkpointer = checkpointerAmong(processes);
         this.timeout = timeout;
         this.written = bytesWritten();
@@ -40,7 +42,7 @@ final class CheckpointProgress {
     }
 
     /** Checks whether the checkpointer has written nothing for the whole timeout. */
-    boolean isStalled() {
+    public boolean isStalled() {
         long now = System.nanoTime();
         if (now - checkedAt >= POLL.toNanos()) {
             checkedAt = now;

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import io.matriarch.config.Secret;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,7 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Lets a program that uses libpq connect as the agent does. Its password is in a file, never in an argument. */
-final class ClientLogin {
+@Internal
+public final class ClientLogin {
     private static final List<String> OPTIONS =
             List.of("sslmode", "sslcert", "sslkey", "sslrootcert", "sslcrl", "krbsrvname");
     private static final Duration TRIAL = Duration.ofSeconds(10);
@@ -20,7 +22,8 @@ final class ClientLogin {
     }
 
     /** Writes the password file, and returns the environment for a server of this major version. */
-    static Map<String, String> environment(Connections.Target server, int version, Path passwords) throws IOException {
+    public static Map<String, String> environment(Connections.Target server, int version, Path passwords)
+            throws IOException {
         Map<String, String> environment = new HashMap<>(Map.of("PGHOST", server.libpqHost(),
                 "PGPASSFILE", passwords.toString(), "PGOPTIONS", SessionOptions.unlimited(version)));
         OPTIONS.stream().filter(server.login().options()::containsKey).forEach(name ->
@@ -30,12 +33,12 @@ final class ClientLogin {
     }
 
     /** Returns the options that name the port and the role. */
-    static List<String> options(Connections.Target server) {
+    public static List<String> options(Connections.Target server) {
         return List.of("--port=" + server.port(), "--username=" + server.login().username(), "--no-password");
     }
 
     /** libpq tries only one password, and during a rotation the server may still have the other. */
-    static Connections.Target accepted(Connections.Target both) throws SQLException {
+    public static Connections.Target accepted(Connections.Target both) throws SQLException {
         if (both.login().alternate().isEmpty() || both.login().password().isEmpty()) {
             return both;
         }

@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.ControlData;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * hot standby lacks a complete list of running transactions, as during a transaction with more than 64 subtransactions. PostgreSQL reports
  * both cases alike, so the answer comes from its processes and files. One thread.
  */
-final class ClosedStandby {
+@Internal
+public final class ClosedStandby {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClosedStandby.class);
     /** The startup process counts as waiting for WAL after it has been idle at every check for this long. */
@@ -42,9 +44,9 @@ final class ClosedStandby {
      * @param consistent whether it has all the WAL that it needs to end recovery
      * @param position   the end of its WAL; if it is not consistent, the position that it has to reach
      */
-    record State(boolean consistent, Timeline timeline, Lsn position) {
+    public record State(boolean consistent, Timeline timeline, Lsn position) {
 
-        static State of(Path dataDir, ControlFile.Contents contents) {
+        public static State of(Path dataDir, ControlFile.Contents contents) {
             ControlData data = contents.data();
             // The control file tells of a backup only once recovery has found the WAL at which that begins.
             boolean inBackup = contents.inBackup() || new DataDirectory(dataDir).isFreshCopy();

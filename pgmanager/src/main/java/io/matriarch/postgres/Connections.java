@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.Credentials;
+import io.matriarch.config.Internal;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -10,7 +11,8 @@ import java.util.Optional;
 import java.util.Properties;
 
 /** Opens JDBC connections. Passwords travel in properties, never in the address. */
-final class Connections {
+@Internal
+public final class Connections {
 
     private static final Duration TO_CONNECT = Duration.ofSeconds(3);
 
@@ -23,13 +25,14 @@ final class Connections {
      * @param sockets   the directory of the server's sockets, to use the one of this port and not TCP; empty for TCP
      * @param superuser whether the login is known to be one: the server refuses others that set what is reserved for superusers
      */
-    record Target(String host, int port, String database, Credentials login, Optional<Path> sockets, boolean superuser) {
+    public record Target(String host, int port, String database, Credentials login, Optional<Path> sockets,
+            boolean superuser) {
 
         Target(String host, int port, String database, Credentials login) {
             this(host, port, database, login, Optional.empty(), false);
         }
 
-        Target in(String other) {
+        public Target in(String other) {
             return new Target(host, port, other, login, sockets, superuser);
         }
 
@@ -38,7 +41,7 @@ final class Connections {
         }
 
         /** The host as libpq takes it. */
-        String libpqHost() {
+        public String libpqHost() {
             return sockets.map(Path::toString).orElse(host);
         }
     }
@@ -48,7 +51,7 @@ final class Connections {
      * @param answer           how long an answer may take before the connection is given up, at least a second
      * @param statementTimeout how long the server works on a statement; zero means for ever
      */
-    static Connection open(Target target, String applicationName, Duration answer, Duration statementTimeout)
+    public static Connection open(Target target, String applicationName, Duration answer, Duration statementTimeout)
             throws SQLException {
         return open(target, applicationName, answer, statementTimeout, " -c synchronous_commit=local");
     }
@@ -147,7 +150,7 @@ final class Connections {
         }
     }
 
-    static boolean isWrongPassword(SQLException e) {
+    public static boolean isWrongPassword(SQLException e) {
         return "28P01".equals(e.getSQLState());
     }
 

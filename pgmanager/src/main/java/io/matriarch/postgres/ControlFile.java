@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.ControlData;
 import io.matriarch.removal.Removals;
 import java.io.IOException;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * Reads {@code pg_control}, with pg_controldata where its layout is not known; a file that has not changed is not read again. Any
  * thread.
  */
-final class ControlFile {
+@Internal
+public final class ControlFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlFile.class);
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -33,7 +35,7 @@ final class ControlFile {
     private Optional<Contents> contents = Optional.empty();
     private Lsn toldOf = Lsn.ZERO;
 
-    ControlFile(Path dataDir, Programs programs) {
+    public ControlFile(Path dataDir, Programs programs) {
         this.dataDir = dataDir;
         this.file = dataDir.resolve("global/pg_control");
         this.programs = programs;
@@ -45,11 +47,12 @@ final class ControlFile {
      * @param inBackup whether recovery from a base backup or a rewind has yet to reach the end of the backup
      * @param redo   where crash recovery begins; zero if it is unknown
      */
-    record Contents(ControlData data, Map<String, Integer> limits, int walSegmentBytes, boolean inBackup, Lsn redo) {
+    public record Contents(ControlData data, Map<String, Integer> limits, int walSegmentBytes, boolean inBackup,
+            Lsn redo) {
     }
 
     /** Empty when the file is missing or unreadable. */
-    synchronized Optional<Contents> read() {
+    public synchronized Optional<Contents> read() {
         byte[] now;
         try {
             now = Files.readAllBytes(file);

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,8 @@ import java.util.Optional;
  * The configuration files of a copy. They are not in the WAL, so the member's present ones replace those of the backup.
  * The data of another cluster keeps its own, except for the access rules and the archiving.
  */
-record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) {
+@Internal
+public record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) {
 
     private static final String ALL_SETTINGS = ".*\\.conf|patroni\\.dynamic\\.json";
     private static final String ACCESS_RULES = "pg_(hba|ident)\\.conf";
@@ -24,7 +26,7 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
     }
 
     /** Sets the member's files aside, if it still has its data. */
-    void save() throws IOException {
+    public void save() throws IOException {
         Files.createDirectories(saved());
         for (Path file : DataDirectory.entries(directory.live().path(), ALL_SETTINGS)) {
             Files.copy(file, saved().resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
@@ -36,7 +38,7 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
     }
 
     /** Puts the member's files into the copy. */
-    void install() throws IOException {
+    public void install() throws IOException {
         save();
         if (!isSameCluster()) {
             disableArchiving();
@@ -55,7 +57,7 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
         }
     }
 
-    boolean isSameCluster() throws IOException {
+    public boolean isSameCluster() throws IOException {
         return identifier(data).equals(Optional.ofNullable(DurableFiles.read(saved().resolve("identifier"))));
     }
 
@@ -64,7 +66,7 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
     }
 
     /** Reads the settings of the restored backup. Files outside the data directory have copies in it. */
-    Map<String, String> ofBackup(ServerSettings settings) throws IOException {
+    public Map<String, String> ofBackup(ServerSettings settings) throws IOException {
         String name = settings.configBaseName();
         Map<String, String> values = SettingsTree.read(data.resolve(name + ".base.conf.backup"));
         values.putAll(SettingsTree.read(data.resolve(name + ".conf.backup")));
@@ -77,7 +79,7 @@ record CopyConfiguration(CopyDirectory directory, Path data, Programs programs) 
     }
 
     /** Reads the settings under which this member would start the copy as primary, after {@link #install}. */
-    Map<String, String> ofCluster(ServerSettings settings) throws IOException {
+    public Map<String, String> ofCluster(ServerSettings settings) throws IOException {
         Path users = settings.local().configDir().toAbsolutePath().normalize()
                 .resolve(settings.customConf().orElse(settings.configBaseName() + ".base.conf"));
         Path live = directory.live().path();

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import io.matriarch.removal.MountTable;
 import io.matriarch.removal.Proof;
 import io.matriarch.removal.Removals;
@@ -14,23 +15,24 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** A private directory next to the data directory that holds a restored copy in {@code data}, with its tablespaces, socket and log. */
-record CopyDirectory(DataDirectory live, Path home) {
+@Internal
+public record CopyDirectory(DataDirectory live, Path home) {
 
-    Path data() {
+    public Path data() {
         return home.resolve("data");
     }
 
-    Path mappedTablespaces() {
+    public Path mappedTablespaces() {
         return home.resolve("tablespaces");
     }
 
-    void create() throws IOException {
+    public void create() throws IOException {
         Files.createDirectories(home.getParent());
         Files.createDirectories(home, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     /** Clears what an earlier attempt has left and pgBackRest would not: replay reuses the files of a tablespace that it creates. */
-    void prepare(List<Long> tablespaces) throws IOException {
+    public void prepare(List<Long> tablespaces) throws IOException {
         create();
         Removals.remove(data().resolve("pg_tblspc"), tablespaceFiles(data(), oid -> !tablespaces.contains(oid)),
                 ownCopy(), Map.of());
@@ -44,12 +46,12 @@ record CopyDirectory(DataDirectory live, Path home) {
     }
 
     /** Removes a copy that can never become the cluster's data. */
-    void remove() throws IOException {
+    public void remove() throws IOException {
         remove(ownCopy());
     }
 
     /** The marker of a copy goes last, so that a removal that is cut off is repeated. */
-    void remove(Proof proof) throws IOException {
+    public void remove(Proof proof) throws IOException {
         removeData(data(), proof);
         if (Files.exists(home)) {
             Proof.require(proof.mounts().stillHoldsFor(home), "a volume was mounted above " + home + " meanwhile");
@@ -60,7 +62,7 @@ record CopyDirectory(DataDirectory live, Path home) {
     }
 
     /** Removes a data directory that is not the live one, with what only its links lead to. */
-    void removeData(Path directory, Proof proof) throws IOException {
+    public void removeData(Path directory, Proof proof) throws IOException {
         List<Path> outside = tablespaceFiles(directory, oid -> true);
         Path wal = directory.resolve("pg_wal");
         if (Files.isSymbolicLink(wal) && !usedByOthers(directory).contains(OuterDirectories.end(wal))) {
@@ -88,13 +90,13 @@ record CopyDirectory(DataDirectory live, Path home) {
     }
 
     /** Returns the OIDs of the tablespaces of a data directory, in ascending order. */
-    static List<Long> tablespaces(Path directory) throws IOException {
+    public static List<Long> tablespaces(Path directory) throws IOException {
         return DataDirectory.entries(directory.resolve("pg_tblspc"), "\\d{1,10}").stream()
                 .map(link -> Long.valueOf(link.getFileName().toString())).sorted().toList();
     }
 
     /** Checks whether a data directory has tablespaces, or its WAL elsewhere. */
-    static boolean isLinked(Path directory) throws IOException {
+    public static boolean isLinked(Path directory) throws IOException {
         return !OuterDirectories.ends(List.of(directory)).isEmpty();
     }
 }

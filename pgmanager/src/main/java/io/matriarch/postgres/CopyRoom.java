@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.Internal;
 import io.matriarch.doctor.CloneRoom;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.lost.KeptWal;
@@ -20,7 +21,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Whether the disk of a data directory has room for its successor beside it. A full one would stop everything else that writes there. */
-final class CopyRoom {
+@Internal
+public final class CopyRoom {
 
     /** Three segments of the usual size: even the clone of an idle server needs some WAL. */
     private static final long FIRST_WAL = 48L << 20;
@@ -71,7 +73,7 @@ final class CopyRoom {
     }
 
     /** What is in the way, with the way out. The tables of the present data stand for those of the copy. */
-    static Optional<String> obstacle(DataDirectory dataDirectory) throws IOException {
+    public static Optional<String> obstacle(DataDirectory dataDirectory) throws IOException {
         Path tables = dataDirectory.realPath().resolve("base");
         if (!Files.isDirectory(tables)) {
             return Optional.empty();

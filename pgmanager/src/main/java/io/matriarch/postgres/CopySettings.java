@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.math.BigInteger;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,7 +18,8 @@ import java.util.stream.Stream;
  * @param ofBackup  the configuration that is in the backup
  * @param ofCluster the configuration under which this member would start the copy as primary
  */
-record CopySettings(Map<String, String> ofBackup, Map<String, String> ofCluster) {
+@Internal
+public record CopySettings(Map<String, String> ofBackup, Map<String, String> ofCluster) {
 
     static final String LIBRARIES = "shared_preload_libraries";
     /** No data depends on these libraries, and they run no jobs. */
@@ -33,7 +35,7 @@ record CopySettings(Map<String, String> ofBackup, Map<String, String> ofCluster)
     private static final Set<String> OF_THE_LIVE_SERVER = Set.of("stats_temp_directory", "sync_replication_slots");
     private static final Map<String, String> WAL_SIZES = Map.of("min_wal_size", "80MB", "max_wal_size", "1GB");
 
-    Map<String, String> forLeading() {
+    public Map<String, String> forLeading() {
         Map<String, String> values = new TreeMap<>(ofCluster);
         values.keySet().removeIf(name -> OF_THE_LIVE_SERVER.contains(name) || Parameters.endsRecovery(name)
                 || ConfigurationFiles.RECOVERY_NAMES.contains(name));
@@ -41,7 +43,7 @@ record CopySettings(Map<String, String> ofBackup, Map<String, String> ofCluster)
     }
 
     /** The WAL after a backup may need a library that was added later, so both configurations count. */
-    Map<String, String> forReading() {
+    public Map<String, String> forReading() {
         Map<String, String> values = new TreeMap<>(ofBackup);
         values.putAll(ofCluster);
         values.keySet().removeIf(name -> !name.contains(".") && !FOR_READING.contains(name)
@@ -52,7 +54,7 @@ record CopySettings(Map<String, String> ofBackup, Map<String, String> ofCluster)
     }
 
     /** Returns the part of a configuration that pg_upgrade checks, or needs to dump and restore the schema. */
-    static Map<String, String> forPgUpgrade(Map<String, String> configuration) {
+    public static Map<String, String> forPgUpgrade(Map<String, String> configuration) {
         Map<String, String> values = new TreeMap<>(configuration);
         values.keySet().retainAll(FOR_PG_UPGRADE);
         values.putAll(new CopySettings(Map.of(), configuration).forReading());
@@ -95,7 +97,7 @@ record CopySettings(Map<String, String> ofBackup, Map<String, String> ofCluster)
     }
 
     /** Returns why the cluster cannot run the data. A list of libraries that the user has set counts as a decision. */
-    Optional<String> refusal(int segmentBytes, Map<String, Integer> limits) {
+    public Optional<String> refusal(int segmentBytes, Map<String, Integer> limits) {
         Map<String, String> needed = tooSmall(ofCluster, segmentBytes);
         boolean lacksLibraries = !ofCluster.containsKey(LIBRARIES) && hasActiveLibraries(ofBackup);
         if (needed.isEmpty() && !lacksLibraries) {
@@ -109,7 +111,7 @@ record CopySettings(Map<String, String> ofBackup, Map<String, String> ofCluster)
     }
 
     /** Returns how to give the cluster what the data had; empty if it has that. */
-    Optional<String> advice(Map<String, Integer> limits) {
+    public Optional<String> advice(Map<String, Integer> limits) {
         Map<String, String> lacking = lacking(limits);
         if (lacking.isEmpty()) {
             return Optional.empty();

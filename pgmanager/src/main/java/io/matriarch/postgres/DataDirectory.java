@@ -4,6 +4,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.AtomicFile;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.removal.DataEvents;
 import io.matriarch.removal.MountTable;
@@ -26,7 +27,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The data directory as files. Knows nothing of processes. */
-final class DataDirectory {
+@Internal
+public final class DataDirectory {
 
     private static final int PID_FILE_STATUS = 8;
     private static final Pattern START_OF_COPY = Pattern.compile("START WAL LOCATION: (\\p{XDigit}+/\\p{XDigit}+)");
@@ -35,11 +37,11 @@ final class DataDirectory {
     private final Path path;
     private final OuterDirectories outer = new OuterDirectories(this);
 
-    DataDirectory(Path path) {
+    public DataDirectory(Path path) {
         this.path = path.toAbsolutePath().normalize();
     }
 
-    Path path() {
+    public Path path() {
         return path;
     }
 
@@ -49,7 +51,7 @@ final class DataDirectory {
     }
 
     /** As the kernel names it, whether or not it exists: a link keeps its meaning while the directory is moved away. */
-    Path realPath() {
+    public Path realPath() {
         try {
             return Files.exists(path) ? path.toRealPath() : OuterDirectories.end(path);
         } catch (IOException e) {
@@ -58,7 +60,7 @@ final class DataDirectory {
     }
 
     /** What it is, by its names alone: {@code PRESENT} has a control file, readable or not. */
-    PostgresStatus.DataDirectory kind() {
+    public PostgresStatus.DataDirectory kind() {
         try {
             if (Files.isRegularFile(path.resolve("global/pg_control")) && Files.exists(path.resolve("PG_VERSION"))) {
                 return PostgresStatus.DataDirectory.PRESENT;
@@ -84,23 +86,23 @@ final class DataDirectory {
     }
 
     /** Whether the files say: start in recovery and stay there. */
-    boolean isMarkedStandby() {
+    public boolean isMarkedStandby() {
         return Files.exists(path.resolve("standby.signal")) || Files.exists(path.resolve("recovery.signal"));
     }
 
     /** Whether it is a base backup that no server has recovered yet. */
-    boolean isFreshCopy() {
+    public boolean isFreshCopy() {
         return Files.exists(path.resolve("backup_label"));
     }
 
     /** Returns where the recovery of a fresh copy begins; empty for other data. */
-    Optional<Lsn> startOfCopy() throws IOException {
+    public Optional<Lsn> startOfCopy() throws IOException {
         String label = DurableFiles.read(path.resolve("backup_label"));
         Matcher start = START_OF_COPY.matcher(label == null ? "" : label);
         return start.find() ? Optional.of(Lsn.parse(start.group(1))) : Optional.empty();
     }
 
-    void markStandby() throws IOException {
+    public void markStandby() throws IOException {
         DurableFiles.delete(path.resolve("recovery.signal"));
         if (!Files.exists(path.resolve("standby.signal"))) {
             DurableFiles.write(path.resolve("standby.signal"), "", groupMayRead());
@@ -108,7 +110,7 @@ final class DataDirectory {
     }
 
     /** Makes the next start recover to a point, and then go on as a primary or wait. */
-    void markRecovery() throws IOException {
+    public void markRecovery() throws IOException {
         DurableFiles.delete(path.resolve("standby.signal"));
         DurableFiles.write(path.resolve("recovery.signal"), "", groupMayRead());
     }
@@ -142,7 +144,7 @@ final class DataDirectory {
                 false);
     }
 
-    void unmarkRewind() throws IOException {
+    public void unmarkRewind() throws IOException {
         DurableFiles.delete(rewindMark());
     }
 
@@ -183,12 +185,12 @@ final class DataDirectory {
     }
 
     /** Whether the group may read the cluster's files, as initdb's option for group access has it. */
-    boolean groupMayRead() throws IOException {
+    public boolean groupMayRead() throws IOException {
         return Files.getPosixFilePermissions(path).contains(PosixFilePermission.GROUP_READ);
     }
 
     /** The major version in {@code PG_VERSION}. */
-    Optional<Integer> majorVersion() {
+    public Optional<Integer> majorVersion() {
         try {
             String text = DurableFiles.read(path.resolve("PG_VERSION"));
             return text == null ? Optional.empty() : Optional.of(Integer.parseInt(text.strip().split("\\.")[0]));
@@ -198,7 +200,7 @@ final class DataDirectory {
     }
 
     /** A line of {@code postmaster.pid}, from 1; empty when there is no such line. */
-    Optional<String> pidFileLine(int number) {
+    public Optional<String> pidFileLine(int number) {
         try {
             String text = DurableFiles.read(path.resolve("postmaster.pid"));
             if (text == null) {
@@ -217,7 +219,7 @@ final class DataDirectory {
     }
 
     /** Whether the postmaster has noted that it accepts connections. */
-    boolean acceptsConnections() {
+    public boolean acceptsConnections() {
         return pidFileLine(PID_FILE_STATUS).filter("ready"::equals).isPresent();
     }
 
@@ -242,7 +244,7 @@ final class DataDirectory {
     }
 
     /** The history of a timeline as written by PostgreSQL, which notes no time but that of the file: when the timeline began. */
-    Optional<TimelineHistory> history(Timeline timeline) {
+    public Optional<TimelineHistory> history(Timeline timeline) {
         if (timeline.value() <= 1) {
             return Optional.empty();
         }
@@ -257,7 +259,7 @@ final class DataDirectory {
     }
 
     /** Understands a timeline history file: timeline, switch point, reason, separated by tabs. */
-    static TimelineHistory parseHistory(String text) {
+    public static TimelineHistory parseHistory(String text) {
         List<TimelineHistory.Entry> entries = new ArrayList<>();
         for (String line : text.split("\n")) {
             String[] parts = line.strip().split("\t", 3);
@@ -271,12 +273,12 @@ final class DataDirectory {
     }
 
     /** Where a new cluster is prepared, so that a half-made one never lies in the data directory itself. */
-    Path staging() {
+    public Path staging() {
         return sibling("staging");
     }
 
     /** Why no cluster could be prepared beside the data directory and moved in, with the way out. */
-    Optional<String> stagingObstacle() throws IOException {
+    public Optional<String> stagingObstacle() throws IOException {
         Path real = realPath();
         Path parent = real.getParent();
         if (parent == null) {
@@ -302,7 +304,7 @@ final class DataDirectory {
      *
      * @throws IOException that says what is in the way
      */
-    void prepareStaging() throws IOException {
+    public void prepareStaging() throws IOException {
         Optional<String> obstacle = stagingObstacle();
         if (obstacle.isPresent()) {
             throw new IOException(obstacle.get());
@@ -316,13 +318,13 @@ final class DataDirectory {
     }
 
     /** Removes a half-made cluster. */
-    void clearStaging() throws IOException {
+    public void clearStaging() throws IOException {
         outer.emptyAfter(staging());
         new OldData(this, staging()).remove(List.of(), Proof.ownCopy("it is an unfinished copy", MountTable.read()));
     }
 
     /** Makes the prepared cluster the data directory, which must be absent or empty. */
-    void adoptStaging() throws IOException {
+    public void adoptStaging() throws IOException {
         Path target = realPath();
         if (Files.isDirectory(target)) {
             removeDotFilesRefused(target);
@@ -341,13 +343,13 @@ final class DataDirectory {
     }
 
     /** Why it could not be moved aside and made anew with these options of pg_basebackup, with the way out. */
-    Optional<String> asideObstacle(List<String> options) throws IOException {
+    public Optional<String> asideObstacle(List<String> options) throws IOException {
         Optional<String> staging = stagingObstacle();
         return staging.isPresent() ? staging : outer.obstacle(options);
     }
 
     /** Moves the data directory to a name of its own and returns it. */
-    Path moveAside() throws IOException {
+    public Path moveAside() throws IOException {
         Path aside = nextAside(OuterDirectories.ends(List.of(realPath())));
         Files.move(realPath(), aside, StandardCopyOption.ATOMIC_MOVE);
         AtomicFile.sync(aside.getParent());
@@ -415,7 +417,7 @@ final class DataDirectory {
     }
 
     /** It and what lies beside it under a name that begins with its own and a point. */
-    List<Path> withSiblings() throws IOException {
+    public List<Path> withSiblings() throws IOException {
         Path real = realPath();
         List<Path> found = new ArrayList<>(List.of(real));
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(real.getParent(),
@@ -426,7 +428,7 @@ final class DataDirectory {
     }
 
     /** Returns the same, and the places in them where a restore or an upgrade keeps data. */
-    List<Path> withCopies() throws IOException {
+    public List<Path> withCopies() throws IOException {
         List<Path> all = new ArrayList<>(withSiblings());
         // No server of this user can run in a directory that it cannot enter, such as a copy that root has made.
         all.removeIf(sibling -> !sibling.equals(realPath()) && !Files.isExecutable(sibling)
@@ -437,7 +439,7 @@ final class DataDirectory {
     }
 
     /** What the name of a sibling has after the point. */
-    String endingOf(Path sibling) {
+    public String endingOf(Path sibling) {
         return sibling.getFileName().toString().substring(realPath().getFileName().toString().length() + 1);
     }
 
@@ -446,13 +448,13 @@ final class DataDirectory {
         return Integer.parseInt(name.substring(name.lastIndexOf('-') + 1));
     }
 
-    Path sibling(String suffix) {
+    public Path sibling(String suffix) {
         Path real = realPath();
         return real.resolveSibling(real.getFileName() + "." + suffix);
     }
 
     /** Lists a directory; empty if there is none. */
-    static List<Path> entries(Path directory) throws IOException {
+    public static List<Path> entries(Path directory) throws IOException {
         List<Path> entries = new ArrayList<>();
         // Files.isDirectory would take a read error for "none"
         if (!Files.notExists(directory) && Files.readAttributes(directory, BasicFileAttributes.class).isDirectory()) {
@@ -464,13 +466,13 @@ final class DataDirectory {
     }
 
     /** Returns the entries whose names match, in order; none if there is no such directory. */
-    static List<Path> entries(Path directory, String name) throws IOException {
+    public static List<Path> entries(Path directory, String name) throws IOException {
         return entries(directory).stream().filter(entry -> entry.getFileName().toString().matches(name))
                 .sorted().toList();
     }
 
     /** Lists everything below a directory, parents first; empty if there is none. Symbolic links are not followed. */
-    static List<Path> below(Path directory) throws IOException {
+    public static List<Path> below(Path directory) throws IOException {
         List<Path> all = new ArrayList<>();
         for (Path entry : entries(directory)) {
             all.add(entry);

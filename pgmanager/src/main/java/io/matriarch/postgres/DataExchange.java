@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.UpgradeFiles.Phase;
 import io.matriarch.postgres.UpgradeHome.Marker;
@@ -21,7 +22,8 @@ import java.util.regex.Pattern;
  * Moves the data directories of a major upgrade. Every change is one rename or can be repeated, so after a crash the
  * disk shows what has happened.
  */
-record DataExchange(UpgradeHome home) {
+@Internal
+public record DataExchange(UpgradeHome home) {
     /** In a WAL directory outside the data directory: the old WAL. pg_rewind ignores names that begin like this. */
     private static final String OLD_WAL = "pgsql_tmp.upgrade";
     /** The same, while its files are moved in or out. */
@@ -34,7 +36,7 @@ record DataExchange(UpgradeHome home) {
     }
 
     /** From now on no server can be started on the old data by mistake, because the data directory is absent. */
-    void setOldAside(Marker marker) throws IOException {
+    public void setOldAside(Marker marker) throws IOException {
         new CarriedFiles(live()).save();
         home.mark(marker);
         DurableFiles.move(live().realPath(), home.oldData());
@@ -94,7 +96,7 @@ record DataExchange(UpgradeHome home) {
      *
      * @param phase what the marker says afterwards
      */
-    void revert(Marker marker, Phase phase) throws IOException {
+    public void revert(Marker marker, Phase phase) throws IOException {
         home.mark(marker.in(Phase.CONVERTING));
         Path old = home.oldData();
         if (Files.exists(old)) {
@@ -131,7 +133,7 @@ record DataExchange(UpgradeHome home) {
     }
 
     /** Removes the old data directory. Files that the new data has taken over live on under their other names. */
-    void removeSpent() throws IOException {
+    public void removeSpent() throws IOException {
         Proof proof = spent();
         Path old = home.oldData();
         Optional<Integer> version = new DataDirectory(old).majorVersion();

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -15,13 +16,14 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** Writes that leave either the old or the new file, also after a power loss. */
-final class DurableFiles {
+@Internal
+public final class DurableFiles {
 
     private DurableFiles() {
     }
 
     /** Replaces the file when its content differs; readable by the owner alone, or by the group too. True when it did. */
-    static boolean write(Path file, String content, boolean groupMayRead) throws IOException {
+    public static boolean write(Path file, String content, boolean groupMayRead) throws IOException {
         if (content.equals(read(file))) {
             return false;
         }
@@ -30,7 +32,7 @@ final class DurableFiles {
     }
 
     /** Changes ASCII text in a file of any encoding, and keeps all other bytes. */
-    static void edit(Path file, UnaryOperator<String> change, boolean groupMayRead) throws IOException {
+    public static void edit(Path file, UnaryOperator<String> change, boolean groupMayRead) throws IOException {
         String before = Files.readString(file, StandardCharsets.ISO_8859_1);
         String after = change.apply(before);
         if (!after.equals(before)) {
@@ -38,7 +40,7 @@ final class DurableFiles {
         }
     }
 
-    static void replace(Path file, byte[] content, boolean groupMayRead) throws IOException {
+    public static void replace(Path file, byte[] content, boolean groupMayRead) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(temporary);
         Set<PosixFilePermission> mode = mode(groupMayRead);
@@ -53,12 +55,12 @@ final class DurableFiles {
     }
 
     /** Of a file in a data directory. */
-    static Set<PosixFilePermission> mode(boolean groupMayRead) {
+    public static Set<PosixFilePermission> mode(boolean groupMayRead) {
         return PosixFilePermissions.fromString(groupMayRead ? "rw-r-----" : "rw-------");
     }
 
     /** The content, or null when there is no such file. */
-    static String read(Path file) throws IOException {
+    public static String read(Path file) throws IOException {
         try {
             return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
         } catch (NoSuchFileException e) {
@@ -66,7 +68,7 @@ final class DurableFiles {
         }
     }
 
-    static boolean delete(Path file) throws IOException {
+    public static boolean delete(Path file) throws IOException {
         boolean deleted = Files.deleteIfExists(file);
         if (deleted) {
             AtomicFile.sync(file.toAbsolutePath().getParent());
@@ -75,7 +77,7 @@ final class DurableFiles {
     }
 
     /** Renames a file or a directory, and returns its new name. */
-    static Path move(Path from, Path to) throws IOException {
+    public static Path move(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         AtomicFile.sync(to.getParent());
         AtomicFile.sync(from.getParent());
@@ -83,7 +85,7 @@ final class DurableFiles {
     }
 
     /** A superuser's file would be unreadable for the server; for everyone else the owner is right already. */
-    static void giveToOwnerOfDirectory(Path file) throws IOException {
+    public static void giveToOwnerOfDirectory(Path file) throws IOException {
         Object mine = Files.getAttribute(file, "unix:uid");
         Path directory = file.toAbsolutePath().getParent();
         if (mine.equals(0) && !mine.equals(Files.getAttribute(directory, "unix:uid"))) {

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.UpgradeOperation.Release;
+import io.matriarch.config.Internal;
 import io.matriarch.config.ToolSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The server programs for a data directory: of its version, where it has one. */
-final class FittingPrograms {
+@Internal
+public final class FittingPrograms {
 
     private static final Logger LOG = LoggerFactory.getLogger(FittingPrograms.class);
     private static final String FILE = "binaries";
@@ -56,7 +58,7 @@ final class FittingPrograms {
     }
 
     /** Returns the configured binaries if they are of this version, and otherwise those that an upgrade has recorded for it. */
-    static PostgresBinaries forVersion(DataDirectory dataDirectory, ToolSettings tools, int version) {
+    public static PostgresBinaries forVersion(DataDirectory dataDirectory, ToolSettings tools, int version) {
         Optional<Integer> wanted = Optional.of(version);
         Optional<Path> recorded = Optional.ofNullable(remembered(dataDirectory).get(KEY + version)).map(Path::of);
         if (recorded.isPresent()) {
@@ -76,7 +78,7 @@ final class FittingPrograms {
     }
 
     /** Returns {@code bin_dir}, or the directory that replaces it since an upgrade. */
-    static Optional<Path> directory(DataDirectory dataDirectory, ToolSettings tools) {
+    public static Optional<Path> directory(DataDirectory dataDirectory, ToolSettings tools) {
         Optional<Integer> version = dataDirectory.majorVersion();
         Optional<Path> recorded = version.map(major -> remembered(dataDirectory).get(KEY + major)).map(Path::of);
         boolean isOutdated = recorded.isPresent() && (tools.binDir().isEmpty() || in(tools.binDir(), tools.binNames(), version).isEmpty());
@@ -103,7 +105,7 @@ final class FittingPrograms {
     }
 
     /** Finds another major version: in the named directory alone, or else next to the present binaries, on the path or where packages put it. */
-    static PostgresBinaries find(int version, Optional<Path> named, PostgresBinaries present) {
+    public static PostgresBinaries find(int version, Optional<Path> named, PostgresBinaries present) {
         Optional<Integer> wanted = Optional.of(version);
         Path beside = Path.of(present.directory().toString().replaceFirst("^(.*\\D)" + present.majorVersion() + "(?![\\d.])", "$1" + version));
         Optional<PostgresBinaries> found = named.isPresent() ? in(named, present.names(), wanted)
@@ -122,7 +124,7 @@ final class FittingPrograms {
     }
 
     /** Records where the binaries of some major versions are, in {@code main.binaries}. */
-    static void remember(DataDirectory dataDirectory, List<PostgresBinaries> versions) throws IOException {
+    public static void remember(DataDirectory dataDirectory, List<PostgresBinaries> versions) throws IOException {
         Map<String, String> all = new TreeMap<>(remembered(dataDirectory));
         versions.forEach(binaries -> all.put(KEY + binaries.majorVersion(), binaries.directory().toString()));
         StringBuilder text = new StringBuilder();

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.PrivateName;
 import io.matriarch.ha.StandbyCluster;
 import io.matriarch.ha.Upstream;
@@ -11,7 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /** What the local replica follows, with login, slot and options as the settings want them now. */
-final class FollowedSource {
+@Internal
+public final class FollowedSource {
 
     private static final Duration QUESTION = Duration.ofSeconds(1);
     private static final String APPLICATION_NAME = "application_name";
@@ -62,7 +64,7 @@ final class FollowedSource {
         return files.sourceOnDisk().orElse(ConfigurationFiles.Source.NOBODY);
     }
 
-    static Optional<Upstream> upstream(String conninfo, ServerSettings settings) {
+    public static Optional<Upstream> upstream(String conninfo, ServerSettings settings) {
         Map<String, String> values = Conninfo.parse(conninfo);
         Optional<String> host = Optional.ofNullable(values.get("host"));
         int port = Integer.parseInt(values.getOrDefault("port", USUAL_PORT).split(",")[0]);

@@ -6,6 +6,7 @@ import io.matriarch.config.BootstrapConfig;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.CustomMethod;
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.Internal;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.config.RoleOptions;
 import io.matriarch.config.Secret;
@@ -31,7 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Founds a new cluster: initdb, the first start, the roles, the user's own command. */
-final class Founding {
+@Internal
+public final class Founding {
 
     private static final Logger LOG = LoggerFactory.getLogger(Founding.class);
     private static final Duration TO_INITDB = Duration.ofMinutes(10);
@@ -236,7 +238,8 @@ final class Founding {
     }
 
     /** Gives the agents' roles their present passwords in restored data, and creates those that it lacks. */
-    static void renewAgentRoles(Statement statement, PostgresqlConfig.Authentication logins) throws SQLException {
+    public static void renewAgentRoles(Statement statement, PostgresqlConfig.Authentication logins)
+            throws SQLException {
         statement.execute(UNLOGGED);
         createRole(statement, logins.superuser(), "LOGIN SUPERUSER");
         createAgentRoles(statement, logins);

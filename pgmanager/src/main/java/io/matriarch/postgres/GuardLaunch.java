@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** How guards of one data directory are started. */
-final class GuardLaunch {
+@Internal
+public final class GuardLaunch {
 
     private static final Pattern REFUSAL = Pattern.compile("matriarch-guard: (failed:\\S+)");
 
@@ -111,7 +113,7 @@ final class GuardLaunch {
     }
 
     /** The names under which a server program can run. */
-    static Set<String> executables(Programs programs) {
+    public static Set<String> executables(Programs programs) {
         return new LinkedHashSet<>(List.of("postgres", "postmaster",
                 programs.binaries().names().getOrDefault("postgres", "postgres")));
     }

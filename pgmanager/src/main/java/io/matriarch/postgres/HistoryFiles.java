@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,12 +15,13 @@ import java.util.List;
  * as its recovery target. Placeholders stay after the promotion, because a standby fetches every intermediate file
  * from its source.
  */
-record HistoryFiles(DataDirectory dataDirectory) {
+@Internal
+public record HistoryFiles(DataDirectory dataDirectory) {
 
-    static final String PLACEHOLDER = "# This timeline is not part of the cluster's history.\n";
+    public static final String PLACEHOLDER = "# This timeline is not part of the cluster's history.\n";
 
     /** Checks whether a history file exists and names no parent. */
-    static boolean isPlaceholder(Path file) throws IOException {
+    public static boolean isPlaceholder(Path file) throws IOException {
         String text = DurableFiles.read(file);
         return text != null && DataDirectory.parseHistory(text).entries().isEmpty();
     }
@@ -75,7 +77,7 @@ record HistoryFiles(DataDirectory dataDirectory) {
     }
 
     /** Returns the history file of an ancestor, or a placeholder for any other timeline. */
-    static String prefix(String history, int ancestor) {
+    public static String prefix(String history, int ancestor) {
         int end = 0;
         int position = 0;
         for (String line : history.split("(?<=\n)", -1)) {

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * Leaves out of a configuration file what this version of the server would not take, by the server's own word: one bad line keeps it
  * from starting. Each value is tried once, in a file of its own. Any thread.
  */
-final class KnownParameters {
+@Internal
+public final class KnownParameters {
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownParameters.class);
     /** For all trials together: the loop may wait for them, and a loop that stands still loses its lock. */
@@ -44,12 +46,12 @@ final class KnownParameters {
     private final Map<Map.Entry<String, String>, Optional<String>> judged = new HashMap<>();
     private int judgedBy;
 
-    KnownParameters(Programs programs, Path dataDir) {
+    public KnownParameters(Programs programs, Path dataDir) {
         this(programs, dataDir, false);
     }
 
     /** Judges the files of another major version. The loop does not wait for that, and a value that is not judged in time counts as accepted. */
-    static KnownParameters unhurried(Programs programs, Path dataDir) {
+    public static KnownParameters unhurried(Programs programs, Path dataDir) {
         return new KnownParameters(programs, dataDir, true);
     }
 
@@ -61,7 +63,7 @@ final class KnownParameters {
     }
 
     /** The parameters that the server will take; a number out of range becomes the nearest that is in it. */
-    synchronized SortedMap<String, String> accepted(SortedMap<String, String> wanted) {
+    public synchronized SortedMap<String, String> accepted(SortedMap<String, String> wanted) {
         if (judged.size() > REMEMBERED || judgedBy != programs.binaries().majorVersion()) {
             judgedBy = programs.binaries().majorVersion();
             judged.clear();

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -11,7 +12,8 @@ import java.util.function.Supplier;
  * Where the agent reaches the local server: at the addresses that the running server says it has, since a new setting counts
  * for it only after a restart. Any thread.
  */
-final class LocalAddress {
+@Internal
+public final class LocalAddress {
 
     /** Lines of {@code postmaster.pid}. */
     private static final int PORT = 4;
@@ -22,13 +24,13 @@ final class LocalAddress {
     private final DataDirectory dataDirectory;
     private final Supplier<ServerSettings> settings;
 
-    LocalAddress(DataDirectory dataDirectory, Supplier<ServerSettings> settings) {
+    public LocalAddress(DataDirectory dataDirectory, Supplier<ServerSettings> settings) {
         this.dataDirectory = dataDirectory;
         this.settings = settings;
     }
 
     /** For statements, as the superuser. */
-    Connections.Target ordinary() {
+    public Connections.Target ordinary() {
         ServerSettings now = settings.get();
         int port = dataDirectory.pidFileLine(PORT).filter(line -> line.matches("\\d{1,5}")).map(Integer::parseInt)
                 .orElse(now.local().listenPort());

@@ -12,6 +12,7 @@ import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.config.BackupAccess;
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The backup work on this machine. */
-record LocalBackups(Repository repository, ServerSettings settings, Programs programs, Supplier<Connections.Target> primary, LocalRestoreSite site)
+@Internal
+public record LocalBackups(Repository repository, ServerSettings settings, Programs programs,
+        Supplier<Connections.Target> primary, LocalRestoreSite site)
         implements Backups {
 
     /** How the names of the agents' restore points begin. */
@@ -47,7 +50,8 @@ record LocalBackups(Repository repository, ServerSettings settings, Programs pro
     }
 
     /** Returns empty unless the agents manage backups. */
-    static Optional<Backups> of(ServerSettings settings, Programs programs, Supplier<Connections.Target> primary, LocalRestoreSite site) {
+    public static Optional<Backups> of(ServerSettings settings, Programs programs, Supplier<Connections.Target> primary,
+            LocalRestoreSite site) {
         return PgBackRest.of(settings, programs).map(repository -> new LocalBackups(repository, settings, programs, primary, site));
     }
 

@@ -6,6 +6,7 @@ import io.matriarch.cluster.RestoreOperation.Order;
 import io.matriarch.cluster.RestoreOperation.Recovered;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.RestoreFiles;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * The directories of a restore: the copy in {@code main.restore}, and kept data in {@code main.kept-ID}. A marker in the first names the
  * restore. Every change is one rename or can be repeated, so after a crash the disk shows what has happened.
  */
-final class LocalRestoreSite implements RestoreSite, AutoCloseable {
+@Internal
+public final class LocalRestoreSite implements RestoreSite, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalRestoreSite.class);
     private static final String KEPT = "kept-";
@@ -51,7 +53,8 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
     private volatile Optional<RestoredCopy> copy = Optional.empty();
     private volatile Optional<Activity> activity = Optional.empty();
 
-    LocalRestoreSite(DataDirectory live, Programs programs, Supplier<ServerSettings> settings, Runnable changed) {
+    public LocalRestoreSite(DataDirectory live, Programs programs, Supplier<ServerSettings> settings,
+            Runnable changed) {
         this.live = live;
         this.programs = programs;
         this.settings = settings;
@@ -287,7 +290,7 @@ final class LocalRestoreSite implements RestoreSite, AutoCloseable {
     }
 
     /** Performs a step on the thread of the operations. */
-    String run(Work work, Operation.RestoreStep step, Operations.Parts parts) throws OperationFailedException {
+    public String run(Work work, Operation.RestoreStep step, Operations.Parts parts) throws OperationFailedException {
         try {
             work.show(PostgresState.STOPPING);
             worker.finish();

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -12,7 +13,8 @@ import java.util.function.Supplier;
  * Statements on the local server: short questions on the lasting connection of the heartbeat, since each new connection costs
  * the server a process, everything else on a connection of its own. Any thread.
  */
-final class LocalSql {
+@Internal
+public final class LocalSql {
 
     private final Supplier<Connections.Target> target;
     private final Heartbeat heartbeat;
@@ -38,7 +40,7 @@ final class LocalSql {
     }
 
     /** The answer to a short question: the first column of the first row as text. */
-    Optional<String> ask(String sql, Duration timeout) throws SQLException {
+    public Optional<String> ask(String sql, Duration timeout) throws SQLException {
         return heartbeat.ask(open -> ask(open, sql), timeout);
     }
 
@@ -53,7 +55,7 @@ final class LocalSql {
                 + " WHERE name ~ '^recovery_target(_lsn|_name|_time|_xid)?$' AND setting <> '')", timeout).isPresent();
     }
 
-    static Optional<String> ask(Connection connection, String sql) throws SQLException {
+    public static Optional<String> ask(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(sql)) {
             return row.next() ? Optional.ofNullable(row.getString(1)) : Optional.empty();
         }

@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.UpgradeOperation.Release;
 import io.matriarch.cluster.UpgradeOperation.Report;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.Effect;
 import io.matriarch.ha.Effect.UpgradeChore.Chore;
@@ -23,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The files and the background work of a major upgrade on this machine. */
-final class LocalUpgradeSite implements UpgradeSite, AutoCloseable {
+@Internal
+public final class LocalUpgradeSite implements UpgradeSite, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalUpgradeSite.class);
     /** If the stop has not begun by then, as when a replica has fallen behind, the last check is repeated. */
     private static final Duration RECHECK_HOLDS = Duration.ofSeconds(15);
@@ -43,8 +45,8 @@ final class LocalUpgradeSite implements UpgradeSite, AutoCloseable {
     private volatile Optional<String> aftercare = Optional.empty();
 
     /** @param changed is called when background work has ended */
-    LocalUpgradeSite(Operations.Parts parts, Programs programs, Supplier<ServerSettings> settings, PgPass pgpass,
-                     Runnable changed) {
+    public LocalUpgradeSite(Operations.Parts parts, Programs programs, Supplier<ServerSettings> settings, PgPass pgpass,
+                            Runnable changed) {
         this.home = new UpgradeHome(parts.dataDirectory());
         this.parts = parts;
         this.programs = programs;
@@ -191,7 +193,7 @@ final class LocalUpgradeSite implements UpgradeSite, AutoCloseable {
     }
 
     /** Performs a step on the thread of the operations. */
-    String run(Work work, Operation.UpgradeStep step) throws OperationFailedException {
+    public String run(Work work, Operation.UpgradeStep step) throws OperationFailedException {
         try {
             worker.cancel();
             return new UpgradeSteps(home, parts, programs, settings.get(), pgpass).run(work, step);

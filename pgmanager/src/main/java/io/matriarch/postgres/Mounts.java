@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import io.matriarch.removal.MountTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** What is mounted where, as this process sees it. Device numbers do not tell: a bind mount has that of what it shows. */
-final class Mounts {
+@Internal
+public final class Mounts {
 
     private static final Path TABLE = Path.of("/proc/self/mountinfo");
     private static final int PLACE = 4;
@@ -22,7 +24,7 @@ final class Mounts {
     }
 
     /** @param real without symbolic links */
-    static boolean isMountPoint(Path real) throws IOException {
+    public static boolean isMountPoint(Path real) throws IOException {
         return MountTable.read().isMountPoint(real);
     }
 

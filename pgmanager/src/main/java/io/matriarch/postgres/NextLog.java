@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,12 +21,13 @@ import org.slf4j.LoggerFactory;
  * @param position where the replica stands
  * @param bytes    the size of a segment
  */
-record NextLog(Path dataDir, Lsn position, int bytes) {
+@Internal
+public record NextLog(Path dataDir, Lsn position, int bytes) {
 
     private static final Logger LOG = LoggerFactory.getLogger(NextLog.class);
     private static final Duration QUESTION = Duration.ofSeconds(3);
     /** SQLSTATE undefined_file, in whatever language the server speaks. */
-    static final String NO_SUCH_FILE = "58P01";
+    public static final String NO_SUCH_FILE = "58P01";
 
     /** Whether a server has surely removed what the running replica needs: one that gives no answer proves nothing. */
     static boolean isRemovedFrom(UpstreamServer source, LocalSql sql, Path dataDir) {
@@ -77,7 +79,7 @@ record NextLog(Path dataDir, Lsn position, int bytes) {
     }
 
     /** Checks whether a server has removed the first segment from a position on that {@code pg_wal} lacks. */
-    static boolean refusesFirstMissing(UpstreamServer source, WalSegments segments, Lsn start)
+    public static boolean refusesFirstMissing(UpstreamServer source, WalSegments segments, Lsn start)
             throws SQLException, IOException, OperationFailedException {
         UpstreamServer.Identity identity = source.identify();
         long bytes = segments.bytes();

@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.config.Internal;
 import io.matriarch.removal.Proof;
 import io.matriarch.removal.Removals;
 import java.io.IOException;
@@ -13,14 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A data directory of this member that may have to go: what proves that, and what the event says of it. */
-record OldData(DataDirectory live, Path path) {
+@Internal
+public record OldData(DataDirectory live, Path path) {
 
     /**
      * Removes it, unless another data directory has a link into it.
      *
      * @param outside its files in tablespaces and in a WAL directory
      */
-    void remove(List<Path> outside, Proof proof) throws IOException {
+    public void remove(List<Path> outside, Proof proof) throws IOException {
         List<Path> trees = new ArrayList<>(outside);
         trees.add(path);
         Optional<WalOnDisk.End> end = control(path).flatMap(new WalOnDisk(path)::find);
@@ -71,7 +73,7 @@ record OldData(DataDirectory live, Path path) {
     }
 
     /** Returns the proof that another data directory, which must be there and readable, has taken the place of one. */
-    static Proof replacedBy(Path successor, String reason) throws IOException {
+    public static Proof replacedBy(Path successor, String reason) throws IOException {
         return Proof.of(Proof.Kind.SUPERSEDED, reason, () -> {
             Path control = successor.resolve("global/pg_control");
             Proof.require(Files.exists(successor.resolve("PG_VERSION")) && Files.readAllBytes(control).length > 0,
@@ -80,7 +82,7 @@ record OldData(DataDirectory live, Path path) {
     }
 
     /** Reads a control file without a program, which might be of another version. Empty if it is unknown. */
-    static Optional<ControlFile.Contents> control(Path data) {
+    public static Optional<ControlFile.Contents> control(Path data) {
         Path file = data.resolve("global/pg_control");
         try {
             return ControlLayout.read(
@@ -91,7 +93,7 @@ record OldData(DataDirectory live, Path path) {
     }
 
     /** Returns where a major upgrade keeps the old data while it converts it. */
-    static Path duringUpgrade(DataDirectory live) {
+    public static Path duringUpgrade(DataDirectory live) {
         return live.sibling("upgrade").resolve("old");
     }
 }

@@ -1,15 +1,18 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
+
 /** A step of an operation did not succeed; the message becomes the outcome of the operation. */
-final class OperationFailedException extends Exception {
+@Internal
+public final class OperationFailedException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    OperationFailedException(String message) {
+    public OperationFailedException(String message) {
         super(message);
     }
 
-    OperationFailedException(String message, Throwable cause) {
+    public OperationFailedException(String message, Throwable cause) {
         super(message, cause);
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.Tick;
@@ -12,7 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs one operation at a time on a thread of its own. */
-final class OperationRunner {
+@Internal
+public final class OperationRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger(OperationRunner.class);
 
@@ -23,7 +25,7 @@ final class OperationRunner {
 
     /** What the operation does; the result is the sentence for its outcome. */
     @FunctionalInterface
-    interface Steps {
+    public interface Steps {
         String run(Work work) throws OperationFailedException;
     }
 

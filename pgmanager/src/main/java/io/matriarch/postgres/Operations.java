@@ -4,6 +4,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.config.DynamicNumber;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.LongTaskStatus.Outcome;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.Operation.StopMode;
@@ -26,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What each operation does, step by step. Runs on one thread; every method returns a sentence for the outcome. */
-final class Operations {
+@Internal
+public final class Operations {
 
     private static final Logger LOG = LoggerFactory.getLogger(Operations.class);
     private static final Duration QUESTION = Duration.ofSeconds(3);
@@ -40,7 +42,8 @@ final class Operations {
     private final Drain sessions;
 
     /** The tools of the trade. */
-    record Parts(DataDirectory dataDirectory, ConfigurationFiles files, ControlFile control, ServerProcess server, LocalSql sql,
+    public record Parts(DataDirectory dataDirectory, ConfigurationFiles files, ControlFile control,
+            ServerProcess server, LocalSql sql,
                  Starter starter, ReplicaCreation creation, Rewind rewind, Founding founding, Hooks hooks) {
     }
 

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
+import io.matriarch.config.Internal;
 import io.matriarch.removal.DataEvents;
 import io.matriarch.removal.MountTable;
 import io.matriarch.removal.Proof;
@@ -23,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * The directories outside a data directory that its links lead to: those of tablespaces, and that of the WAL. A new copy needs
  * them empty, so they are renamed when the data directory is, with the same ending, and removed when it is.
  */
-final class OuterDirectories {
+@Internal
+public final class OuterDirectories {
 
     private static final Logger LOG = LoggerFactory.getLogger(OuterDirectories.class);
     private static final int MOST_LINKS = 40;
@@ -208,7 +210,7 @@ final class OuterDirectories {
         return used.stream().anyMatch(other -> other.startsWith(place) || place.startsWith(other));
     }
 
-    static List<Path> ends(Collection<Path> directories) throws IOException {
+    public static List<Path> ends(Collection<Path> directories) throws IOException {
         List<Path> ends = new ArrayList<>();
         for (Path directory : directories) {
             for (Path link : links(directory)) {
@@ -231,7 +233,7 @@ final class OuterDirectories {
         return links;
     }
 
-    static boolean isVacant(Path directory) throws IOException {
+    public static boolean isVacant(Path directory) throws IOException {
         return Files.notExists(directory) || Files.isDirectory(directory) && DataDirectory.entries(directory).isEmpty();
     }
 
@@ -240,7 +242,7 @@ final class OuterDirectories {
     }
 
     /** Where a link leads in the end, whether or not there is anything. */
-    static Path end(Path link) throws IOException {
+    public static Path end(Path link) throws IOException {
         Path at = link.toAbsolutePath();
         for (int i = 0; i < MOST_LINKS && Files.isSymbolicLink(at); i++) {
             at = at.resolveSibling(Files.readSymbolicLink(at)).normalize();

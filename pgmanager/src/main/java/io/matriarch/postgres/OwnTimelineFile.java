@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.Timeline;
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -9,7 +10,8 @@ import java.nio.file.Path;
  * control file forgets that, and it distinguishes a promotion by hand from a granted one with the same number. The
  * file lies next to the data directory, so that no base backup copies it.
  */
-record OwnTimelineFile(DataDirectory dataDirectory) {
+@Internal
+public record OwnTimelineFile(DataDirectory dataDirectory) {
 
     void write(Timeline timeline) throws IOException {
         DurableFiles.write(path(), timeline + "\n", false);
@@ -19,7 +21,7 @@ record OwnTimelineFile(DataDirectory dataDirectory) {
         return (timeline + "\n").equals(DurableFiles.read(path()));
     }
 
-    void delete() throws IOException {
+    public void delete() throws IOException {
         DurableFiles.delete(path());
     }
 

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.config.Internal;
 import io.matriarch.config.PostgresVersions;
 import io.matriarch.config.RoleVariants;
 import io.matriarch.config.ServerParameter;
@@ -26,9 +27,10 @@ import java.util.function.Function;
  * @param file       all others, sorted
  * @param warnings   what was left out or corrected, for the log
  */
-record Parameters(Map<String, String> controlled, SortedMap<String, String> file, List<String> warnings) {
+@Internal
+public record Parameters(Map<String, String> controlled, SortedMap<String, String> file, List<String> warnings) {
 
-    static final String STANDBY_NAMES = "synchronous_standby_names";
+    public static final String STANDBY_NAMES = "synchronous_standby_names";
     private static final Set<String> SHARED_MEMORY = Set.of("max_connections", "max_prepared_transactions",
             "max_locks_per_transaction", "max_worker_processes", "max_wal_senders");
     /** What the limit of connections may be, together with that of what else takes their place. */
@@ -102,7 +104,7 @@ record Parameters(Map<String, String> controlled, SortedMap<String, String> file
     }
 
     /** Whether the setting ends a recovery, by a point or by a file, or leads it to a timeline. */
-    static boolean endsRecovery(String name) {
+    public static boolean endsRecovery(String name) {
         return ServerParameter.endsRecovery(name);
     }
 
@@ -129,7 +131,7 @@ record Parameters(Map<String, String> controlled, SortedMap<String, String> file
      *
      * @param recorded from the control file
      */
-    Map<String, String> controlledFor(Map<String, Integer> recorded) {
+    public Map<String, String> controlledFor(Map<String, Integer> recorded) {
         Map<String, String> result = new LinkedHashMap<>(controlled);
         recorded.forEach((name, value) -> {
             if (SHARED_MEMORY.contains(name) && Long.parseLong(result.get(name)) < value) {
@@ -193,7 +195,7 @@ record Parameters(Map<String, String> controlled, SortedMap<String, String> file
                 .map(BigInteger::toString);
     }
 
-    static Map<String, String> lowerCase(Map<String, String> parameters) {
+    public static Map<String, String> lowerCase(Map<String, String> parameters) {
         Map<String, String> result = new TreeMap<>();
         parameters.forEach((k, v) -> result.put(k.toLowerCase(Locale.ROOT), v));
         return result;

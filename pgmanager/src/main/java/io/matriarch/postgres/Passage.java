@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.ArchiveAdvice;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,8 @@ import java.util.List;
  * <p>Former primaries archive WAL that the cluster has abandoned. PostgreSQL replays it if the archive lacks the same
  * segment of the next timeline, even if it has the history file. So a timeline passes only below its last segment.
  */
-record Passage(List<String> rules) {
+@Internal
+public record Passage(List<String> rules) {
 
     private static final String OTHERS = "others";
     private static final String HISTORY = "history ";
@@ -22,17 +24,17 @@ record Passage(List<String> rules) {
 
     static final Passage NOTHING = new Passage(List.of());
     static final Passage SEGMENTS = new Passage(List.of(OTHERS));
-    static final Passage EVERYTHING = new Passage(List.of(HISTORY + Integer.MAX_VALUE, OTHERS));
+    public static final Passage EVERYTHING = new Passage(List.of(HISTORY + Integer.MAX_VALUE, OTHERS));
 
     /** The complete segments of a server's history. */
-    static Passage upTo(UpstreamServer.Identity source, WalSegments segments) {
+    public static Passage upTo(UpstreamServer.Identity source, WalSegments segments) {
         List<String> rules = ends(source.history(), segments);
         rules.add(below(segments, source.timeline(), source.position()));
         return new Passage(rules);
     }
 
     /** Every file that does not contradict the store. */
-    static Passage within(ArchiveAdvice cluster, WalSegments segments) {
+    public static Passage within(ArchiveAdvice cluster, WalSegments segments) {
         List<String> rules = ends(cluster.history(), segments);
         rules.add(HISTORY + (cluster.timeline().isKnown() ? cluster.timeline().value() : Integer.MAX_VALUE));
         rules.add(OTHERS);
@@ -40,7 +42,7 @@ record Passage(List<String> rules) {
     }
 
     /** The same segments and no history file, until the first segment that the archive does not deliver. */
-    Passage untilFirstMiss() {
+    public Passage untilFirstMiss() {
         List<String> once = new ArrayList<>(List.of("once"));
         rules.stream().filter(rule -> !rule.startsWith(HISTORY)).forEach(once::add);
         return new Passage(once);

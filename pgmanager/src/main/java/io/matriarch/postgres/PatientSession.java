@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -12,11 +13,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /** A session for statements whose work grows with the database. They have no time limit; an interrupt cancels them. */
-record PatientSession(Connection connection) implements AutoCloseable {
+@Internal
+public record PatientSession(Connection connection) implements AutoCloseable {
     private static final Duration LOGIN = Duration.ofSeconds(60);
 
     /** Only the wait for a lock is limited, since it makes no progress. */
-    static PatientSession open(Connections.Target server) throws SQLException {
+    public static PatientSession open(Connections.Target server) throws SQLException {
         PatientSession session = new PatientSession(Connections.open(server, "Matriarch", LOGIN, Duration.ZERO));
         try {
             session.rows("SET lock_timeout = '60s'");
@@ -28,16 +30,16 @@ record PatientSession(Connection connection) implements AutoCloseable {
         }
     }
 
-    long number(String sql) throws SQLException {
+    public long number(String sql) throws SQLException {
         return Long.parseLong(column(sql).get(0));
     }
 
-    List<String> column(String sql) throws SQLException {
+    public List<String> column(String sql) throws SQLException {
         return rows(sql).stream().map(row -> row.get(0)).toList();
     }
 
     /** Runs any statement, and returns its rows. */
-    List<List<String>> rows(String sql, String... parameters) throws SQLException {
+    public List<List<String>> rows(String sql, String... parameters) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             for (int i = 0; i < parameters.length; i++) {
                 statement.setString(i + 1, parameters[i]);

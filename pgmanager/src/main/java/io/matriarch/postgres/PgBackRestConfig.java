@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.config.BackupAccess;
 import io.matriarch.config.BackupSettings;
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,41 +22,43 @@ import java.util.stream.Collectors;
  *
  * @param ofServer the names in {@code postgresql.environment}, which are for the user's own commands
  */
-record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSettings settings, BackupAccess access, Set<String> ofServer) {
+@Internal
+public record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSettings settings, BackupAccess access,
+        Set<String> ofServer) {
 
     static final String DIRECTORY = "pgbackrest";
-    static final String FILE = "pgbackrest.conf";
+    public static final String FILE = "pgbackrest.conf";
     private static final String PUSH = " archive-push \"%p\"";
     private static final String VARIABLE = "PGBACKREST_";
     private static final Pattern STORAGE_ACCESS = Pattern.compile("repo1-(cipher|s3|azure|gcs|sftp|storage)-.*");
     private static final Pattern SECRET = Pattern.compile("(?!repo1-gcs-key$).*-(pass|passphrase|key|secret|token)");
 
-    PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSettings settings, BackupAccess access) {
+    public PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSettings settings, BackupAccess access) {
         this(dataDirectory, scope, settings, access, Set.of());
     }
 
     /** Returns empty unless the agents manage backups. A standby cluster takes none. */
-    static Optional<PgBackRestConfig> of(ServerSettings server) {
+    public static Optional<PgBackRestConfig> of(ServerSettings server) {
         return asPrimary(server).filter(config -> server.standbyCluster().isEmpty());
     }
 
     /** Returns the same for a standby cluster too, whose servers must be able to archive without a restart. */
-    static Optional<PgBackRestConfig> asPrimary(ServerSettings server) {
+    public static Optional<PgBackRestConfig> asPrimary(ServerSettings server) {
         return BackupSettings.of(server.dynamic())
                 .map(settings -> new PgBackRestConfig(new DataDirectory(server.local().dataDir()), server.scope(), settings, server.local().backup(),
                         server.local().privateSettings().environment().keySet()));
     }
 
-    Path directory() {
+    public Path directory() {
         return dataDirectory.sibling(DIRECTORY);
     }
 
-    String stanza() {
+    public String stanza() {
         return scope.replaceAll("[^\\w-]", "_");
     }
 
     /** Returns the words with which every call begins. */
-    List<String> words() {
+    public List<String> words() {
         List<String> words = new ArrayList<>();
         disturbing(System.getenv().keySet()).forEach(name -> words.addAll(List.of("-u", name)));
         ofServer.stream().filter(name -> name.startsWith(VARIABLE)).sorted().forEach(name -> words.addAll(List.of("-u", name)));
@@ -83,7 +86,7 @@ record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSetting
     }
 
     /** Returns the configuration that is in effect for an agent with these variables. */
-    PgBackRestConfig with(Map<String, String> variables) {
+    public PgBackRestConfig with(Map<String, String> variables) {
         Map<String, String> options = new TreeMap<>(access.options());
         List<String> ignored = disturbing(variables.keySet());
         variables.keySet().stream().filter(name -> name.startsWith(VARIABLE) && !ignored.contains(name))
@@ -97,22 +100,22 @@ record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSetting
     }
 
     /** Returns the part of {@link #archiveCommand} that does not depend on the node's environment. */
-    String plainArchiveCommand() {
+    public String plainArchiveCommand() {
         return shell(program()) + PUSH;
     }
 
     /** The queue of asynchronous mode belongs to the member's own server. */
-    String restoreCommand(Path data) {
+    public String restoreCommand(Path data) {
         return shell(words()) + (data.equals(dataDirectory.path()) ? "" : " " + shell(List.of("--pg1-path=" + data, "--no-archive-async"))) + " archive-get %f \"%p\"";
     }
 
-    static String shell(List<String> words) {
+    public static String shell(List<String> words) {
         return words.stream().map(word -> word.matches("[\\w./=:@,+-]+") ? word : "'" + word.replace("'", "'\\''").replace("%", "%%") + "'")
                 .collect(Collectors.joining(" "));
     }
 
     /** Writes the file if it differs. Only its owner can read it. */
-    void write() throws IOException {
+    public void write() throws IOException {
         synchronized (PgBackRestConfig.class) {
             Files.createDirectories(directory().getParent());
             Files.createDirectories(directory(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -121,12 +124,12 @@ record PgBackRestConfig(DataDirectory dataDirectory, String scope, BackupSetting
     }
 
     /** Returns the values that no message may contain. */
-    List<String> secrets() {
+    public List<String> secrets() {
         return options().entrySet().stream().filter(option -> SECRET.matcher(option.getKey()).matches()).map(Map.Entry::getValue).toList();
     }
 
     /** Returns the options for all commands. Nothing expires by them: the agent names each backup that is to go. */
-    Map<String, String> options() {
+    public Map<String, String> options() {
         Map<String, String> global = new TreeMap<>(Map.of("repo1-retention-full", "9999999", "repo1-bundle", "y", "compress-type", "zst", "start-fast", "y",
                 "log-level-file", "off", "log-path", directory().toString(), "lock-path", directory().resolve("lock").toString(),
                 "spool-path", directory().resolve("spool").toString()));

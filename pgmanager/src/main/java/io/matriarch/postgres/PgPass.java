@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.Credentials;
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -16,7 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The password file of libpq, written whole for the servers in use. Only place where passwords are on disk. */
-final class PgPass {
+@Internal
+public final class PgPass {
 
     /** The server that is followed, the one that a rewind or a copy asks, the local one. */
     private static final int SERVERS = 3;
@@ -80,7 +82,7 @@ final class PgPass {
         return written;
     }
 
-    static String content(String host, int port, List<Credentials> logins) {
+    public static String content(String host, int port, List<Credentials> logins) {
         Set<String> lines = new LinkedHashSet<>();
         for (Credentials login : logins) {
             for (String one : host.split(",")) {

@@ -4,6 +4,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.Upstream;
 import java.io.IOException;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * Lets a promoted replica archive what its predecessor did not. PostgreSQL marks every segment that a replica receives as archived. So a
  * replica records the primary's first unarchived segment and holds copies from there on; after a promotion they enter the backlog. One thread.
  */
-final class PredecessorWal {
+@Internal
+public final class PredecessorWal {
 
     private static final Logger LOG = LoggerFactory.getLogger(PredecessorWal.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -47,7 +49,7 @@ final class PredecessorWal {
     /** Whether the server was given a source. It may be promoted before any round has seen it stream. */
     private volatile boolean hadSource;
 
-    PredecessorWal(DataDirectory dataDirectory, LocalSql sql, Function<Upstream, UpstreamServer> servers) {
+    public PredecessorWal(DataDirectory dataDirectory, LocalSql sql, Function<Upstream, UpstreamServer> servers) {
         this.dataDirectory = dataDirectory;
         this.sql = sql;
         this.servers = servers;
@@ -191,7 +193,7 @@ final class PredecessorWal {
     }
 
     /** Exists from the first source until the promotion has been handled. Holds a segment number, or {@code unknown}. */
-    static Path positionFile(ArchiveBacklog backlog) {
+    public static Path positionFile(ArchiveBacklog backlog) {
         return backlog.directory().resolve("first-unarchived");
     }
 }

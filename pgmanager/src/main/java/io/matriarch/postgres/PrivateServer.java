@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.Credentials;
+import io.matriarch.config.Internal;
 import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +25,8 @@ import java.util.stream.Stream;
  * A server on a copy of the data. It listens only on a socket that the owner of the data can reach, and neither archives nor replicates.
  * The settings for that are on the command line, so nothing that was restored can override them. One thread at a time.
  */
-final class PrivateServer {
+@Internal
+public final class PrivateServer {
 
     private static final int LONGEST_SOCKET_DIRECTORY = 90;
     private static final Pattern PROBLEM = Pattern.compile("\\b(?:ERROR|FATAL|PANIC|LOG(?=: +(?:invalid value for|unrecognized configuration)))"
@@ -45,7 +47,7 @@ final class PrivateServer {
     private Optional<String> role = Optional.empty();
 
     /** @param home a private directory for the socket, the configuration and the log */
-    PrivateServer(Path home, Path data, Programs programs, ServerSettings settings) {
+    public PrivateServer(Path home, Path data, Programs programs, ServerSettings settings) {
         this.home = home;
         this.data = data;
         this.programs = programs;
@@ -54,18 +56,18 @@ final class PrivateServer {
     }
 
     /** Has the agent connect as another role, to the database {@code postgres}. */
-    PrivateServer as(String role) {
+    public PrivateServer as(String role) {
         this.role = Optional.of(role);
         return this;
     }
 
     /** Sets whether the server can load a dump that was made with {@code --binary-upgrade}, and no other. */
-    PrivateServer inBinaryUpgradeMode(boolean on) {
+    public PrivateServer inBinaryUpgradeMode(boolean on) {
         this.binaryUpgrade = on;
         return this;
     }
 
-    PostgresBinaries binaries() {
+    public PostgresBinaries binaries() {
         return programs.binaries();
     }
 
@@ -73,27 +75,27 @@ final class PrivateServer {
         return home.resolve("postgresql.log");
     }
 
-    Connections.Target target() {
+    public Connections.Target target() {
         return new Connections.Target("localhost", settings.local().listenPort(), role.isPresent() ? "postgres" : settings.tools().database(),
                 role.map(name -> new Credentials(name, Optional.empty(), Map.of())).orElse(settings.authentication().superuser()), Optional.of(sockets), true);
     }
 
-    Optional<ControlFile.Contents> control() {
+    public Optional<ControlFile.Contents> control() {
         return new ControlFile(data, programs).read();
     }
 
     /** Sets the configuration file of later starts. */
-    void configure(Map<String, String> values) {
+    public void configure(Map<String, String> values) {
         configuration = new TreeMap<>(values);
     }
 
     /** Checks whether a library may start jobs once recovery has ended, as pg_cron does, possibly on the live server. */
-    boolean mayRunJobs() {
+    public boolean mayRunJobs() {
         return CopySettings.hasActiveLibraries(configuration);
     }
 
     /** If the start has failed because a library cannot be loaded, leaves it out of later starts, and returns its name. */
-    Optional<String> dropMissingLibrary() throws IOException {
+    public Optional<String> dropMissingLibrary() throws IOException {
         String errors = errors();
         List<String> libraries = new ArrayList<>(CopySettings.libraries(configuration));
         Optional<String> missing = libraries.stream().filter(name -> Pattern.compile("could not (access file|load library) \"([^\"]*/)?"
@@ -106,7 +108,7 @@ final class PrivateServer {
     }
 
     /** Starts the server, and returns before it accepts connections. */
-    void start(Map<String, String> recovery) throws OperationFailedException, IOException {
+    public void start(Map<String, String> recovery) throws OperationFailedException, IOException {
         kill();
         if (home.toString().getBytes(StandardCharsets.UTF_8).length > LONGEST_SOCKET_DIRECTORY) {
             sockets = Files.createTempDirectory("matriarch-restore");
@@ -132,40 +134,40 @@ final class PrivateServer {
                 .redirectOutput(log().toFile()).start();
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return postmaster != null && postmaster.isAlive();
     }
 
     /** Checks whether recovery has met a higher {@code max_connections} or the like than the server was started with. It then pauses or exits. */
-    boolean isOutgrown() {
+    public boolean isOutgrown() {
         Map<String, Integer> needed = new TreeMap<>(limits);
         control().ifPresent(now -> now.limits().forEach((name, value) -> needed.merge(name, value, Math::max)));
         return !settings.parameters().controlledFor(needed).equals(settings.parameters().controlledFor(limits));
     }
 
     /** Returns empty while the server accepts no connections. */
-    Optional<Connection> connect() throws SQLException {
+    public Optional<Connection> connect() throws SQLException {
         return isOpen() ? Optional.of(connect(target().database())) : Optional.empty();
     }
 
     /** Checks whether the startup process of a standby is asleep, as it is after it has replayed all of its WAL. */
-    boolean isIdleStandby() throws IOException {
+    public boolean isIdleStandby() throws IOException {
         return control().filter(contents -> contents.data().clusterState().equals("in archive recovery")).isPresent() && processes().stream()
                 .filter(process -> ProcessTable.commandLine(process.pid()).matches("postgres: (.*: )?startup\\b.*"))
                 .anyMatch(startup -> ProcessTable.progress(startup).filter(ProcessTable.Progress::sleeps).isPresent());
     }
 
     /** Checks whether the server accepts connections. */
-    boolean isOpen() {
+    public boolean isOpen() {
         return new DataDirectory(data).pidFileLine(8).filter(status -> status.equals("ready") || (hotStandby && status.equals("standby"))).isPresent();
     }
 
-    Connection connect(String database) throws SQLException {
+    public Connection connect(String database) throws SQLException {
         return Connections.open(target().in(database), "Matriarch", QUERY_TIMEOUT.plusSeconds(1), QUERY_TIMEOUT);
     }
 
     /** Returns the errors in the server's log, including those of {@code restore_command}. */
-    String errors() throws IOException {
+    public String errors() throws IOException {
         List<String> errors = PROBLEM.matcher(Optional.ofNullable(DurableFiles.read(log())).orElse("")).results()
                 .map(found -> found.group(1) + found.group(2).replaceAll("\\R.*?\\b(DETAIL|HINT): +", "; $1: "))
                 .filter(error -> !error.contains("the database system is")).distinct().toList();
@@ -173,17 +175,17 @@ final class PrivateServer {
     }
 
     /** Asks a standby to end its recovery once it finds no more WAL. Returns false if it cannot be asked yet. */
-    boolean promoteAtEndOfWal() throws OperationFailedException {
+    public boolean promoteAtEndOfWal() throws OperationFailedException {
         return programs.run("pg_ctl", List.of("promote", "-W", "-D", data.toString()), Map.of(), TO_KILL).ok();
     }
 
     /** Withdraws {@link #promoteAtEndOfWal}, unless the server has acted on it. */
-    void cancelPromotion() throws IOException {
+    public void cancelPromotion() throws IOException {
         Files.deleteIfExists(data.resolve("promote"));
     }
 
     /** Shuts the server down in order, however long that takes. */
-    void stop() throws OperationFailedException {
+    public void stop() throws OperationFailedException {
         Programs.Result result = programs.run("pg_ctl", List.of("stop", "-W", "-m", "fast", "-D", data.toString()), Map.of(), TO_KILL);
         if (!result.ok()) {
             throw new OperationFailedException("cannot stop the server on " + data + ": " + result.complaint());
@@ -191,7 +193,7 @@ final class PrivateServer {
         awaitShutdown();
     }
 
-    void awaitShutdown() throws OperationFailedException {
+    public void awaitShutdown() throws OperationFailedException {
         try {
             if (postmaster.waitFor() != 0) {
                 throw new OperationFailedException("the server on " + data + " did not shut down cleanly; see " + log());
@@ -203,7 +205,7 @@ final class PrivateServer {
     }
 
     /** Kills every server process of the copy, also those that an earlier agent has left. Works in an interrupted thread. */
-    void kill() throws IOException {
+    public void kill() throws IOException {
         long deadline = System.nanoTime() + TO_KILL.toNanos();
         for (List<ProcessTable.Identity> left = processes(); !left.isEmpty(); left = processes()) {
             if (System.nanoTime() - deadline > 0) {

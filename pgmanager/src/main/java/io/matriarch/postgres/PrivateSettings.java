@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,15 +11,16 @@ import java.util.TreeMap;
  * The settings of every server that is not the member's: restored copies, scratch clusters, and the servers of
  * {@code pg_upgrade}. They belong on the command line, where nothing in the data can override them.
  */
-final class PrivateSettings {
+@Internal
+public final class PrivateSettings {
     private static final int HAS_ARCHIVE_LIBRARY = 15;
-    static final int HAS_LOGIN_TRIGGERS = 17;
+    public static final int HAS_LOGIN_TRIGGERS = 17;
 
     private PrivateSettings() {
     }
 
     /** Returns what keeps a server small, unreachable, and away from the archive, standbys and publishers. */
-    static Map<String, String> isolated(int version, int walSegmentBytes) {
+    public static Map<String, String> isolated(int version, int walSegmentBytes) {
         Map<String, String> options = new TreeMap<>(CopySettings.walSizes(walSegmentBytes));
         options.putAll(Map.of("log_min_messages", "warning", "log_error_verbosity", "default",
                 "logging_collector", "off", "log_destination", "stderr", "lc_messages", "C"));
@@ -33,7 +35,7 @@ final class PrivateSettings {
     }
 
     /** Returns what lets only its sessions write to a server: no background worker, and no event trigger. */
-    static Map<String, String> forUpgrade(int version) {
+    public static Map<String, String> forUpgrade(int version) {
         Map<String, String> options = new TreeMap<>(Map.of("max_worker_processes", "0", "cluster_name", "upgrade",
                 "default_transaction_read_only", "off", "max_slot_wal_keep_size", "-1"));
         if (version >= HAS_LOGIN_TRIGGERS) {
@@ -43,7 +45,7 @@ final class PrivateSettings {
     }
 
     /** Writes the configuration files into a private directory, and returns the settings that name them. */
-    static Map<String, Path> files(Path config, Map<String, String> configuration) throws IOException {
+    public static Map<String, Path> files(Path config, Map<String, String> configuration) throws IOException {
         StringBuilder text = new StringBuilder();
         configuration.forEach((name, value) -> SettingsFile.append(text, name, value));
         DurableFiles.write(config, text.toString(), false); // an extension's setting may be a secret

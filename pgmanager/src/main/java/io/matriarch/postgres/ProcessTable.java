@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
@@ -19,7 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The kernel's table of processes, read from {@code /proc}. */
-final class ProcessTable {
+@Internal
+public final class ProcessTable {
 
     static final Path PROC = Path.of("/proc");
     private static final String DELETED = " (deleted)";
@@ -29,7 +31,7 @@ final class ProcessTable {
     }
 
     /** A process that cannot be confused with a later one of the same id. */
-    record Identity(long pid, long startTicks) {
+    public record Identity(long pid, long startTicks) {
 
         /** Whether it is alive; a zombie is not. */
         boolean isAlive() {
@@ -61,12 +63,12 @@ final class ProcessTable {
      * @param state as the kernel names it
      * @param ticks of processor time it has used
      */
-    record Progress(char state, long ticks) {
+    public record Progress(char state, long ticks) {
 
         private static final long SOME = 2;
 
         /** Whether it waits for something at this moment, and would go on when a signal came. */
-        boolean sleeps() {
+        public boolean sleeps() {
             return state == 'S';
         }
 
@@ -77,7 +79,7 @@ final class ProcessTable {
     }
 
     /** Empty when the process is gone. A signal that was sent before has woken it: asleep means asleep again. */
-    static Optional<Progress> progress(Identity process) {
+    public static Optional<Progress> progress(Identity process) {
         Optional<String[]> fields = fields(process.pid());
         return fields.filter(f -> Long.parseLong(f[19]) == process.startTicks())
                 .map(f -> new Progress(f[0].charAt(0), Long.parseLong(f[11]) + Long.parseLong(f[12])));
@@ -87,7 +89,7 @@ final class ProcessTable {
      * Every live process with one of the executable names whose working directory is {@code directory}: the very one, not
      * the one of that name in a container beside this process.
      */
-    static List<Identity> serversOf(Path directory, Set<String> executables) throws IOException {
+    public static List<Identity> serversOf(Path directory, Set<String> executables) throws IOException {
         List<Identity> found = new ArrayList<>();
         try (DirectoryStream<Path> all = Files.newDirectoryStream(PROC, p -> isNumber(p.getFileName().toString()))) {
             for (Path process : all) {
@@ -114,7 +116,7 @@ final class ProcessTable {
     }
 
     /** The title or command line of a process, words separated by blanks; empty when it is gone. */
-    static String commandLine(long pid) {
+    public static String commandLine(long pid) {
         return String.join(" ", arguments(pid)).strip();
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.Internal;
 import io.matriarch.config.Secret;
 import io.matriarch.config.ToolSettings;
 import io.matriarch.ha.TaskProgress;
@@ -22,12 +23,13 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
 /** Runs server programs to their end, with a clean environment. */
-final class Programs {
+@Internal
+public final class Programs {
 
     private static final int KEPT = 4_000_000;
     private static final Duration TO_DIE = Duration.ofSeconds(5);
     /** For what takes as long as it takes. Whoever waits for it can interrupt it. */
-    static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
+    public static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
     /** What libpq, the server and its programs read. Others begin with PG, too: those of pgBackRest, or of the OOM killer. */
     private static final Pattern POSTGRES_VARIABLE = Pattern.compile("PG(HOST|HOSTADDR|PORT|DATABASE|USER|PASSWORD|PASSFILE|OPTIONS|APPNAME"
             + "|DATA|TZ|DATESTYLE|GEQO|TTY|REALM|SYSCONFDIR|LOCALEDIR|CLIENTENCODING|CONNECT_TIMEOUT|CHANNELBINDING|TARGETSESSIONATTRS"
@@ -39,7 +41,7 @@ final class Programs {
     private final Map<String, String> exported;
     private volatile Map<String, Secret> configured = Map.of();
 
-    Programs(PostgresBinaries binaries, CommandPrefix prefix) {
+    public Programs(PostgresBinaries binaries, CommandPrefix prefix) {
         this(binaries, prefix, Map.of());
     }
 
@@ -51,14 +53,14 @@ final class Programs {
     }
 
     /** What a program left. {@code output} is standard output, {@code errors} standard error; both bounded. */
-    record Result(int exitCode, String output, String errors) {
+    public record Result(int exitCode, String output, String errors) {
 
-        boolean ok() {
+        public boolean ok() {
             return exitCode == 0;
         }
 
         /** The last lines a person needs to see, and the exit code. */
-        String complaint() {
+        public String complaint() {
             return lastLines() + " (exit code " + exitCode + ")";
         }
 
@@ -75,24 +77,24 @@ final class Programs {
         }
     }
 
-    PostgresBinaries binaries() {
+    public PostgresBinaries binaries() {
         return binaries;
     }
 
     /** Returns the same environment with other binaries. */
-    Programs with(PostgresBinaries other) {
+    public Programs with(PostgresBinaries other) {
         Programs programs = new Programs(other, prefix, exported);
         programs.configure(configured);
         return programs;
     }
 
     /** As {@link #with}, without asking the binaries in that directory for their version. */
-    Programs in(Path directory) {
+    public Programs in(Path directory) {
         return with(new PostgresBinaries(directory, binaries.names(), 0, "unknown"));
     }
 
     /** Sets the major version with which an empty data directory is to be filled. */
-    void expect(UpgradeOperation.Release release) {
+    public void expect(UpgradeOperation.Release release) {
         expected = Optional.of(release);
     }
 
@@ -106,12 +108,12 @@ final class Programs {
     }
 
     /** What stands before every program. */
-    List<String> prefix() {
+    public List<String> prefix() {
         return prefix.words();
     }
 
     /** The words of a command line: prefix, program, arguments. */
-    List<String> command(String program, List<String> arguments) {
+    public List<String> command(String program, List<String> arguments) {
         List<String> words = new ArrayList<>(prefix.words());
         words.add(binaries.program(program).toString());
         words.addAll(arguments);
@@ -133,7 +135,7 @@ final class Programs {
     }
 
     /** As {@link #run(List, Map, Duration)} for a server program. */
-    Result run(String program, List<String> arguments, Map<String, String> environment, Duration timeout)
+    public Result run(String program, List<String> arguments, Map<String, String> environment, Duration timeout)
             throws OperationFailedException {
         return run(command(program, arguments), environment, timeout);
     }
@@ -155,12 +157,14 @@ final class Programs {
      *
      * @throws OperationFailedException when it cannot be started, takes too long, or the thread is interrupted
      */
-    Result run(List<String> words, Map<String, String> environment, Duration timeout) throws OperationFailedException {
+    public Result run(List<String> words, Map<String, String> environment, Duration timeout)
+            throws OperationFailedException {
         return watch(words, environment, timeout, more -> { });
     }
 
     /** As {@link #run(List, Map, Duration)}, and passes standard output to the listener as it arrives. */
-    Result watch(List<String> words, Map<String, String> environment, Duration timeout, Consumer<String> output) throws OperationFailedException {
+    public Result watch(List<String> words, Map<String, String> environment, Duration timeout, Consumer<String> output)
+            throws OperationFailedException {
         return run(words, environment, timeout, output, more -> { });
     }
 
@@ -187,7 +191,7 @@ final class Programs {
     }
 
     /** For a program in the agent's own directory. Every command of the user runs there: relative paths in it count from there. */
-    ProcessBuilder builder(List<String> words) {
+    public ProcessBuilder builder(List<String> words) {
         ProcessBuilder builder = new ProcessBuilder(words).redirectInput(Path.of("/dev/null").toFile());
         prepare(builder.environment());
         return builder;
@@ -333,7 +337,7 @@ final class Programs {
     }
 
     /** Checks whether a program of PostgreSQL is installed. */
-    boolean has(String name) {
+    public boolean has(String name) {
         return binaries().has(name);
     }
 }

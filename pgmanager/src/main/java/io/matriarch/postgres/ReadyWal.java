@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -17,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * Takes WAL of a stopped server to its archive and back. What waits for the archive may be what a restore from a backup needs, and a
  * rewind or a replica removes it, so it is first copied to the {@link ArchiveBacklog} or given to the user's {@code archive_command}.
  */
-final class ReadyWal {
+@Internal
+public final class ReadyWal {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadyWal.class);
     private static final Duration TO_SAY = Duration.ofSeconds(10);
@@ -39,7 +41,7 @@ final class ReadyWal {
         static final Patience BRIEF = new Patience(Duration.ofSeconds(10), 1);
     }
 
-    ReadyWal(Path dataDirectory, ConfigurationFiles files, Programs programs) {
+    public ReadyWal(Path dataDirectory, ConfigurationFiles files, Programs programs) {
         this(dataDirectory, files, programs, Patience.FULL);
     }
 
@@ -56,7 +58,8 @@ final class ReadyWal {
      * @param last      a segment that is not full, to be archived too
      * @param discarded whether {@code pg_wal} is about to be replaced; if not, a replica with {@code archive_mode: always} archives the files
      */
-    void keep(Work work, ArchiveBacklog backlog, Optional<String> last, boolean discarded) throws OperationFailedException {
+    public void keep(Work work, ArchiveBacklog backlog, Optional<String> last, boolean discarded)
+            throws OperationFailedException {
         List<Path> ready = ready(last);
         String mode = ready.isEmpty() ? "off" : setting("archive_mode");
         if (mode.equals("always") && !discarded) {
@@ -194,12 +197,12 @@ final class ReadyWal {
     }
 
     /** Runs a restore command that is to deliver a file to {@code path}. */
-    Programs.Result restore(String command, String path, String name) throws OperationFailedException {
+    public Programs.Result restore(String command, String path, String name) throws OperationFailedException {
         return run(of(command, Map.of('p', path, 'f', name, 'r', NO_RESTART_POINT, '%', "%")));
     }
 
     /** Runs an archive command on the file at {@code path}. */
-    Programs.Result run(String command, String path, String name) throws OperationFailedException {
+    public Programs.Result run(String command, String path, String name) throws OperationFailedException {
         return run(of(command, path, name));
     }
 

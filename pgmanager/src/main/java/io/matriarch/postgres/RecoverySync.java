@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * takes seconds where there are many tables. Linux can write the whole file system at once. That is asked for unless the user has
  * chosen, or much is waiting to be written, perhaps by others.
  */
-final class RecoverySync {
+@Internal
+public final class RecoverySync {
 
     private static final Logger LOG = LoggerFactory.getLogger(RecoverySync.class);
     private static final String PARAMETER = "recovery_init_sync_method";
@@ -48,7 +50,7 @@ final class RecoverySync {
     }
 
     /** Since version 5.8 Linux tells the caller when not everything could be written. */
-    static boolean reportsErrors(String kernel) {
+    public static boolean reportsErrors(String kernel) {
         Matcher version = KERNEL.matcher(kernel);
         return version.matches() && 100 * Integer.parseInt(version.group(1)) + Integer.parseInt(version.group(2)) >= 508;
     }

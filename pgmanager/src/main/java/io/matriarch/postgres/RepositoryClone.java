@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.TaskProgress;
 import java.io.IOException;
 import java.util.List;
@@ -11,12 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Fills an empty data directory from the managed repository, which puts no load on the primary. */
-record RepositoryClone(DataDirectory dataDirectory, Programs programs) {
+@Internal
+public record RepositoryClone(DataDirectory dataDirectory, Programs programs) {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepositoryClone.class);
 
     /** Returns false, with the data directory still empty, if that is not safe or fails. */
-    boolean run(Work work, UpstreamServer source, ServerSettings settings) throws OperationFailedException {
+    public boolean run(Work work, UpstreamServer source, ServerSettings settings) throws OperationFailedException {
         Optional<Repository> repository = PgBackRest.of(settings, programs);
         if (repository.isEmpty() || settings.tools().basebackupOptions().stream().anyMatch(option -> option.startsWith("--waldir"))
                 || !settings.restoreCommand().equals(Optional.of(repository.get().restoreCommand(dataDirectory.path())))) {

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * {@link RestoreWrapper}, the file {@code open} with a {@link Passage}, and a file {@code call.PID} for each running
  * call. Closing the gate ends those calls, and never waits for the archive. Any thread.
  */
-final class RestoreGate {
+@Internal
+public final class RestoreGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestoreGate.class);
     private static final String CALL = "call.";
@@ -36,12 +38,12 @@ final class RestoreGate {
     private final List<ProcessTable.Identity> killed = new ArrayList<>();
     private Loan loan;
 
-    RestoreGate(DataDirectory dataDirectory) {
+    public RestoreGate(DataDirectory dataDirectory) {
         this.dataDirectory = dataDirectory;
     }
 
     /** Returns how long a call may deliver nothing if giving it up is costly: half of the time for a promotion. */
-    static Duration patience(ServerSettings settings) {
+    public static Duration patience(ServerSettings settings) {
         return Duration.ofSeconds(settings.tools().pgCtlTimeoutSeconds()).dividedBy(2);
     }
 
@@ -63,7 +65,7 @@ final class RestoreGate {
     }
 
     /** Checks whether a value of {@code restore_command} runs a command without regard to the gate. */
-    boolean isBypassedBy(String setting) {
+    public boolean isBypassedBy(String setting) {
         return !setting.isBlank() && !RestoreWrapper.isCalledBy(script(), setting);
     }
 
@@ -73,7 +75,7 @@ final class RestoreGate {
     }
 
     /** Writes the wrapper for a command. Returns whether it has changed. */
-    synchronized boolean install(String command) throws IOException {
+    public synchronized boolean install(String command) throws IOException {
         if (!Files.isDirectory(directory())) {
             Files.createDirectory(directory(),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -83,7 +85,7 @@ final class RestoreGate {
     }
 
     /** Opens the gate, or closes it if the passage is empty. Does nothing during a {@link Loan}. */
-    synchronized void set(Optional<Passage> passage) throws IOException {
+    public synchronized void set(Optional<Passage> passage) throws IOException {
         if (loan == null) {
             apply(passage);
         }
@@ -173,7 +175,7 @@ final class RestoreGate {
      * @param passage empty to keep the gate closed
      * @param purpose names the operation in the warning
      */
-    synchronized Loan lend(Optional<Passage> passage, Duration limit, String purpose) throws IOException {
+    public synchronized Loan lend(Optional<Passage> passage, Duration limit, String purpose) throws IOException {
         apply(passage);
         Loan lent = new Loan();
         loan = lent;
@@ -184,7 +186,7 @@ final class RestoreGate {
     }
 
     /** The exclusive use of the gate by one operation. */
-    final class Loan implements AutoCloseable {
+    public final class Loan implements AutoCloseable {
 
         private volatile boolean over;
 

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.TaskProgress;
 import io.matriarch.removal.DataEvents;
@@ -17,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Brings a stopped data directory back into the history of an upstream with pg_rewind. */
-final class Rewind {
+@Internal
+public final class Rewind {
 
     private static final Logger LOG = LoggerFactory.getLogger(Rewind.class);
     private static final int TAKES_CONFIG_FILE = 15;
@@ -69,7 +71,7 @@ final class Rewind {
      * @param toOtherCluster whether another cluster goes on from here, which may have the archive alone: it needs all, also the shutdown
      *                       checkpoint, for which PostgreSQL begins a segment that it does not archive
      */
-    void archiveRest(Work work, boolean toOtherCluster) throws OperationFailedException {
+    public void archiveRest(Work work, boolean toOtherCluster) throws OperationFailedException {
         archiveRest(work, toOtherCluster, ReadyWal.Patience.FULL);
     }
 

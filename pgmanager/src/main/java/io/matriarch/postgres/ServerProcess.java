@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import io.matriarch.ha.Operation.StopMode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The processes of the data directory: finds, starts, signals and kills them. Any thread. */
-final class ServerProcess implements AutoCloseable {
+@Internal
+public final class ServerProcess implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
     private static final Duration POLL = Duration.ofMillis(5);
@@ -63,7 +65,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** The live postmaster, started here or adopted. Cheap while it is the same one. */
-    synchronized Optional<ProcessTable.Identity> postmaster() {
+    public synchronized Optional<ProcessTable.Identity> postmaster() {
         if (known.isPresent() && known.get().isAlive()) {
             return known;
         }
@@ -283,7 +285,7 @@ final class ServerProcess implements AutoCloseable {
      * @param meanwhile is run repeatedly while the server shuts down
      * @throws OperationFailedException when something could not even be killed
      */
-    void stop(StopMode mode, BooleanSupplier overdue, Runnable meanwhile) throws OperationFailedException {
+    public void stop(StopMode mode, BooleanSupplier overdue, Runnable meanwhile) throws OperationFailedException {
         meantToRun = false;
         Optional<ProcessTable.Identity> postmaster = postmaster();
         if (postmaster.isPresent()) {
@@ -310,7 +312,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Returns a condition that becomes true when the time has passed. */
-    static BooleanSupplier after(Duration time) {
+    public static BooleanSupplier after(Duration time) {
         long deadline = System.nanoTime() + time.toNanos();
         return () -> System.nanoTime() - deadline > 0;
     }
@@ -327,7 +329,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Sends a signal by name. */
-    void signal(ProcessTable.Identity process, String name) throws OperationFailedException {
+    public void signal(ProcessTable.Identity process, String name) throws OperationFailedException {
         signals.send(process, name);
     }
 
@@ -339,7 +341,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Makes the server read its configuration files again. */
-    void reload() throws OperationFailedException {
+    public void reload() throws OperationFailedException {
         Optional<ProcessTable.Identity> postmaster = postmaster();
         if (postmaster.isPresent()) {
             signal(postmaster.get(), "HUP");
@@ -359,7 +361,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** The startup process of the postmaster, recognised by its title. */
-    Optional<ProcessTable.Identity> startupProcess() {
+    public Optional<ProcessTable.Identity> startupProcess() {
         ProcessTable.Identity last = startup;
         if (last != null && last.isAlive()) {
             return Optional.of(last);

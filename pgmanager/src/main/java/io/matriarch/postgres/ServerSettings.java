@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.config.Credentials;
+import io.matriarch.config.Internal;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.config.ReplicaMethods;
 import io.matriarch.config.ServerAccess;
@@ -24,16 +25,17 @@ import java.util.stream.Stream;
  * @param standbyNames the value of {@code synchronous_standby_names} that was set in place of the configured one
  * @param standbySlots the {@code synchronized_standby_slots} that apply unless the user sets that parameter
  */
-record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<String, Object> dynamic,
-                      Optional<String> standbyNames, List<String> standbySlots) {
+@Internal
+public record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<String, Object> dynamic,
+                             Optional<String> standbyNames, List<String> standbySlots) {
 
-    ServerSettings {
+    public ServerSettings {
         Map<String, Object> given = new java.util.LinkedHashMap<>(dynamic);
         given.values().removeIf(java.util.Objects::isNull); // says the same as an absent key
         dynamic = java.util.Collections.unmodifiableMap(given);
     }
 
-    ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<String, Object> dynamic) {
+    public ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<String, Object> dynamic) {
         this(local, scope, me, dynamic, Optional.empty(), List.of());
     }
 
@@ -65,12 +67,12 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
     }
 
     /** Parameters of the command line, and of the file as far as they count in every role; see {@link Parameters}. */
-    Parameters parameters() {
+    public Parameters parameters() {
         return Parameters.of(this, Map.of());
     }
 
     /** The same with those that count in this role alone. */
-    Parameters parameters(PostgresRole role) {
+    public Parameters parameters(PostgresRole role) {
         return Parameters.of(this, parametersOf(role));
     }
 
@@ -102,7 +104,7 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
                 && (cluster.host().isEmpty() || Integer.toString(cluster.port()).equals(source.get("port")))).isPresent();
     }
 
-    ToolSettings tools() {
+    public ToolSettings tools() {
         return local.tools().over(section());
     }
 
@@ -111,7 +113,7 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
         return value == null || isTrue(value);
     }
 
-    boolean isSynchronous() {
+    public boolean isSynchronous() {
         Object mode = dynamic.get("synchronous_mode");
         return mode != null && (isTrue(mode) || mode.toString().equalsIgnoreCase("quorum"));
     }
@@ -156,13 +158,13 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
     }
 
     /** What the main configuration file is called before {@code .conf}. */
-    String configBaseName() {
+    public String configBaseName() {
         return local.configBaseName().or(() -> Optional.ofNullable(section().get("config_base_name")).map(String::valueOf)
                 .filter(name -> name.matches("[\\w.-]+"))).orElse("postgresql");
     }
 
     /** The logins, each with the name of the Kerberos service where one is set, which is an option of libpq. */
-    PostgresqlConfig.Authentication authentication() {
+    public PostgresqlConfig.Authentication authentication() {
         PostgresqlConfig.Authentication logins = local.authentication();
         return access().kerberosService().map(service -> new PostgresqlConfig.Authentication(withService(logins.superuser(), service),
                 withService(logins.replication(), service), logins.rewind().map(login -> withService(login, service)))).orElse(logins);
@@ -186,7 +188,7 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
     }
 
     /** The user's own configuration file of the server, in place of the one that was found first. */
-    Optional<String> customConf() {
+    public Optional<String> customConf() {
         return local.customConf().map(java.nio.file.Path::toString)
                 .or(() -> Optional.ofNullable(section().get("custom_conf")).map(String::valueOf).filter(f -> !f.isBlank()));
     }
@@ -206,7 +208,7 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
      * Checks whether the managed repository is the only archive of a standby cluster. It is read only for a promotion, because this cluster
      * cannot tell which of its timelines are the other site's.
      */
-    boolean hasOnlyArchiveOfOtherSite() {
+    public boolean hasOnlyArchiveOfOtherSite() {
         return standbyCluster().isPresent() && PgBackRestConfig.asPrimary(this).isPresent()
                 && !usersRecoveryConf().containsKey("restore_command");
     }
@@ -236,7 +238,7 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
         return targets;
     }
 
-    Optional<StandbyCluster> standbyCluster() {
+    public Optional<StandbyCluster> standbyCluster() {
         return StandbyCluster.of(dynamic);
     }
 
@@ -251,12 +253,12 @@ record ServerSettings(PostgresqlConfig local, String scope, MemberName me, Map<S
         return leads(conninfo) ? standbyCluster().flatMap(StandbyCluster::delay) : Optional.empty();
     }
 
-    Map<String, String> dynamicParameters() {
+    public Map<String, String> dynamicParameters() {
         return texts(section().get("parameters"));
     }
 
     /** The command that fetches archived WAL, when one is configured. */
-    Optional<String> restoreCommand() {
+    public Optional<String> restoreCommand() {
         return Optional.ofNullable(recoveryConf().get("restore_command")).filter(c -> !c.isBlank());
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -8,7 +9,8 @@ import java.sql.Statement;
  * Options of the agent's own sessions. They overrule what users set for all sessions, of a role or of a database, that would
  * change what a statement does or means.
  */
-final class SessionOptions {
+@Internal
+public final class SessionOptions {
 
     /** Without it the session of a primary cannot write, and says of itself what a replica says. */
     static final String WRITABLE = "-c default_transaction_read_only=off";
@@ -24,7 +26,7 @@ final class SessionOptions {
     }
 
     /** Returns {@code PGOPTIONS} for a program whose session may be busy or idle for hours. */
-    static String unlimited(int version) {
+    public static String unlimited(int version) {
         return PLAIN + " -c statement_timeout=0 -c idle_in_transaction_session_timeout=0" + (version >= HAS_IDLE_TIMEOUT ? " -c idle_session_timeout=0" : "")
                 + (version >= HAS_TRANSACTION_TIMEOUT ? " -c transaction_timeout=0" : "");
     }

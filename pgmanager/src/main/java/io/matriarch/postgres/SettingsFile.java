@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +14,8 @@ import java.util.regex.Pattern;
  * The format of {@code postgresql.conf}. Every text can stand in it but one with the character NUL; a line end, which would
  * break the line, is written as its escape.
  */
-final class SettingsFile {
+@Internal
+public final class SettingsFile {
 
     private static final Pattern SETTING = Pattern.compile("^\\s*(\\w+)\\s*(?:=|\\s)\\s*'((?:[^'\\\\]++|''|\\\\.)*+)'", Pattern.MULTILINE);
     private static final Pattern ESCAPE = Pattern.compile("''|\\\\(?:([0-7]{1,3})|(.))");
@@ -23,7 +25,7 @@ final class SettingsFile {
     private SettingsFile() {
     }
 
-    static void append(StringBuilder text, String name, String value) {
+    public static void append(StringBuilder text, String name, String value) {
         text.append(name).append(" = ").append(quoted(value)).append('\n');
     }
 
@@ -43,7 +45,7 @@ final class SettingsFile {
     }
 
     /** The quoted values by name; the last one counts. */
-    static Map<String, String> values(String text) {
+    public static Map<String, String> values(String text) {
         Map<String, String> values = new LinkedHashMap<>();
         Matcher m = SETTING.matcher(text);
         while (m.find()) {

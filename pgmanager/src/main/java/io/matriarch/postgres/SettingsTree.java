@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads a configuration file of PostgreSQL with the files that it includes. */
-final class SettingsTree {
+@Internal
+public final class SettingsTree {
 
     private static final int DEEPEST = 10;
     private static final Pattern LINE =
@@ -24,14 +26,14 @@ final class SettingsTree {
     }
 
     /** Returns the values by their names in lower case. A missing file has none. */
-    static Map<String, String> read(Path file) throws IOException {
+    public static Map<String, String> read(Path file) throws IOException {
         Map<String, String> values = new TreeMap<>();
         read(file, values, new HashSet<>(), 0);
         return values;
     }
 
     /** Returns those of the files that exist, with all that they include. */
-    static Set<Path> files(List<Path> roots) throws IOException {
+    public static Set<Path> files(List<Path> roots) throws IOException {
         Set<Path> files = new LinkedHashSet<>();
         for (Path root : roots) {
             read(root, new TreeMap<>(), files, 0);

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,11 +12,12 @@ import org.slf4j.LoggerFactory;
  * The thread on which a restore or an upgrade works next to the data directory, one piece at a time. Work that fails is
  * only logged, because the rules ask for it again.
  */
-final class SideWorker implements AutoCloseable {
+@Internal
+public final class SideWorker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SideWorker.class);
 
     /** A piece of work. */
-    interface Job {
+    public interface Job {
         void run() throws OperationFailedException, IOException;
     }
 
@@ -26,24 +28,24 @@ final class SideWorker implements AutoCloseable {
     private volatile Optional<String> preparing = Optional.empty();
 
     /** @param changed is called when a piece of work has succeeded */
-    SideWorker(String name, Runnable changed) {
+    public SideWorker(String name, Runnable changed) {
         this.name = name;
         this.changed = changed;
     }
 
-    boolean isBusy() {
+    public boolean isBusy() {
         return thread.isAlive();
     }
 
     /** Cancels the preparation of another operation. The caller comes again when that has ended. */
-    boolean isFree(Optional<String> wanted) {
+    public boolean isFree(Optional<String> wanted) {
         if (preparing.isPresent() && !preparing.equals(wanted)) {
             thread.interrupt();
         }
         return !isBusy();
     }
 
-    void start(Optional<String> id, Job job) {
+    public void start(Optional<String> id, Job job) {
         preparing = id;
         thread = new OwnThread(name).newThread(() -> {
             try {
@@ -57,7 +59,7 @@ final class SideWorker implements AutoCloseable {
     }
 
     /** Cancels a preparation, and waits for the end of any work. */
-    void finish() throws InterruptedException {
+    public void finish() throws InterruptedException {
         if (preparing.isPresent()) {
             thread.interrupt();
         }
@@ -65,7 +67,7 @@ final class SideWorker implements AutoCloseable {
     }
 
     /** Cancels any work, and waits for its end. */
-    void cancel() throws InterruptedException {
+    public void cancel() throws InterruptedException {
         thread.interrupt();
         thread.join();
     }

@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Starts and promotes the server. */
-final class Starter {
+@Internal
+public final class Starter {
 
     private static final Logger LOG = LoggerFactory.getLogger(Starter.class);
     private static final Duration TO_KILL = Duration.ofSeconds(10);
@@ -324,7 +326,7 @@ final class Starter {
         }
     }
 
-    void killLeftovers() throws OperationFailedException {
+    public void killLeftovers() throws OperationFailedException {
         if (!server.killAll(TO_KILL)) {
             throw new OperationFailedException("some processes of the data directory cannot be killed");
         }

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.UpgradeFiles.Phase;
 import io.matriarch.removal.Proof;
 import io.matriarch.removal.Removals;
@@ -16,7 +17,8 @@ import java.util.stream.Stream;
  * The private directory of a major upgrade, {@code main.upgrade}. It holds a marker, the old data while it is
  * converted, and the new data until it is installed.
  */
-record UpgradeHome(DataDirectory live) {
+@Internal
+public record UpgradeHome(DataDirectory live) {
     private static final String FORMAT = "1";
     private static final String CHANGED = "changed";
 
@@ -28,8 +30,8 @@ record UpgradeHome(DataDirectory live) {
      * @param user   the role that has run {@code initdb} for the old data
      * @param packs  whether a follower needs the new catalogs
      */
-    record Marker(String id, Phase phase, String binDir, String user, boolean packs) {
-        static Marker of(String id, Phase phase) {
+    public record Marker(String id, Phase phase, String binDir, String user, boolean packs) {
+        public static Marker of(String id, Phase phase) {
             return new Marker(id, phase, "", "", false);
         }
 
@@ -60,15 +62,15 @@ record UpgradeHome(DataDirectory live) {
         }
     }
 
-    Path path() {
+    public Path path() {
         return live.sibling("upgrade");
     }
 
-    Path oldData() {
+    public Path oldData() {
         return OldData.duringUpgrade(live);
     }
 
-    Path newData() {
+    public Path newData() {
         return path().resolve("new");
     }
 
@@ -92,7 +94,7 @@ record UpgradeHome(DataDirectory live) {
         return text == null ? Optional.empty() : Optional.of(Marker.parse(text));
     }
 
-    void mark(Marker marker) throws IOException {
+    public void mark(Marker marker) throws IOException {
         new CopyDirectory(live, path()).create();
         AtomicFile.sync(path().getParent());
         DurableFiles.write(path().resolve("marker"), marker.text(), false);
@@ -106,7 +108,7 @@ record UpgradeHome(DataDirectory live) {
     }
 
     /** Removes everything, the marker last, so that a removal that is cut off is repeated. */
-    void remove() throws IOException {
+    public void remove() throws IOException {
         for (Path data : List.of(oldData(), newData())) {
             Proof.require(Files.notExists(data), path() + " is not removed: " + data + " may be the only copy");
         }

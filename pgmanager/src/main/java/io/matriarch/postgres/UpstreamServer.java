@@ -4,6 +4,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.Credentials;
+import io.matriarch.config.Internal;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.ha.PrivateName;
 import io.matriarch.ha.SlotName;
@@ -29,7 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The server this member gets its WAL or its whole data from. */
-final class UpstreamServer {
+@Internal
+public final class UpstreamServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamServer.class);
     /** Short: the loop waits for the operation that asks, and a host that drops packets never refuses. */
@@ -44,7 +46,7 @@ final class UpstreamServer {
     private final ServerSettings settings;
     private final PgPass pgpass;
 
-    UpstreamServer(Upstream upstream, ServerSettings settings, PgPass pgpass) {
+    public UpstreamServer(Upstream upstream, ServerSettings settings, PgPass pgpass) {
         this.upstream = upstream;
         this.settings = settings;
         this.pgpass = pgpass;
@@ -56,7 +58,7 @@ final class UpstreamServer {
      * @param history of its timeline; absent on timeline 1
      * @param historyFile the same with its comments
      */
-    record Identity(String systemIdentifier, Timeline timeline, Lsn position, boolean inRecovery,
+    public record Identity(String systemIdentifier, Timeline timeline, Lsn position, boolean inRecovery,
             TimelineHistory history, String historyFile) {
 
         Identity(String system, Timeline timeline, Lsn position, boolean inRecovery, TimelineHistory history) {
@@ -81,7 +83,7 @@ final class UpstreamServer {
         }
     }
 
-    String name() {
+    public String name() {
         return upstream.name().value();
     }
 
@@ -96,7 +98,7 @@ final class UpstreamServer {
     }
 
     /** Asks over the replication protocol, as the replication user. */
-    Identity identify() throws OperationFailedException {
+    public Identity identify() throws OperationFailedException {
         try (Connection connection = connectForReplication(); Statement statement = connection.createStatement()) {
             String system;
             int timeline;
@@ -139,22 +141,22 @@ final class UpstreamServer {
     }
 
     /** A connection that understands replication commands, with the login of the replicas. */
-    Connection connectForReplication() throws SQLException {
+    public Connection connectForReplication() throws SQLException {
         return Connections.openReplication(target(authentication().replication()), QUESTION);
     }
 
     /** An ordinary connection that may read files of the server. */
-    Connection connect() throws SQLException {
+    public Connection connect() throws SQLException {
         return Connections.open(target(rewindLogin()), "Matriarch", QUESTION.plusSeconds(2), QUESTION.plusSeconds(1));
     }
 
     /** As {@link #connect()}, for statements that may take this long. */
-    Connection connect(Duration patience) throws SQLException {
+    public Connection connect(Duration patience) throws SQLException {
         return Connections.open(target(rewindLogin()), "Matriarch", patience.plusSeconds(1), patience);
     }
 
     /** Where it has its tablespaces; nothing where it does not say. */
-    List<Path> tablespaces() {
+    public List<Path> tablespaces() {
         List<Path> places = new ArrayList<>();
         try (Connection connection = connect(); Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT pg_tablespace_location(oid) FROM pg_tablespace")) {
@@ -284,7 +286,7 @@ final class UpstreamServer {
      * after seconds. During a password rotation it first gives the WAL receiver the password that the server accepts; the receiver
      * reads the password file at every attempt.
      */
-    void ensureSlot() throws OperationFailedException {
+    public void ensureSlot() throws OperationFailedException {
         if (authentication().replication().alternate().isPresent()) {
             environment();
         }

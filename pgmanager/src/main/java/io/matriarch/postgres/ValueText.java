@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -11,7 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Numbers and booleans in each spelling that PostgreSQL takes in its settings. */
-final class ValueText {
+@Internal
+public final class ValueText {
 
     private static final Pattern NUMBER = Pattern.compile("\\s*([-+]?)(?:0[xX]([0-9a-fA-F]{1,15})|(0[0-7]{1,20})|((?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][-+]?\\d{1,3})?))\\s*([a-zA-Z]*)\\s*");
     /** Units of memory from the smallest up, each 1024 times the one before. */
@@ -23,7 +25,7 @@ final class ValueText {
     }
 
     /** A whole number without a unit, a fraction rounded to the nearest; empty for everything else. */
-    static Optional<BigInteger> whole(String text) {
+    public static Optional<BigInteger> whole(String text) {
         return number(text).filter(m -> m.group(5).isEmpty()).map(m -> rounded(value(m)));
     }
 
@@ -34,7 +36,7 @@ final class ValueText {
     }
 
     /** An amount of memory in megabytes, which are also its unit where it has none; empty for everything else. */
-    static Optional<BigInteger> megabytes(String text) {
+    public static Optional<BigInteger> megabytes(String text) {
         return number(text).filter(m -> m.group(5).isEmpty() || MEMORY.contains(m.group(5))).map(m -> {
             int unit = MEMORY.indexOf(m.group(5).isEmpty() ? "MB" : m.group(5));
             return rounded(value(m).multiply(BigDecimal.valueOf(1L << (10 * unit))).divide(BigDecimal.valueOf(1L << 20)));

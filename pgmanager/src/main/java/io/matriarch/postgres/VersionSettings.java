@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,7 +18,8 @@ import java.util.regex.Pattern;
  * Fits the user's configuration files to a major version. One line that the server rejects would keep it from starting,
  * so such a line becomes a comment. A return to a version that takes it makes it a setting again.
  */
-final class VersionSettings {
+@Internal
+public final class VersionSettings {
     private static final String DISABLED = "# rejected after a change of major version: ";
 
     private VersionSettings() {
@@ -28,11 +30,12 @@ final class VersionSettings {
      *
      * @param accepted as {@link KnownParameters#accepted}
      */
-    static Set<String> rejected(Path file, UnaryOperator<SortedMap<String, String>> accepted) throws IOException {
+    public static Set<String> rejected(Path file, UnaryOperator<SortedMap<String, String>> accepted)
+            throws IOException {
         return rejected(SettingsTree.own(DurableFiles.read(file)), accepted);
     }
 
-    static Set<String> rejected(Map<String, String> values, UnaryOperator<SortedMap<String, String>> accepted) {
+    public static Set<String> rejected(Map<String, String> values, UnaryOperator<SortedMap<String, String>> accepted) {
         SortedMap<String, String> judged = new TreeMap<>(values);
         // A trial would follow these to other places, and the agent removes or overrides recovery settings.
         judged.keySet().removeIf(name -> name.equals("data_directory") || Parameters.endsRecovery(name));
@@ -42,7 +45,7 @@ final class VersionSettings {
     }
 
     /** Rewrites these files, and those that they include, where necessary. */
-    static void fit(List<Path> roots, UnaryOperator<SortedMap<String, String>> accepted) throws IOException {
+    public static void fit(List<Path> roots, UnaryOperator<SortedMap<String, String>> accepted) throws IOException {
         for (Path file : SettingsTree.files(roots)) {
             String before = Files.readString(file, StandardCharsets.ISO_8859_1);
             String enabled = before.replaceAll("(?m)^" + Pattern.quote(DISABLED), "");

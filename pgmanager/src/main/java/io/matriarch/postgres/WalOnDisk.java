@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.ControlData;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,13 +16,14 @@ import org.slf4j.LoggerFactory;
  * of WAL. The minimum recovery point of the control file is not used as a position: after a rewind or a restore it names WAL that may be
  * missing. Any thread.
  */
-final class WalOnDisk {
+@Internal
+public final class WalOnDisk {
 
     private static final Logger LOG = LoggerFactory.getLogger(WalOnDisk.class);
 
     private final Path dataDir;
 
-    WalOnDisk(Path dataDir) {
+    public WalOnDisk(Path dataDir) {
         this.dataDir = dataDir;
     }
 
@@ -31,11 +33,11 @@ final class WalOnDisk {
      * @param position the end of the last complete record
      * @param written  the same, or the end of the last page of an incomplete record after it: no flush position was ever higher
      */
-    record End(Timeline timeline, Lsn position, Lsn written) {
+    public record End(Timeline timeline, Lsn position, Lsn written) {
     }
 
     /** Returns the end of the WAL, or empty if it is unknown. */
-    Optional<End> find(ControlFile.Contents control) {
+    public Optional<End> find(ControlFile.Contents control) {
         ControlData data = control.data();
         WalSegments segments = new WalSegments(dataDir, control.walSegmentBytes());
         try {
@@ -54,7 +56,7 @@ final class WalOnDisk {
     }
 
     /** Returns the newest timeline that the control file names. */
-    static Timeline recordedTimeline(ControlFile.Contents control) {
+    public static Timeline recordedTimeline(ControlFile.Contents control) {
         ControlData data = control.data();
         return data.minRecoveryTimeline().compareTo(data.checkpointTimeline()) > 0 ? data.minRecoveryTimeline() : data.checkpointTimeline();
     }

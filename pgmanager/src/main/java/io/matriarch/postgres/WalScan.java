@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.config.Internal;
 import io.matriarch.lost.WalRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,7 +19,8 @@ import java.util.zip.CRC32C;
  * One pass over the WAL records of a timeline, up to the first record that is incomplete or invalid. The layout is that of
  * {@code access/xlog_internal.h} and {@code access/xlogrecord.h}. A scan runs in the HA loop, where pg_waldump would be too slow.
  */
-final class WalScan implements AutoCloseable {
+@Internal
+public final class WalScan implements AutoCloseable {
 
     private static final int PAGE = 8192;
     private static final int SHORT_HEADER = 24;
@@ -60,7 +62,7 @@ final class WalScan implements AutoCloseable {
     private ByteBuffer body = ByteBuffer.allocate(0);
 
     /** Follows a scan. */
-    interface Listener {
+    public interface Listener {
         /** May put the segment in place. */
         default void beforeSegment(Lsn start) throws IOException {
         }
@@ -72,7 +74,7 @@ final class WalScan implements AutoCloseable {
         this(segments, timeline, (position, name) -> { });
     }
 
-    WalScan(WalSegments segments, Timeline timeline, Listener listener) {
+    public WalScan(WalSegments segments, Timeline timeline, Listener listener) {
         this.listener = listener;
         this.segments = segments;
         this.timeline = timeline;
@@ -93,7 +95,7 @@ final class WalScan implements AutoCloseable {
     }
 
     /** The same, but stops at the first record that ends after {@code limit}. */
-    Optional<WalOnDisk.End> from(long segment, long limit) throws IOException {
+    public Optional<WalOnDisk.End> from(long segment, long limit) throws IOException {
         at = segment * segments.bytes();
         if (!skipContinuation()) {
             return Optional.empty();

@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -24,7 +25,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The segments of the log in {@code pg_wal}, as their names and first bytes tell. Any thread. */
-final class WalSegments {
+@Internal
+public final class WalSegments {
 
     private static final Pattern SEGMENT = Pattern.compile("([0-9A-F]{8})([0-9A-F]{8})([0-9A-F]{8})");
     private static final int PAGE_TIMELINE = 4;
@@ -35,16 +37,16 @@ final class WalSegments {
     private final int bytes;
 
     /** @param bytes the size of a segment, which a cluster keeps for life */
-    WalSegments(Path dataDir, int bytes) {
+    public WalSegments(Path dataDir, int bytes) {
         this.wal = dataDir.resolve("pg_wal");
         this.bytes = bytes;
     }
 
-    Path wal() {
+    public Path wal() {
         return wal;
     }
 
-    int bytes() {
+    public int bytes() {
         return bytes;
     }
 
@@ -88,7 +90,7 @@ final class WalSegments {
     }
 
     /** The first filled segment at or after a position. */
-    OptionalLong first(Timeline timeline, Lsn from) throws IOException {
+    public OptionalLong first(Timeline timeline, Lsn from) throws IOException {
         long least = from.value() / bytes;
         TreeSet<Long> found = new TreeSet<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(wal, String.format("%08X*", timeline.value()))) {
@@ -108,7 +110,7 @@ final class WalSegments {
     }
 
     /** Returns the numbers of all filled segments, each with the newest timeline that has it. */
-    NavigableMap<Long, Timeline> filled() throws IOException {
+    public NavigableMap<Long, Timeline> filled() throws IOException {
         NavigableMap<Long, Timeline> filled = new TreeMap<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(wal)) {
             for (Path file : files) {
@@ -128,12 +130,12 @@ final class WalSegments {
         return Long.parseLong(name.group(2), 16) * perFile() + Long.parseLong(name.group(3), 16);
     }
 
-    Lsn lastByteOf(long segment) {
+    public Lsn lastByteOf(long segment) {
         return new Lsn((segment + 1) * bytes - 1);
     }
 
     /** Whether a segment was begun: one that waits to be used again bears the address of its last use. */
-    boolean isFilled(Timeline timeline, long segment) throws IOException {
+    public boolean isFilled(Timeline timeline, long segment) throws IOException {
         return header(timeline, segment).getLong(PAGE_ADDRESS) == segment * bytes && segment > 0;
     }
 
@@ -169,7 +171,7 @@ final class WalSegments {
     }
 
     /** The segment that holds a position. */
-    String nameAt(Timeline timeline, Lsn position) {
+    public String nameAt(Timeline timeline, Lsn position) {
         return name(timeline, position.value() / bytes);
     }
 
@@ -182,7 +184,7 @@ final class WalSegments {
     }
 
     /** Returns the name of a timeline's history file. */
-    static String historyName(long timeline) {
+    public static String historyName(long timeline) {
         return String.format("%08X.history", timeline);
     }
 }

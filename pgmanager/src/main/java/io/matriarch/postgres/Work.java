@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.LongTaskStatus.Outcome;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.TaskProgress;
@@ -11,7 +12,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** One running operation: its permit, whether it was cancelled, and the state it shows meanwhile. */
-final class Work {
+@Internal
+public final class Work {
 
     private final Operation operation;
     private final Tick begun;
@@ -27,18 +29,18 @@ final class Work {
     private volatile Preparation standbyStart = () -> { };
 
     /** A step that precedes the launch of a server. */
-    interface Preparation {
+    public interface Preparation {
         void run() throws IOException;
     }
 
-    Work(Operation operation, Tick begun, BooleanSupplier permit) {
+    public Work(Operation operation, Tick begun, BooleanSupplier permit) {
         this.operation = operation;
         this.begun = begun;
         this.permit = permit;
         this.mayStartAnything = !(operation instanceof Operation.Stop);
     }
 
-    Operation operation() {
+    public Operation operation() {
         return operation;
     }
 
@@ -54,16 +56,16 @@ final class Work {
         cancelled = true;
     }
 
-    void show(PostgresState state) {
+    public void show(PostgresState state) {
         shown = state;
     }
 
-    void report(Optional<TaskProgress> now) {
+    public void report(Optional<TaskProgress> now) {
         progress = now;
     }
 
     /** Adds to the progress of a copy whose size is unknown. */
-    void copied(long bytes) {
+    public void copied(long bytes) {
         long done = progress.map(TaskProgress::done).orElse(0L) + bytes;
         report(Optional.of(new TaskProgress(TaskProgress.Kind.CLONE, done, 0)));
     }
@@ -89,16 +91,16 @@ final class Work {
     }
 
     /** Sets the kind of the outcome, just before the operation returns or fails. */
-    void conclude(Outcome.Kind kind) {
+    public void conclude(Outcome.Kind kind) {
         result = kind;
     }
 
-    Outcome.Kind result() {
+    public Outcome.Kind result() {
         return result;
     }
 
     /** Sets what is done each time that this operation launches a standby. */
-    void beforeStandbyStart(Preparation preparation) {
+    public void beforeStandbyStart(Preparation preparation) {
         standbyStart = preparation;
     }
 
@@ -127,7 +129,7 @@ final class Work {
     }
 
     /** Ends the operation when it was cancelled. */
-    void goOn() throws OperationFailedException {
+    public void goOn() throws OperationFailedException {
         if (cancelled || Thread.currentThread().isInterrupted()) {
             throw new OperationFailedException("cancelled");
         }

@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.postgres.upgrade.UpgradeHome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

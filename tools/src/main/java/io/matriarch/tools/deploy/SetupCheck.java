@@ -10,7 +10,7 @@ import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.LoadedConfig;
 import io.matriarch.config.WitnessConfig;
-import io.matriarch.postgres.RepositoryProbe;
+import io.matriarch.postgres.backup.RepositoryProbe;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.Invocation;

@@ -1,0 +1,394 @@
+package io.matriarch.postgres.archive;
+
+import io.matriarch.config.Internal;
+import io.matriarch.config.OwnThread;
+import io.matriarch.ha.ArchiveAdvice;
+import io.matriarch.ha.Closed;
+import io.matriarch.ha.LongTaskStatus.Outcome;
+import io.matriarch.ha.Operation;
+import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.Upstream;
+import io.matriarch.postgres.ConfigurationFiles;
+import io.matriarch.postgres.ControlFile;
+import io.matriarch.postgres.DataDirectory;
+import io.matriarch.postgres.DurableFiles;
+import io.matriarch.postgres.FollowedSource;
+import io.matriarch.postgres.OperationFailedException;
+import io.matriarch.postgres.OperationRunner;
+import io.matriarch.postgres.Passage;
+import io.matriarch.postgres.PgBackRestConfig;
+import io.matriarch.postgres.PgPass;
+import io.matriarch.postgres.ProcessTable;
+import io.matriarch.postgres.RestoreGate;
+import io.matriarch.postgres.ServerProcess;
+import io.matriarch.postgres.ServerSettings;
+import io.matriarch.postgres.SettingsFile;
+import io.matriarch.postgres.UpstreamServer;
+import io.matriarch.postgres.WalOnDisk;
+import io.matriarch.postgres.WalSegments;
+import io.matriarch.postgres.Work;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when the {@link RestoreGate} is open. PostgreSQL asks the archive before any other source and waits for the
+ * answer without a limit, so the gate is closed unless the standby cannot do without the archive:
+ *
+ * <ul>
+ * <li>its source has removed WAL that it needs ({@link WalGap});
+ * <li>it has no source to stream from ({@link ArchiveAdvice#feeds}, a standby cluster), and has replayed its own WAL;
+ * <li>it is a copy without WAL and without a source;
+ * <li>it is being promoted, and the archive may have more than it has.
+ * </ul>
+ *
+ * <p>Any thread. The loop's observations are acted on by a thread of this class, since the data volume may hang.
+ */
+@Internal
+public final class ArchiveAccess implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ArchiveAccess.class);
+    private static final Duration FAILOVER_LIMIT = Duration.ofSeconds(5);
+    private static final Duration TO_STREAM = Duration.ofSeconds(3);
+
+    /** The collaborators. */
+    public record Parts(DataDirectory data, ConfigurationFiles files, ControlFile control, ServerProcess server,
+                        PgPass pgpass) {
+    }
+
+    private final Parts parts;
+    private final RestoreGate gate;
+    private final Supplier<ServerSettings> settings;
+    private final ThreadPoolExecutor background = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(1), new OwnThread("archive-access"), new ThreadPoolExecutor.DiscardPolicy());
+    private volatile ArchiveAdvice advice = ArchiveAdvice.NONE;
+    private volatile Optional<PostgresStatus> seen = Optional.empty();
+    private Optional<WalGap> gap = Optional.empty();
+    /** Whether the server was started on a copy that came without any WAL. */
+    private boolean bareCopy;
+    /** Whether the gate has been open since the standby last streamed. */
+    private boolean fed;
+    private boolean launching;
+    private boolean wasOpen;
+    private long closedUntil = System.nanoTime();
+    private long starts;
+    /** Counts the events after which an answer of the source is out of date. */
+    private long changes;
+    /** Only the thread of the operations uses it. */
+    private Optional<Set<Long>> segmentsAtLastCheck = Optional.empty();
+    private String lastError = "";
+
+    public ArchiveAccess(Parts parts, Supplier<ServerSettings> settings) {
+        this.parts = parts;
+        this.gate = parts.files.gate();
+        this.settings = settings;
+    }
+
+    /** Never waits. */
+    public void advise(ArchiveAdvice now) {
+        if (!now.equals(advice)) {
+            advice = now;
+            background.execute(this::update);
+        }
+    }
+
+    /** Never waits. */
+    public void observed(PostgresStatus status) {
+        seen = Optional.of(status);
+        background.execute(() -> {
+            if (status.alive() && !status.connectable()) {
+                supplyCopy(); // its source may not have answered at the start, or has removed the WAL since
+            }
+            update();
+        });
+    }
+
+    /** Runs an operation with the gate as that operation needs it. */
+    public String during(Work work, OperationRunner.Steps steps) throws OperationFailedException {
+        Operation operation = work.operation();
+        work.beforeStandbyStart(this::beforeStart);
+        try {
+            if (operation instanceof Operation.Promote) {
+                return promote(work, steps);
+            } else if (operation instanceof Operation.Follow follow) {
+                return follow(work, follow.upstream().map(this::server), steps);
+            } else if (operation instanceof Operation.StartReplica start) {
+                return follow(work, start.upstream().map(this::server), steps);
+            }
+            return steps.run(work);
+        } finally {
+            synchronized (this) {
+                launching = false;
+            }
+            update();
+        }
+    }
+
+    private void beforeStart() throws IOException {
+        synchronized (this) {
+            starts++;
+            seen = Optional.empty();
+            revoke();
+            gate.set(Optional.empty());
+            launching = true;
+        }
+        supplyCopy();
+        update();
+    }
+
+    /** Ends the use of the archive on behalf of the present source. */
+    public synchronized void revoke() {
+        changes++;
+        gap = Optional.empty();
+        bareCopy = false;
+        update();
+    }
+
+    private String follow(Work work, Optional<UpstreamServer> source, OperationRunner.Steps steps)
+            throws OperationFailedException {
+        long startsBefore;
+        synchronized (this) {
+            startsBefore = starts;
+            if (gap.isEmpty() || !gap.map(WalGap::source).equals(source.map(UpstreamServer::toString))) {
+                revoke();
+            }
+        }
+        String outcome = steps.run(work);
+        if (source.isPresent() && work.result() == Outcome.Kind.WAL_REMOVED) {
+            bridge(segments -> Optional.of(WalGap.before(source.get(), parts.data, segments)));
+            if (isBeingSupplied()) {
+                work.conclude(Outcome.Kind.ORDINARY);
+            }
+        } else if (source.isPresent()) {
+            preferStreaming(source.get(), startsBefore);
+        }
+        return outcome;
+    }
+
+    /**
+     * Checks whether an inconsistent standby has received segments since the last check. It reports no position, so the
+     * rules would take it for left behind however fast the archive delivers.
+     */
+    private boolean isBeingSupplied() {
+        Optional<Set<Long>> before = segmentsAtLastCheck;
+        boolean isInconsistent = seen.filter(status -> status.closed() == Closed.INCONSISTENT).isPresent();
+        try {
+            segmentsAtLastCheck = isInconsistent ? Optional.of(segments().filled().keySet()) : Optional.empty();
+        } catch (IOException e) {
+            complain("cannot list the WAL of this replica: " + e);
+            return false;
+        }
+        return isInconsistent && before.isPresent() && !before.get().containsAll(segmentsAtLastCheck.orElseThrow());
+    }
+
+    /** A call that hangs must not keep a standby from a source that has its WAL. */
+    private void preferStreaming(UpstreamServer source, long startsBefore) {
+        synchronized (this) {
+            if (starts != startsBefore) {
+                return;
+            }
+            revoke();
+            if (!wasOpen) {
+                return;
+            }
+        }
+        try {
+            source.identify();
+        } catch (OperationFailedException e) {
+            LOG.debug("the standby stays with the archive", e);
+            return;
+        }
+        synchronized (this) {
+            closedUntil = System.nanoTime() + TO_STREAM.toNanos();
+        }
+    }
+
+    private String promote(Work work, OperationRunner.Steps steps) throws OperationFailedException {
+        ServerSettings now = settings.get();
+        Duration longest = RestoreGate.patience(now);
+        boolean patient = now.standbyCluster().isPresent() || advice.replacesLostSite()
+                || longest.compareTo(FAILOVER_LIMIT) < 0;
+        RestoreGate.Loan loan;
+        try {
+            wrapAdopted(now);
+            loan = gate.lend(beforePromotion(now), patient ? longest : FAILOVER_LIMIT, "the promotion");
+        } catch (IOException e) {
+            LOG.warn("cannot prepare restore_command for the promotion: {}", e.toString());
+            revoke();
+            return steps.run(work);
+        }
+        try (loan) {
+            revoke();
+            return steps.run(work);
+        }
+    }
+
+    /** The managed repository costs a failover no time, unless the standby has just depended on it. */
+    private synchronized Optional<Passage> beforePromotion(ServerSettings now) throws IOException {
+        Optional<String> command = now.restoreCommand();
+        if (command.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<PgBackRestConfig> backups = PgBackRestConfig.asPrimary(now);
+        boolean managed = backups.map(config -> config.restoreCommand(parts.data.path())).equals(command);
+        if (managed && advice.replacesLostSite()) {
+            backups.orElseThrow().write(); // a standby cluster has not used it yet
+        }
+        boolean readsOwnArchive = now.standbyCluster().isPresent() && !managed;
+        boolean replays = advice.replacesLostSite() || readsOwnArchive || (advice.mayHaveMore() && (fed || !managed));
+        return replays ? Optional.of(ofCluster(now).untilFirstMiss()) : Optional.empty();
+    }
+
+    /** A server that an earlier release or Patroni has configured calls the command directly. */
+    private void wrapAdopted(ServerSettings now) throws IOException, OperationFailedException {
+        if (now.restoreCommand().isEmpty() || !parts.data.isMarkedStandby()) {
+            return;
+        }
+        String text = DurableFiles.read(parts.files.main());
+        if (text != null && gate.isBypassedBy(SettingsFile.values(text).getOrDefault("restore_command", ""))) {
+            Map<String, Integer> limits = parts.control.read().map(ControlFile.Contents::limits).orElse(Map.of());
+            parts.files.write(now, now.parameters().controlledFor(limits),
+                    Optional.of(parts.files.sourceOnDisk().orElse(ConfigurationFiles.Source.NOBODY)));
+            parts.server.reload();
+        }
+    }
+
+    private void supplyCopy() {
+        synchronized (this) {
+            if (gap.isPresent() || !parts.data.isFreshCopy()) {
+                return;
+            }
+        }
+        bridge(segments -> {
+            Optional<UpstreamServer> source = source();
+            return source.isEmpty() ? Optional.empty() : WalGap.ofCopy(source.get(), parts.data, segments);
+        });
+    }
+
+    private interface Search {
+        Optional<WalGap> in(WalSegments segments) throws OperationFailedException, SQLException, IOException;
+    }
+
+    /** Opens the gate for a gap. The source is asked without the lock. */
+    private void bridge(Search search) {
+        ServerSettings now = settings.get();
+        if (now.restoreCommand().isEmpty() || now.standbyCluster().isPresent()) {
+            return;
+        }
+        long asked;
+        synchronized (this) {
+            asked = changes;
+        }
+        try {
+            Optional<WalGap> found = search.in(segments());
+            synchronized (this) {
+                if (found.isPresent() && asked == changes) {
+                    if (gap.isEmpty()) {
+                        LOG.info("{} has removed WAL that this replica needs; using restore_command",
+                                found.get().source());
+                    }
+                    gap = found;
+                }
+            }
+        } catch (OperationFailedException | SQLException | IOException e) {
+            complain("cannot determine which WAL has to come from the archive: " + e.getMessage());
+        }
+    }
+
+    private synchronized void update() {
+        Optional<PostgresStatus> open = seen.filter(PostgresStatus::connectable);
+        if (open.isPresent()) {
+            gap = gap.filter(known -> open.get().position().compareTo(known.end()) < 0);
+            fed &= open.get().receiver().filter(receiver -> receiver.status().equals("streaming")).isEmpty();
+        }
+        try {
+            ServerSettings now = settings.get();
+            Optional<Passage> wanted = wanted(now);
+            if (wanted.isPresent()) {
+                gate.install(now.restoreCommand().orElseThrow());
+            }
+            gate.set(wanted);
+            boolean moved = wanted.isPresent() != wasOpen;
+            wasOpen = wanted.isPresent();
+            fed |= wasOpen;
+            Optional<ProcessTable.Identity> startup = moved ? parts.server.startupProcess() : Optional.empty();
+            if (startup.isPresent()) {
+                parts.server.signal(startup.get(), "HUP"); // it sleeps for seconds between its attempts
+            }
+        } catch (IOException | OperationFailedException e) {
+            complain("cannot open or close the gate of restore_command: " + e);
+        }
+    }
+
+    private Optional<Passage> wanted(ServerSettings now) throws IOException {
+        boolean triesSource = System.nanoTime() - closedUntil < 0;
+        boolean withoutSource = !triesSource && (advice.feeds() || now.standbyCluster().isPresent());
+        boolean runs = launching || parts.server.postmaster().isPresent();
+        boolean hasArchive = now.restoreCommand().isPresent() && !now.hasOnlyArchiveOfOtherSite();
+        if (!runs || !parts.data.isMarkedStandby() || !hasArchive) {
+            return Optional.empty();
+        }
+        if (gap.isPresent()) {
+            return Optional.of(gap.get().passage());
+        }
+        bareCopy = bareCopy || (parts.data.isFreshCopy() && hasNoWal());
+        boolean needsWal = bareCopy ? withoutSource || source().isEmpty() : withoutSource && hasReplayedOwnWal();
+        return needsWal ? Optional.of(ofCluster(now)) : Optional.empty();
+    }
+
+    private boolean hasNoWal() {
+        return parts.control.read().flatMap(new WalOnDisk(parts.data.path())::find).isEmpty();
+    }
+
+    private boolean hasReplayedOwnWal() {
+        boolean waits = seen.filter(status -> status.closed() != Closed.NO).isPresent();
+        return parts.server.postmaster().isPresent() && (waits || parts.data.acceptsConnections());
+    }
+
+    /** The store of a standby cluster does not know the timelines of the remote cluster. */
+    private Passage ofCluster(ServerSettings now) throws IOException {
+        return now.standbyCluster().isPresent() ? Passage.EVERYTHING : Passage.within(advice, segments());
+    }
+
+    private WalSegments segments() throws IOException {
+        ControlFile.Contents control = parts.control.read().orElseThrow(
+                () -> new IOException("the control file of " + parts.data.path() + " cannot be read"));
+        return new WalSegments(parts.data.path(), control.walSegmentBytes());
+    }
+
+    private Optional<UpstreamServer> source() throws IOException {
+        return parts.files.sourceOnDisk().flatMap(source -> FollowedSource.upstream(source.conninfo(), settings.get()))
+                .map(this::server);
+    }
+
+    private UpstreamServer server(Upstream upstream) {
+        return new UpstreamServer(upstream, settings.get(), parts.pgpass);
+    }
+
+    private synchronized void complain(String error) {
+        if (!error.equals(lastError) && !background.isShutdown()) {
+            LOG.warn("{}", error);
+        }
+        lastError = error;
+    }
+
+    /** Leaves the gate as it is, since the server goes on running. */
+    @Override
+    public void close() {
+        background.shutdownNow();
+        try {
+            background.awaitTermination(1, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

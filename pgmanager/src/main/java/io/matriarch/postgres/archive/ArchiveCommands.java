@@ -1,0 +1,86 @@
+package io.matriarch.postgres.archive;
+
+import io.matriarch.postgres.ArchiveBacklog;
+import io.matriarch.postgres.OperationFailedException;
+import io.matriarch.postgres.Programs;
+import io.matriarch.postgres.ReadyWal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Runs the user's commands on files of the backlog. Many archive commands fail for a file that the archive already has, so after a
+ * failure the file is looked up.
+ */
+record ArchiveCommands(ReadyWal shell, ArchiveBacklog backlog, String archiveCommand, Optional<String> restoreCommand) {
+
+    /** The check against overwriting that the PostgreSQL manual recommends: {@code test ! -f PATH}, also with brackets or {@code -e}. */
+    private static final Pattern OVERWRITE_CHECK = Pattern.compile(
+            "(?:^|[;&\\n])\\s*(?:test|\\[) +! +-[fe] +((?:\"[^\"]*\"|'[^']*'|[^\\s\"';&|])+)");
+
+    /** Whether the archive has a file. */
+    enum Presence {
+        PRESENT,
+        /** The archive does not deliver the file, or only its beginning, as when a node died while copying it. */
+        ABSENT,
+        /** The archive has the WAL of another server under that name. */
+        CONTESTED,
+        UNKNOWN
+    }
+
+    /** Archives a waiting file. Returns the reason if that fails. */
+    Optional<String> archive(String name) throws IOException {
+        if (archiveCommand.isBlank()) {
+            return Optional.of("archive_command is not set, or archive_library is used, which only PostgreSQL can run");
+        }
+        Path link = Files.createLink(backlog.scratch(name), backlog.file(name, ArchiveBacklog.State.WAITING));
+        try {
+            // pgBackRest in asynchronous mode takes its work from the marks next to the file
+            ArchiveBacklog.create(link.resolveSibling("archive_status"));
+            Files.createFile(link.resolveSibling("archive_status").resolve(name + ".ready"));
+            Programs.Result result = shell.run(archiveCommand, backlog.placeholder(link), name);
+            return result.ok() ? Optional.empty() : Optional.of(result.complaint());
+        } catch (OperationFailedException e) {
+            return Optional.of(e.getMessage());
+        } finally {
+            Files.deleteIfExists(link);
+        }
+    }
+
+    Presence lookUp(String name) throws IOException {
+        Optional<String> fetch = checkedPath(archiveCommand).map(path -> "cat " + path + " > %p").or(() -> restoreCommand);
+        if (fetch.isEmpty()) {
+            return Presence.UNKNOWN;
+        }
+        Path fetched = backlog.scratch(name);
+        Path own = backlog.file(name, ArchiveBacklog.State.WAITING);
+        try {
+            boolean delivered = shell.restore(fetch.get(), backlog.placeholder(fetched), name).ok() && Files.exists(fetched) && Files.size(fetched) > 0;
+            if (delivered && ArchiveBacklog.isSegment(name) && Files.exists(own)
+                    && ArchiveBacklog.differ(fetched, own)) {
+                return Presence.CONTESTED;
+            }
+            // other content is no fault: the command may compress or encrypt
+            boolean truncated = delivered && Files.exists(own) && Files.mismatch(fetched, own) == Files.size(fetched);
+            return delivered && !truncated ? Presence.PRESENT : Presence.ABSENT;
+        } catch (OperationFailedException e) {
+            return Presence.UNKNOWN;
+        } finally {
+            Files.deleteIfExists(fetched);
+        }
+    }
+
+    /** Returns the shell word for the file that the command refuses to overwrite, if the check runs on this host and the path is absolute. */
+    static Optional<String> checkedPath(String archiveCommand) {
+        Matcher check = OVERWRITE_CHECK.matcher(archiveCommand);
+        if (!check.find()) {
+            return Optional.empty();
+        }
+        String before = archiveCommand.substring(0, check.start());
+        boolean quoted = before.chars().filter(c -> c == '"').count() % 2 != 0 || before.chars().filter(c -> c == '\'').count() % 2 != 0;
+        return Optional.of(check.group(1)).filter(path -> !quoted && path.matches("[\"']?/[^$`]*%f[^$`]*"));
+    }
+}

@@ -1,0 +1,333 @@
+package io.matriarch.postgres.backup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupInventory.BackupSet;
+import io.matriarch.cluster.BackupReport.Fault;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.postgres.Backups.Failure;
+import io.matriarch.postgres.ConfigurationFiles;
+import io.matriarch.postgres.Connections;
+import io.matriarch.postgres.DataDirectory;
+import io.matriarch.postgres.DurableFiles;
+import io.matriarch.postgres.OperationFailedException;
+import io.matriarch.postgres.OuterDirectories;
+import io.matriarch.postgres.PgBackRestConfig;
+import io.matriarch.postgres.Programs;
+import io.matriarch.postgres.ServerSettings;
+import io.matriarch.postgres.WalSegments;
+import io.matriarch.postgres.copy.ClientLogin;
+import io.matriarch.removal.DataEvents;
+import io.matriarch.removal.Proof;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The {@link Repository} of pgBackRest 2.45 or later. */
+final class PgBackRest implements Repository {
+
+    /** The annotation of a backup that identifies the cluster that took it. */
+    static final String OWNER = "matriarch-owner";
+    /** Followed by the name of a segment, the annotation that names the archived file which another server has written. */
+    static final String FOREIGN = "matriarch-foreign-";
+    private static final Logger LOG = LoggerFactory.getLogger(PgBackRest.class);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(45);
+    /** The listing waits for a comparison, and a segment has up to 1 GB. */
+    private static final Duration COMPARISON_TIMEOUT = Duration.ofMinutes(5);
+    /** With a wrong passphrase, messages quote what was decrypted. */
+    private static final JsonMapper JSON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS).build();
+    private static final Pattern PERCENT = Pattern.compile(", (\\d{1,3})\\.\\d\\d%\\)");
+    private static final Pattern CANNOT_DECRYPT = Pattern.compile("\\[(Format|Crypto|Checksum|JsonFormat)Error].*", Pattern.DOTALL);
+    /** TLS fails with a CryptoError too. */
+    private static final Pattern OF_TLS = Pattern.compile("certificate|TLS|CA (file|path)");
+    private static final Set<Integer> NO_STANZA = Set.of(1, 3);
+    private static final Set<Integer> READABLE = Set.of(0, 2);
+    /** The exit codes of {@code env} and the like for a program that cannot be run. */
+    private static final Set<Integer> NOT_RUN = Set.of(126, 127);
+    /** Since 2.60, a backup with a damaged page would not be restored. Earlier versions refuse the option, but ignore the variable. */
+    private static final Map<String, String> DESPITE_DAMAGE = Map.of("PGBACKREST_CHECKSUM_PAGE_ERROR", "n");
+
+    private final PgBackRestConfig config;
+    private final Programs programs;
+    private volatile List<String> ignoredOptions = List.of();
+
+    PgBackRest(PgBackRestConfig config, Programs programs) {
+        this.config = config;
+        this.programs = programs;
+    }
+
+    /** Returns empty unless the agents manage backups. */
+    static Optional<Repository> of(ServerSettings settings, Programs programs) {
+        return PgBackRestConfig.of(settings).map(config -> new PgBackRest(config, programs));
+    }
+
+    @Override
+    public String archiveCommand() {
+        return config.plainArchiveCommand();
+    }
+
+    @Override
+    public String restoreCommand(Path data) {
+        return config.restoreCommand(data);
+    }
+
+    @Override
+    public Optional<List<String>> labels() throws Failure {
+        return info().map(info -> info.path("backup").valueStream().map(backup -> backup.path("label").asText()).toList());
+    }
+
+    @Override
+    public Optional<BackupCatalog> catalog(Optional<BackupCatalog> known) throws Failure {
+        Optional<JsonNode> info = info();
+        return info.isEmpty() ? Optional.empty() : Optional.of(new PgBackRestListing(this, info.get(), known).catalog());
+    }
+
+    @Override
+    public String history(Timeline timeline) throws Failure {
+        JsonNode info = info().orElseThrow(() -> new Failure(Fault.OTHER_REPOSITORY, config.settings().location() + " has no stanza " + config.stanza()));
+        return file(PgBackRestListing.archiveId(info) + "/" + WalSegments.historyName(timeline.value()));
+    }
+
+    @Override
+    public void fetch(String segment, Path data, Path file) throws Failure {
+        fetch(segment, data, file, Programs.UNLIMITED);
+    }
+
+    private void fetch(String segment, Path data, Path file, Duration timeout) throws Failure {
+        call(List.of("--pg1-path=" + data, "--no-archive-async", "archive-get", segment, file.toString()), Map.of(), timeout);
+    }
+
+    @Override
+    public void push(Path history) throws Failure {
+        query(List.of("--no-archive-async", "archive-push", history.toString()));
+    }
+
+    /** The mark is on the newest backup, so it expires with the last one that the segment concerns. */
+    @Override
+    public boolean disown(String systemIdentifier, String segment, Verdict verdict) throws Failure, IOException {
+        Optional<JsonNode> info = info().filter(found -> PgBackRestListing.current(found).path("system-id").asText().equals(systemIdentifier));
+        if (info.isEmpty()) {
+            return false;
+        }
+        Optional<String> file = list(PgBackRestListing.archiveId(info.get()) + "/" + segment.substring(0, 16)).propertyStream().map(Map.Entry::getKey)
+                .filter(PgBackRestListing.SEGMENT.asMatchPredicate()).filter(name -> name.startsWith(segment)).findFirst();
+        if (file.isEmpty() || PgBackRestListing.foreignFiles(info.get()).contains(file.get())) {
+            return file.isPresent();
+        }
+        Path copy = config.directory().resolve("compared");
+        try {
+            fetch(segment, config.dataDirectory().path(), copy, COMPARISON_TIMEOUT);
+            if (!verdict.isForeign(copy)) {
+                return false;
+            }
+        } finally {
+            Files.deleteIfExists(copy);
+        }
+        JsonNode backups = info.get().path("backup");
+        if (!backups.isEmpty()) {
+            try {
+                query(List.of("--set=" + backups.path(backups.size() - 1).path("label").asText(),
+                        "--annotation=" + FOREIGN + segment + "=" + file.get(), "annotate"));
+            } catch (Failure e) { // the verdict stands, and the next listing finds the mark or writes it again
+                LOG.warn("backups: cannot mark {} as the WAL of another server: {}", segment, e.getMessage());
+            }
+        }
+        return true;
+    }
+
+    /** {@code info} exits with 0 whatever it finds. */
+    Optional<JsonNode> info(String... options) throws Failure {
+        List<String> arguments = new ArrayList<>(List.of(options));
+        arguments.addAll(List.of("--output=json", "info"));
+        JsonNode stanza = json(query(arguments)).path(0);
+        JsonNode status = stanza.path("repo").path(0).path("status");
+        int code = status.path("code").asInt(1);
+        if (READABLE.contains(code) || NO_STANZA.contains(code)) {
+            return Optional.of(stanza).filter(found -> READABLE.contains(code));
+        }
+        String message = status.path("message").asText();
+        boolean unreadable = CANNOT_DECRYPT.matcher(message).matches() && !OF_TLS.matcher(message).find();
+        throw unreadable ? new Failure(Fault.UNREADABLE, "the files in " + config.settings().location()
+                + " cannot be decrypted, or are damaged; check backup.passphrase in this node's file") : new Failure(Fault.UNREACHABLE, summary(message));
+    }
+
+    /** Lists a directory of the stanza's archive. */
+    JsonNode list(String directory) throws Failure {
+        return json(query(List.of("--output=json", "repo-ls", "archive/" + config.stanza() + "/" + directory)));
+    }
+
+    /** Reads a file of the stanza's archive. */
+    String file(String name) throws Failure {
+        return query(List.of("repo-get", "archive/" + config.stanza() + "/" + name));
+    }
+
+    private JsonNode json(String text) throws Failure {
+        try {
+            return JSON.readTree(text);
+        } catch (JsonProcessingException e) {
+            throw new Failure(Fault.UNREACHABLE, "the output of pgBackRest is not valid JSON, and begins with: " + summary(text));
+        }
+    }
+
+    /** Returns the options of which the last query has warned. */
+    List<String> ignoredOptions() {
+        return ignoredOptions;
+    }
+
+    private String query(List<String> arguments) throws Failure {
+        List<String> all = new ArrayList<>(arguments);
+        if (!config.options().containsKey("io-timeout")) { // otherwise the retries outlast the query, and the cause is lost
+            all.add(0, "--io-timeout=10");
+        }
+        return call(all, Map.of(), QUERY_TIMEOUT);
+    }
+
+    private String call(List<String> arguments, Map<String, String> environment, Duration timeout) throws Failure {
+        boolean started = true;
+        try {
+            Queue<String> output = new ConcurrentLinkedQueue<>(); // the result keeps only the end of a long listing
+            Programs.Result result = run("off", arguments, environment, timeout, output::add);
+            started = !NOT_RUN.contains(result.exitCode());
+            check(result);
+            String text = String.join("", output);
+            ignoredOptions = PgBackRestOutput.ignoredOptions(result.errors() + text);
+            return PgBackRestOutput.withoutWarnings(text);
+        } catch (OperationFailedException e) {
+            throw !started || e.getCause() instanceof IOException ? new Failure(Fault.NOT_INSTALLED, e.getMessage() + "; install pgBackRest, or set backup.program")
+                    : new Failure(Fault.UNREACHABLE, e.getMessage());
+        }
+    }
+
+    @Override
+    public void create(Connections.Target primary) throws OperationFailedException {
+        check(onPrimary(primary, List.of("stanza-create"), "UTC", percent -> { }));
+    }
+
+    @Override
+    public void upgrade(Connections.Target primary) throws OperationFailedException {
+        check(onPrimary(primary, List.of("stanza-upgrade"), "UTC", percent -> { }));
+    }
+
+    @Override
+    public void backup(Connections.Target primary, boolean full, String owner, IntConsumer percent) throws OperationFailedException {
+        List<String> command = new ArrayList<>(List.of("--type=" + (full ? "full" : "incr"), "--no-expire-auto", annotation(owner), "backup"));
+        if (config.options().containsKey("annotation")) { // the command line replaces the value in the file
+            command.add(0, "--annotation=" + config.options().get("annotation"));
+        }
+        Programs.Result result = onPrimary(primary, command, "UTC", percent);
+        Optional<String> zone = result.ok() ? Optional.empty() : PgBackRestOutput.zoneForLaterLabel(PgBackRestOutput.error(result));
+        check(zone.isPresent() ? onPrimary(primary, command, zone.get(), percent) : result);
+    }
+
+    private static String annotation(String owner) {
+        return "--annotation=" + OWNER + "=" + owner;
+    }
+
+    @Override
+    public void mark(String label, String owner) throws Failure {
+        query(List.of("--set=" + label, annotation(owner), "annotate"));
+    }
+
+    @Override
+    public void expire(List<BackupSet> sets, boolean wal) throws Failure {
+        if ("n".equals(config.options().get("expire-auto"))) {
+            return;
+        }
+        for (BackupSet set : sets) {
+            call(List.of("--set=" + set.full(), "expire"), DESPITE_DAMAGE, Programs.UNLIMITED);
+            LOG.info("expired backups: {}", String.join(", ", set.labels()));
+            DataEvents.record("BACKUPS_EXPIRED", "the retention has expired the backups of " + set.full(),
+                    Map.of("backups", set.labels(), "proof", Proof.Kind.SUPERSEDED.word()));
+        }
+        long fulls = wal ? labels().orElse(List.of()).stream().filter(label -> label.endsWith("F")).count() : 0;
+        if (fulls > 0) { // the file may name another repository by now
+            call(List.of("--repo1-path=" + config.options().get("repo1-path"), "--repo1-retention-archive=" + fulls, "expire"), DESPITE_DAMAGE, Programs.UNLIMITED);
+        }
+    }
+
+    /** pgBackRest connects as the agent does. libpq takes the host from the environment. */
+    private Programs.Result onPrimary(Connections.Target primary, List<String> command, String zone, IntConsumer percent) throws OperationFailedException {
+        Path passwords = config.directory().resolve("pgpass");
+        Map<String, String> environment;
+        try {
+            config.write();
+            environment = ClientLogin.environment(primary, programs.binaries().majorVersion(), passwords);
+            environment.put("TZ", zone);
+        } catch (IOException e) {
+            throw new OperationFailedException("cannot write " + passwords + ": " + e);
+        }
+        List<String> arguments = new ArrayList<>(List.of("--pg1-port=" + primary.port(), "--pg1-user=" + primary.login().username(),
+                "--pg1-database=" + primary.database()));
+        arguments.addAll(command);
+        return run("detail", arguments, environment, Programs.UNLIMITED, progress(percent));
+    }
+
+    @Override
+    public void restore(String label, Place place, IntConsumer percent) throws OperationFailedException {
+        List<String> arguments = new ArrayList<>(List.of("--pg1-path=" + place.data(), "--set=" + label, "--type=standby", "--target-timeline=current", "--delta"));
+        place.tablespaces().ifPresent(directory -> arguments.add("--tablespace-map-all=" + directory));
+        try {
+            Path wal = place.data().resolve("pg_wal");
+            if (Files.isSymbolicLink(wal)) {
+                Path own = wal.resolveSibling("pg_wal.new"); // pgBackRest fails on a link that root has made
+                Files.deleteIfExists(own);
+                Files.move(Files.createSymbolicLink(own, OuterDirectories.end(wal)), wal, StandardCopyOption.ATOMIC_MOVE);
+                arguments.add("--link-map=pg_wal=" + OuterDirectories.end(wal));
+            }
+            // since 2.56 a restore takes a lock, which must keep out only another restore to the same place
+            arguments.add("--lock-path=" + config.directory().resolve("lock-" + Integer.toHexString(place.data().toString().hashCode())));
+            arguments.add("restore");
+            check(run("detail", arguments, DESPITE_DAMAGE, Programs.UNLIMITED, progress(percent)));
+            Path auto = place.data().resolve("postgresql.auto.conf");
+            DurableFiles.edit(auto, text -> ConfigurationFiles.strip(text).replaceAll("\n*# Recovery settings generated by pgBackRest.*", ""),
+                    new DataDirectory(place.data()).groupMayRead());
+        } catch (IOException e) {
+            throw new OperationFailedException("cannot restore into " + place.data() + ": " + e, e);
+        }
+    }
+
+    private static Consumer<String> progress(IntConsumer percent) {
+        return output -> PERCENT.matcher(output).results().reduce((earlier, later) -> later).ifPresent(last -> percent.accept(Integer.parseInt(last.group(1))));
+    }
+
+    private Programs.Result run(String logLevel, List<String> arguments, Map<String, String> environment, Duration timeout, Consumer<String> output)
+            throws OperationFailedException {
+        try {
+            config.write();
+        } catch (IOException e) {
+            throw new OperationFailedException("cannot write the configuration of pgBackRest to " + config.directory() + ": " + e);
+        }
+        List<String> words = new ArrayList<>(programs.prefix());
+        words.addAll(config.words());
+        words.addAll(List.of("--log-level-console=" + logLevel, "--log-level-stderr=error"));
+        words.addAll(arguments);
+        return programs.watch(words, environment, timeout, output);
+    }
+
+    private void check(Programs.Result result) throws OperationFailedException {
+        if (!result.ok()) {
+            throw new OperationFailedException("pgBackRest failed: " + summary(PgBackRestOutput.error(result)));
+        }
+    }
+
+    private String summary(String error) {
+        return PgBackRestOutput.summary(error, config.secrets());
+    }
+}

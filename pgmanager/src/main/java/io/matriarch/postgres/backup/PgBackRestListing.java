@@ -1,0 +1,201 @@
+package io.matriarch.postgres.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupCatalog.Backup;
+import io.matriarch.cluster.BackupCatalog.Branch;
+import io.matriarch.cluster.BackupCatalog.Fork;
+import io.matriarch.cluster.BackupCatalog.WalRun;
+import io.matriarch.cluster.BackupInventory;
+import io.matriarch.cluster.BackupInventory.BackupSet;
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.postgres.Backups.Failure;
+import io.matriarch.postgres.DataDirectory;
+import io.matriarch.postgres.RestoreMark;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** Makes the catalog of a stanza. {@code info} reports only the first and the last segment, so the archive is listed to find gaps. */
+final class PgBackRestListing {
+
+    static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}-[0-9a-f]{40}(\\.(gz|bz2|lz4|zst))?");
+    private static final long USUAL_SEGMENT = 16 << 20;
+    private static final long DIRECTORY_BYTES = 1L << 32;
+    private static final int DAMAGED_FILES_NAMED = 5;
+    private static final String FAILOVER = "no recovery target specified";
+
+    private final PgBackRest tool;
+    private final JsonNode info;
+    private final JsonNode database;
+    private final Optional<BackupCatalog> known;
+    private final Map<String, List<String>> damaged = new TreeMap<>();
+    private final Map<String, Long> walBytes = new TreeMap<>();
+
+    PgBackRestListing(PgBackRest tool, JsonNode info, Optional<BackupCatalog> known) {
+        this.tool = tool;
+        this.info = info;
+        this.database = current(info);
+        this.known = known.filter(earlier -> earlier.systemIdentifier().equals(database.path("system-id").asText()));
+    }
+
+    /** A stanza has one database for each major version that it has seen. */
+    static JsonNode current(JsonNode info) {
+        return info.path("db").path(info.path("db").size() - 1);
+    }
+
+    static String archiveId(JsonNode info) {
+        return current(info).path("version").asText() + "-" + current(info).path("id").asText();
+    }
+
+    /** Returns the archived files that are marked as the WAL of another server. */
+    static List<String> foreignFiles(JsonNode info) {
+        return info.path("backup").valueStream().flatMap(backup -> backup.path("annotation").propertyStream())
+                .filter(annotation -> annotation.getKey().startsWith(PgBackRest.FOREIGN)).map(annotation -> annotation.getValue().asText()).toList();
+    }
+
+    BackupCatalog catalog() throws Failure {
+        List<Backup> backups = new ArrayList<>();
+        long segmentBytes = 0;
+        for (JsonNode backup : info.path("backup")) {
+            if (backup.path("database").path("id").equals(database.path("id")) && backup.path("lsn").path("start").isTextual()) {
+                backups.add(backup(backup));
+                segmentBytes = Math.max(segmentBytes, segmentBytes(backup));
+            }
+        }
+        List<Branch> branches = new ArrayList<>();
+        List<WalRun> wal = new ArrayList<>();
+        SortedMap<String, JsonNode> archive = sorted(tool.list(archiveId(info)));
+        if (segmentBytes == 0) {
+            segmentBytes = backups.isEmpty() ? USUAL_SEGMENT : segmentBytes(archive);
+        }
+        for (Map.Entry<String, JsonNode> entry : archive.entrySet()) {
+            if (entry.getKey().matches("[0-9A-F]{8}\\.history")) {
+                branches.add(branch(entry.getKey(), time(entry.getValue().path("time"))));
+            } else if (entry.getKey().matches("[0-9A-F]{16}") && !backups.isEmpty()) {
+                addDirectory(entry.getKey(), segmentBytes, wal);
+            }
+        }
+        return new BackupCatalog(database.path("system-id").asText(), segmentBytes, backups, branches, wal,
+                Optional.of(new BackupInventory(!info.path("cipher").asText().equals("none"), sets(), damaged, walBytes, tool.ignoredOptions())));
+    }
+
+    /** The label of a backup begins with that of its full backup. */
+    private List<BackupSet> sets() {
+        SortedMap<String, List<JsonNode>> byFull = new TreeMap<>();
+        for (JsonNode backup : info.path("backup")) {
+            byFull.computeIfAbsent(backup.path("label").asText().replaceFirst("_.*", ""), full -> new ArrayList<>()).add(backup);
+        }
+        return byFull.values().stream().map(set -> new BackupSet(set.stream().map(backup -> backup.path("label").asText()).toList(),
+                time(set.get(0).path("timestamp").path("stop")), set.stream().mapToLong(PgBackRestListing::storedBytes).sum(),
+                Optional.ofNullable(set.get(0).path("annotation").path(PgBackRest.OWNER).textValue()))).toList();
+    }
+
+    private static long storedBytes(JsonNode backup) {
+        return backup.path("info").path("repository").path("delta").asLong();
+    }
+
+    private Backup backup(JsonNode backup) throws Failure {
+        String label = backup.path("label").asText();
+        Optional<Backup> listed = known.stream().flatMap(earlier -> earlier.backups().stream()).filter(earlier -> earlier.label().equals(label)).findFirst();
+        if (listed.isPresent()) {
+            known.flatMap(BackupCatalog::inventory).map(earlier -> earlier.damaged().get(label)).ifPresent(files -> damaged.put(label, files));
+            return listed.get();
+        }
+        JsonNode details = tool.info("--set=" + label).map(one -> one.path("backup").path(0)).orElse(backup);
+        if (backup.path("error").asBoolean()) {
+            damaged.put(label, details.path("error-list").valueStream().limit(DAMAGED_FILES_NAMED).map(JsonNode::asText).toList());
+        }
+        List<Long> tablespaces = details.path("tablespace").findValues("oid").stream().map(JsonNode::asLong).sorted().toList();
+        return new Backup(label, backup.path("type").asText().equals("full"), time(backup.path("timestamp").path("start")),
+                time(backup.path("timestamp").path("stop")), timeline(backup.path("archive").path("start").asText()),
+                Lsn.parse(backup.path("lsn").path("start").asText()), Lsn.parse(backup.path("lsn").path("stop").asText()),
+                backup.path("info").path("size").asLong(), storedBytes(backup), tablespaces);
+    }
+
+    /** Derives the size of a segment from the position and the segment at which a backup begins; zero for the first one of a directory. */
+    private static long segmentBytes(JsonNode backup) {
+        long number = Long.parseLong(backup.path("archive").path("start").asText().substring(16), 16);
+        long offset = Lsn.parse(backup.path("lsn").path("start").asText()).value() % DIRECTORY_BYTES;
+        return number == 0 ? 0 : Long.highestOneBit(offset / number);
+    }
+
+    /** Derives it from the last segment of a complete directory. Without one, the usual size keeps the segments in their order. */
+    private long segmentBytes(SortedMap<String, JsonNode> archive) throws Failure {
+        for (String name : archive.keySet()) {
+            if (name.matches("[0-9A-F]{16}") && archive.containsKey(String.format("%016X", Long.parseLong(name, 16) + 1))) {
+                long last = sorted(tool.list(archiveId(info) + "/" + name)).keySet().stream().filter(SEGMENT.asMatchPredicate())
+                        .mapToLong(file -> Long.parseLong(file.substring(16, 24), 16)).max().orElse(0);
+                if (last > 1) {
+                    return Long.highestOneBit(DIRECTORY_BYTES / (last + 1));
+                }
+            }
+        }
+        return USUAL_SEGMENT;
+    }
+
+    private Branch branch(String file, Instant archived) throws Failure {
+        Optional<Branch> listed = known.stream().flatMap(earlier -> earlier.branches().stream())
+                .filter(earlier -> earlier.timeline().equals(timeline(file)) && earlier.began().equals(archived)).findFirst();
+        if (listed.isPresent()) {
+            return listed.get();
+        }
+        String text = tool.file(archiveId(info) + "/" + file);
+        List<TimelineHistory.Entry> history = DataDirectory.parseHistory(text).entries();
+        Optional<Instant> restoredAt = RestoreMark.in(text, timeline(file));
+        boolean hadTarget = !history.isEmpty() && !history.get(history.size() - 1).reason().equals(FAILOVER);
+        return new Branch(timeline(file), archived, hadTarget || restoredAt.isPresent(),
+                history.stream().map(entry -> new Fork(new Timeline(entry.timeline()), entry.switchpoint())).toList(), restoredAt);
+    }
+
+    /** A directory holds 4 GB of one timeline. It is not listed again if a known run covers it and continues after it. */
+    private void addDirectory(String name, long segmentBytes, List<WalRun> wal) throws Failure {
+        long from = Long.parseLong(name.substring(8), 16) * DIRECTORY_BYTES;
+        Optional<WalRun> covering = known.stream().flatMap(earlier -> earlier.wal().stream()).filter(run -> run.timeline().equals(timeline(name))
+                && run.from().value() <= from && from + DIRECTORY_BYTES < run.to().value()).findFirst();
+        List<String> foreign = foreignFiles(info);
+        if (covering.isPresent() && foreign.stream().noneMatch(file -> file.startsWith(name))) {
+            known.flatMap(BackupCatalog::inventory).map(earlier -> earlier.walBytes().get(name)).ifPresent(bytes -> walBytes.put(name, bytes));
+            add(new WalRun(timeline(name), new Lsn(from), new Lsn(from + DIRECTORY_BYTES), covering.get().archived()), wal);
+            return;
+        }
+        sorted(tool.list(archiveId(info) + "/" + name)).forEach((file, attributes) -> {
+            if (SEGMENT.matcher(file).matches()) {
+                walBytes.merge(name, attributes.path("size").asLong(), Long::sum);
+                long start = from + Long.parseLong(file.substring(16, 24), 16) * segmentBytes;
+                Lsn end = new Lsn(start + segmentBytes); // an empty run shows a gap even at the end of the archive
+                add(new WalRun(timeline(file), foreign.contains(file) ? end : new Lsn(start), end, time(attributes.path("time"))), wal);
+            }
+        });
+    }
+
+    private static void add(WalRun next, List<WalRun> wal) {
+        WalRun last = wal.isEmpty() ? null : wal.get(wal.size() - 1);
+        if (last != null && last.timeline().equals(next.timeline()) && next.from().compareTo(last.to()) <= 0) {
+            wal.set(wal.size() - 1, new WalRun(last.timeline(), last.from(), next.to(), next.archived()));
+        } else {
+            wal.add(next);
+        }
+    }
+
+    private static SortedMap<String, JsonNode> sorted(JsonNode directory) {
+        SortedMap<String, JsonNode> entries = new TreeMap<>();
+        directory.properties().forEach(entry -> entries.put(entry.getKey(), entry.getValue()));
+        return entries;
+    }
+
+    private static Timeline timeline(String walName) {
+        return new Timeline(Integer.parseInt(walName.substring(0, 8), 16));
+    }
+
+    private static Instant time(JsonNode epochSeconds) {
+        return Instant.ofEpochSecond(epochSeconds.asLong());
+    }
+}

@@ -1,0 +1,109 @@
+package io.matriarch.postgres.backup;
+
+import io.matriarch.postgres.Programs;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the messages of pgBackRest. Pure. */
+final class PgBackRestOutput {
+
+    private static final int LONGEST_PART = 300;
+    private static final int MOST_PARTS = 8;
+    private static final int SHORTEST_INSIDE_A_WORD = 8;
+    private static final Pattern LEADING_WARNINGS =
+            Pattern.compile("\\A(?:(?:[-\\d:. ]*P\\d+ +)?WARN: .*\\n(?: +.*\\n)*+)++");
+    private static final Pattern IGNORED = Pattern.compile("WARN: configuration file contains [^'\\n]*'([\\w-]+)'");
+    private static final Pattern ERROR = Pattern.compile("ERROR: (\\[\\d+]: .*(?:\\R[ \\t].*)*+)");
+    private static final Pattern CAUSE = Pattern.compile("(?m)^\\s*((?:HINT|DETAIL|FATAL|\\w+Error): .*)");
+    /** S3 and Azure answer in XML, GCS in JSON. The rest of an answer may repeat the key and the signature. */
+    private static final Pattern SERVER = Pattern.compile("<(?:Code|Message)>([^<\\n]+)|x-ms-error-code: (\\w+)"
+            + "|\"(?:reason|message|error|error_description)\" *: *\"([^\"\\n]+)");
+    private static final Pattern EARLY_LABEL =
+            Pattern.compile("new backup label '([\\w-]+)' is not later than latest backup label '([\\w-]+)'");
+    private static final Pattern LABEL_TIME = Pattern.compile("\\d{8}-\\d{6}");
+    private static final DateTimeFormatter LABEL = DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT);
+
+    private PgBackRestOutput() {
+    }
+
+    /** Since 2.53, warnings about the configuration precede the result, whatever the log level is. */
+    static String withoutWarnings(String output) {
+        return LEADING_WARNINGS.matcher(output).replaceFirst("");
+    }
+
+    static List<String> ignoredOptions(String output) {
+        return IGNORED.matcher(output).results().map(found -> found.group(1)).distinct().toList();
+    }
+
+    /** Returns all lines of the error with which pgBackRest has failed. */
+    static String error(Programs.Result result) {
+        Matcher error = ERROR.matcher(result.errors() + "\n" + result.output());
+        return error.find() ? error.group(1) : result.complaint();
+    }
+
+    /** Returns one line with the error, the code and message of the storage server, and the causes and hints. */
+    static String summary(String error, Collection<String> secrets) {
+        String text = error.replaceAll("(at line \\d+):.*", "$1"); // what follows is from a decrypted file
+        for (String secret : secrets) {
+            String quoted = Pattern.quote(secret);
+            boolean isShort = secret.length() < SHORTEST_INSIDE_A_WORD;
+            text = text.replaceAll(isShort ? "(?<![\\w-])" + quoted + "(?![\\w-])" : quoted, "[redacted]");
+        }
+        Set<String> parts = new LinkedHashSet<>(List.of(text.lines().findFirst().orElse("")));
+        SERVER.matcher(text).results().forEach(found -> {
+            for (int group = 1; group <= found.groupCount(); group++) {
+                if (found.group(group) != null) {
+                    parts.add(found.group(group));
+                }
+            }
+        });
+        CAUSE.matcher(text).results().forEach(found -> parts.add(found.group(1)));
+        if (text.contains("is not allowed for 'repo1-")) {
+            parts.add("a later version of pgBackRest may allow it");
+        }
+        if (text.contains("unable to verify certificate")) {
+            parts.add("for a private CA, set repo1-storage-ca-file in backup.options");
+        }
+        if (text.contains("requires option: repo1-")) {
+            parts.add("set the credentials in the section backup of this node's file");
+        }
+        return String.join("; ", parts.stream().limit(MOST_PARTS).map(PgBackRestOutput::printable).toList());
+    }
+
+    private static String printable(String part) {
+        String line = part.strip().replaceFirst("[:.]$", "").replaceAll("[\\p{Cntrl}\\x{FFFD}]", "?");
+        return line.substring(0, Math.min(line.length(), LONGEST_PART));
+    }
+
+    /**
+     * A label is the local time, and must be later than all others. If a backup in UTC has failed for that reason,
+     * returns a value of {@code TZ} that is just far enough ahead.
+     */
+    static Optional<String> zoneForLaterLabel(String error) {
+        Matcher labels = EARLY_LABEL.matcher(error);
+        if (!labels.find()) {
+            return Optional.empty();
+        }
+        List<LocalDateTime> refused = times(labels.group(1));
+        LocalDateTime latest = times(labels.group(2)).stream().max(Comparator.naturalOrder()).orElseThrow();
+        Duration ahead = Duration.between(refused.get(refused.size() - 1), latest).plusSeconds(2);
+        if (ahead.isNegative()) {
+            return Optional.empty();
+        }
+        return Optional.of("UTC-" + ahead.toHours() + ":" + ahead.toMinutesPart() + ":" + ahead.toSecondsPart());
+    }
+
+    private static List<LocalDateTime> times(String label) {
+        return LABEL_TIME.matcher(label).results().map(time -> LocalDateTime.parse(time.group(), LABEL)).toList();
+    }
+}

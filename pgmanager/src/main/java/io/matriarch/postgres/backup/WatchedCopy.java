@@ -1,0 +1,81 @@
+package io.matriarch.postgres.backup;
+
+import io.matriarch.config.HumanUnits;
+import io.matriarch.postgres.OperationFailedException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+
+/** Runs a program that fills a directory, for as long as the directory grows from one interval to the next. */
+record WatchedCopy(Path directory, Duration interval) {
+
+    private static final Duration TO_END = Duration.ofSeconds(10);
+
+    /** The copy runs on a thread of its own, and must end when that is interrupted. */
+    void run(Callable<Void> copy) throws OperationFailedException {
+        FutureTask<Void> task = new FutureTask<>(copy);
+        Thread thread = new Thread(task, "watched-copy");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            long before = -1;
+            while (!isDone(task)) {
+                long now = size(before + 1);
+                if (now == before) {
+                    throw new OperationFailedException("nothing has arrived for " + HumanUnits.duration(interval));
+                }
+                before = now;
+            }
+        } finally {
+            task.cancel(true);
+            awaitEnd(thread);
+        }
+    }
+
+    private boolean isDone(FutureTask<Void> task) throws OperationFailedException {
+        try {
+            task.get(interval.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new OperationFailedException(String.valueOf(e.getCause().getMessage()), e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new OperationFailedException("cancelled", e);
+        }
+    }
+
+    /** Counts files and bytes. A file that vanishes meanwhile shows that the program is at work. */
+    private long size(long ifChanging) {
+        if (!Files.exists(directory)) {
+            return 0;
+        }
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.mapToLong(file -> 1 + file.toFile().length()).sum();
+        } catch (IOException | UncheckedIOException e) {
+            return ifChanging;
+        }
+    }
+
+    /** The caller removes the directory next, so the program has to be gone, even after a cancellation. */
+    private static void awaitEnd(Thread thread) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            thread.join(TO_END.toMillis());
+        } catch (InterruptedException e) {
+            interrupted = true;
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

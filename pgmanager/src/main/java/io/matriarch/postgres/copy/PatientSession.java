@@ -1,0 +1,87 @@
+package io.matriarch.postgres.copy;
+
+import io.matriarch.config.Internal;
+import io.matriarch.config.OwnThread;
+import io.matriarch.postgres.Connections;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+
+/** A session for statements whose work grows with the database. They have no time limit; an interrupt cancels them. */
+@Internal
+public record PatientSession(Connection connection) implements AutoCloseable {
+    private static final Duration LOGIN = Duration.ofSeconds(60);
+
+    /** Only the wait for a lock is limited, since it makes no progress. */
+    public static PatientSession open(Connections.Target server) throws SQLException {
+        PatientSession session = new PatientSession(Connections.open(server, "Matriarch", LOGIN, Duration.ZERO));
+        try {
+            session.rows("SET lock_timeout = '60s'");
+            session.connection.setNetworkTimeout(Runnable::run, 0);
+            return session;
+        } catch (SQLException e) {
+            session.close();
+            throw e;
+        }
+    }
+
+    public long number(String sql) throws SQLException {
+        return Long.parseLong(column(sql).get(0));
+    }
+
+    public List<String> column(String sql) throws SQLException {
+        return rows(sql).stream().map(row -> row.get(0)).toList();
+    }
+
+    /** Runs any statement, and returns its rows. */
+    public List<List<String>> rows(String sql, String... parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setString(i + 1, parameters[i]);
+            }
+            FutureTask<List<List<String>>> task =
+                    new FutureTask<>(() -> statement.execute() ? read(statement.getResultSet()) : List.of());
+            new OwnThread("long statement").execute(task);
+            try {
+                return task.get();
+            } catch (InterruptedException e) {
+                cancel(statement);
+                throw new SQLException("cancelled", e);
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof SQLException failure ? failure : new SQLException(e.getCause());
+            }
+        }
+    }
+
+    private void cancel(PreparedStatement statement) throws SQLException {
+        try {
+            statement.cancel();
+        } finally {
+            Thread.currentThread().interrupt();
+            connection.abort(Runnable::run);
+        }
+    }
+
+    private static List<List<String>> read(ResultSet result) throws SQLException {
+        List<List<String>> rows = new ArrayList<>();
+        while (result.next()) {
+            List<String> row = new ArrayList<>();
+            for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+                row.add(result.getString(i));
+            }
+            rows.add(row);
+        }
+        return rows;
+    }
+
+    @Override
+    public void close() throws SQLException {
+        connection.close();
+    }
+}

@@ -1,0 +1,85 @@
+package io.matriarch.postgres.copy;
+
+import io.matriarch.config.Internal;
+import io.matriarch.config.OwnThread;
+import io.matriarch.postgres.OperationFailedException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread on which a restore or an upgrade works next to the data directory, one piece at a time. Work that fails is
+ * only logged, because the rules ask for it again.
+ */
+@Internal
+public final class SideWorker implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SideWorker.class);
+
+    /** A piece of work. */
+    public interface Job {
+        void run() throws OperationFailedException, IOException;
+    }
+
+    private final String name;
+    private final Runnable changed;
+    private volatile Thread thread = new Thread();
+    /** The id of the operation that the work prepares; empty for work that is never in vain, such as a removal. */
+    private volatile Optional<String> preparing = Optional.empty();
+
+    /** @param changed is called when a piece of work has succeeded */
+    public SideWorker(String name, Runnable changed) {
+        this.name = name;
+        this.changed = changed;
+    }
+
+    public boolean isBusy() {
+        return thread.isAlive();
+    }
+
+    /** Cancels the preparation of another operation. The caller comes again when that has ended. */
+    public boolean isFree(Optional<String> wanted) {
+        if (preparing.isPresent() && !preparing.equals(wanted)) {
+            thread.interrupt();
+        }
+        return !isBusy();
+    }
+
+    public void start(Optional<String> id, Job job) {
+        preparing = id;
+        thread = new OwnThread(name).newThread(() -> {
+            try {
+                job.run();
+                changed.run();
+            } catch (OperationFailedException | IOException e) {
+                LOG.warn("cannot change the directories of the {}; retrying: {}", name, e.toString());
+            }
+        });
+        thread.start();
+    }
+
+    /** Cancels a preparation, and waits for the end of any work. */
+    public void finish() throws InterruptedException {
+        if (preparing.isPresent()) {
+            thread.interrupt();
+        }
+        thread.join();
+    }
+
+    /** Cancels any work, and waits for its end. */
+    public void cancel() throws InterruptedException {
+        thread.interrupt();
+        thread.join();
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        try {
+            thread.join(Duration.ofSeconds(1).toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -72,6 +72,11 @@ final class Sources {
             return slash < 0 ? "" : dir.substring(0, slash).replace('/', '.');
         }
 
+        /** The simple name of the class. */
+        String name() {
+            return path.substring(path.lastIndexOf('/') + 1, path.length() - ".java".length());
+        }
+
         List<String> lines() {
             return text.lines().toList();
         }

@@ -40,6 +40,12 @@ class TidyTest {
             Map.entry("explain", Set.of("lost", "doctor", "ha", "cluster", "config")),
             Map.entry("lost", Set.of("removal", "cluster", "config")),
             Map.entry("postgres", Set.of("lost", "removal", "site", "platform", "doctor", "ha", "cluster", "config")),
+            Map.entry("postgres.archive", Set.of("postgres", "ha", "doctor", "config", "cluster")),
+            Map.entry("postgres.copy", Set.of("removal", "postgres", "config", "cluster")),
+            Map.entry("postgres.backup", Set.of("removal", "postgres.copy", "postgres.archive", "postgres", "lost",
+                    "ha", "config", "cluster")),
+            Map.entry("postgres.upgrade", Set.of("removal", "postgres.copy", "postgres", "ha", "doctor", "config",
+                    "cluster")),
             Map.entry("loop", Set.of("backup", "ha", "postgres", "dcs", "cluster", "config")),
             Map.entry("rest", Set.of("site", "tls", "explain", "doctor", "loop", "ha", "dcs", "cluster", "config")),
             Map.entry("rest.console", Set.of("rest", "explain", "doctor", "loop", "ha", "dcs", "cluster", "config")),
@@ -55,7 +61,9 @@ class TidyTest {
             Map.entry("tools.upgrade", Set.of("cluster", "config", "dcs", "doctor", "ha", "raft", "rest",
                     "tools.backup", "tools.cli", "tools.gate")),
             Map.entry("tools.backup", Set.of("tools.cli", "tools.gate", "tools.setup", "backup", "cluster", "config", "dcs", "doctor", "rest")),
-            Map.entry("tools.deploy", Set.of("removal", "tools.cli", "tools.gate", "tools.drill", "tools.setup", "cluster", "config", "dcs", "doctor", "platform", "postgres", "raft", "rest", "tls")),
+            Map.entry("tools.deploy", Set.of("removal", "tools.cli", "tools.gate", "tools.drill", "tools.setup",
+                    "cluster", "config", "dcs", "doctor", "platform", "postgres", "postgres.backup",
+                    "raft", "rest", "tls")),
             Map.entry("tools.diagnose", Set.of("tools.cli", "tools.roll", "cluster", "config", "dcs", "doctor", "explain", "rest")),
             Map.entry("tools.bench", Set.of("platform", "tools.drill", "config")),
             Map.entry("tools.roll", Set.of("tools.cli", "doctor", "rest", "raft", "dcs", "store", "cluster", "config")),
@@ -65,6 +73,12 @@ class TidyTest {
             Map.entry("agent.doctor", Set.of("site", "platform", "doctor", "loop", "postgres", "ha", "raft", "dcs", "cluster", "config")),
             Map.entry("agent", Set.of("lost", "removal", "tls", "agent.doctor", "doctor", "tools", "rest.console", "rest", "router", "etcdapi", "loop", "postgres", "ha", "raft", "etcd",
                     "dcs", "store", "cluster", "config")));
+
+    private static final Set<String> POSTGRES_FEATURES =
+            Set.of("postgres.archive", "postgres.copy", "postgres.backup", "postgres.upgrade");
+
+    /** These classes of {@code postgres} are a layer above its features. They are released, so they cannot move. */
+    private static final Set<String> POSTGRES_ENTRY_POINTS = Set.of("LocalPostgres", "UnledStart");
 
     private static final Set<String> PURE = Set.of("backup", "cluster", "store", "ha", "doctor", "explain", "site");
 
@@ -92,7 +106,8 @@ class TidyTest {
     private static final int LINES_IN_A_FILE = 500;
 
     /** Packages of so many files that nobody finds his way by their names alone. */
-    private static final Set<String> WITH_FLOOR_PLAN = Set.of("raft", "ha", "postgres", "etcdapi");
+    private static final Set<String> WITH_FLOOR_PLAN = Set.of("raft", "ha", "postgres", "etcdapi",
+            "postgres.archive", "postgres.copy", "postgres.backup", "postgres.upgrade");
 
     @Test
     void importsOnlyPointDown() {
@@ -100,8 +115,26 @@ class TidyTest {
             Set<String> allowed = FLOORS.get(file.room());
             assertTrue(allowed != null, "package " + file.room() + " has no floor; give it one here");
             for (String imported : file.productImports()) {
-                assertTrue(imported.equals(file.room()) || allowed.contains(imported),
+                boolean wiresFeature = POSTGRES_ENTRY_POINTS.contains(file.name())
+                        && POSTGRES_FEATURES.contains(imported);
+                assertTrue(imported.equals(file.room()) || allowed.contains(imported) || wiresFeature,
                         file.room() + " may not import " + imported);
+            }
+        });
+    }
+
+    /** An entry point or a qualified name would lead from the core to a feature without an import. */
+    @Test
+    void theCoreOfPostgresReachesNoFeature() {
+        List<Sources.SourceFile> belowEntryPoints = Sources.main().stream()
+                .filter(file -> file.room().startsWith("postgres") && !POSTGRES_ENTRY_POINTS.contains(file.name()))
+                .toList();
+        each(belowEntryPoints, file -> {
+            String code = file.code();
+            POSTGRES_ENTRY_POINTS.forEach(entry -> assertFalse(code.contains(entry), "uses the entry point " + entry));
+            if (file.room().equals("postgres")) {
+                POSTGRES_FEATURES.forEach(feature ->
+                        assertFalse(code.contains("io.matriarch." + feature), "the core uses " + feature));
             }
         });
     }

@@ -1,6 +1,9 @@
 /**
  * The local PostgreSQL: the port {@link io.matriarch.postgres.Postgres} and its implementation on real processes.
  *
+ * <p>This is the core. The features are in {@code archive}, {@code copy}, {@code backup} and {@code upgrade}. Only the
+ * entry points {@code LocalPostgres} and {@code UnledStart} import them.
+ *
  * <p>Where things are:
  * <ul>
  * <li>The port (and who stands behind it): {@link Postgres}, {@link LocalPostgres}, {@link UnusablePostgres},
@@ -27,11 +30,8 @@
  * <li>Timelines (their numbers, and WAL that the data has not reached): {@link TimelineFiles}, {@link HistoryFiles}, {@link AbandonedWal},
  * {@link OwnTimelineFile}
  * <li>The hand-over after a crash: {@link CrashProbe}, {@link WalTailSender}, {@link WalTailFile}, {@link WalTailAppender}
- * <li>WAL that PostgreSQL will not archive (after a change of primary): {@link ArchiveBacklog}, {@link BacklogArchiver},
- * {@link ArchiveCommands}, {@link PredecessorWal}, {@link PlaceholderArchiver}, {@link ForkSegments},
- * {@link ContestedWal}
- * <li>WAL from the archive (without waiting for it): {@link ArchiveAccess}, {@link RestoreGate}, {@link RestoreWrapper}, {@link Passage},
- * {@link WalGap}, {@link WatchedCopy}
+ * <li>The archive, as far as starts and rewinds need it: {@link ArchiveBacklog}, {@link RestoreGate},
+ * {@link RestoreWrapper}, {@link Passage}
  * <li>Synchronous replication: {@link WaitingCommits}
  * <li>Replication slots: {@link Slots}, {@link SlotProofs}, {@link SlotWal}, {@link LogicalSlotCopies},
  * {@link SlotMarks}, {@link SlotInvalidations}, {@link OutlastedClone}
@@ -45,18 +45,11 @@
  * {@link PortCheck}, {@link SessionOptions}, {@link Conninfo}, {@link PgPass}, {@link ServiceFile}, {@link UnixSocket},
  * {@link UnixSocketFactory}, {@link EncryptedKeyFactory}
  * <li>Configuration files: {@link ConfigurationFiles}, {@link SettingsFile}, {@link Parameters}, {@link KnownParameters},
- * {@link ServerSettings}, {@link ValueText}, {@link ConfigCache}
+ * {@link ServerSettings}, {@link ValueText}, {@link ConfigCache}, {@link SettingsTree}
  * <li>Files: {@link DataDirectory}, {@link OldData}, {@link DurableFiles}
- * <li>Managed backups and restore: {@link Backups}, {@link LocalBackups}, {@link Repository}, {@link PgBackRest}, {@link PgBackRestConfig},
- * {@link RepositoryProbe}, {@link PgBackRestOutput}, {@link RestoreMark}, {@link RestorePoints},
- * {@link CopyConfiguration}, {@link CopySettings}, {@link SettingsTree}, {@link CopyForks}, {@link Amcheck}, {@link AmcheckRun},
- * {@link LostBranch},
- * {@link PgBackRestListing}, {@link RepositoryClone}, {@link RestoreSite}, {@link LocalRestoreSite}, {@link RestoredCopy}, {@link CopyDirectory},
- * {@link CopyRecovery}, {@link PrivateServer}, {@link PrivateSettings}, {@link SideWorker}, {@link ClientLogin}
- * <li>A major upgrade: {@link UpgradeSite}, {@link LocalUpgradeSite}, {@link UpgradeHome}, {@link UpgradeCheck}, {@link UpgradeFindings},
- * {@link UnrehearsedCheck}, {@link UpgradeSettings}, {@link StrayWrites}, {@link PatientSession},
- * {@link UpgradeInventory}, {@link UpgradeRehearsal}, {@link ScratchCluster}, {@link UpgradeSteps}, {@link DataExchange}, {@link PgUpgrade},
- * {@link PgUpgradeOutput}, {@link CatalogPack}, {@link CarriedFiles}, {@link VersionSettings}, {@link UpgradeAftercare}
+ * <li>The ports of the features: {@link Backups}, {@link RestoreSite}, {@link UpgradeSite}
+ * <li>What starts and rewinds need of backups and upgrades: {@link PgBackRestConfig}, {@link RestoreMark},
+ * {@link CarriedFiles}, {@link VersionSettings}
  * </ul>
  */
 package io.matriarch.postgres;

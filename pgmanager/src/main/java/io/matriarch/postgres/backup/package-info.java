@@ -1,0 +1,14 @@
+/**
+ * Managed backups and restores on this member. It implements the ports {@code Backups} and {@code RestoreSite}.
+ *
+ * <ul>
+ * <li>Backups: {@link LocalBackups}, {@link RestorePoints}, {@link ContestedWal}
+ * <li>The repository: {@link Repository}, {@link RepositoryProbe}, {@link PgBackRest}, {@link PgBackRestListing},
+ * {@link PgBackRestOutput}
+ * <li>A replica from a backup: {@link RepositoryClone}, {@link WatchedCopy}
+ * <li>Restores: {@link LocalRestoreSite}, {@link RestoredCopy}, {@link CopyRecovery}, {@link CopyForks},
+ * {@link LostBranch}
+ * <li>The checks of a restore test: {@link Amcheck}, {@link AmcheckRun}
+ * </ul>
+ */
+package io.matriarch.postgres.backup;

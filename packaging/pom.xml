@@ -10,17 +10,15 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- The assembly only adds files, so those of another version would be packaged too. -->
+      <!-- The assembly only adds files, so jars that are no longer needed would be packaged too. -->
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
-          <execution><id>other-versions</id><phase>initialize</phase><goals><goal>clean</goal></goals>
+          <execution><id>other-versions</id><phase>prepare-package</phase><goals><goal>clean</goal></goals>
             <configuration><excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets><fileset><directory>${project.build.directory}</directory>
-                <includes><include>matriarch-*.tar.gz</include><include>matriarch/lib/api-*</include><include>matriarch/lib/config-*</include>
-                  <include>matriarch/lib/pgmanager-*</include><include>matriarch/lib/raft-*</include>
-                  <include>matriarch/lib/statemachine-*</include><include>matriarch/lib/tools-*</include></includes>
-                <excludes><exclude>**/*-${project.version}.*</exclude></excludes></fileset></filesets></configuration>
+                <includes><include>matriarch-*.tar.gz</include><include>matriarch/lib/*.jar</include></includes>
+                <excludes><exclude>*-${project.version}.*</exclude></excludes></fileset></filesets></configuration>
           </execution>
         </executions>
       </plugin>

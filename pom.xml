@@ -26,16 +26,16 @@
     <ratis.version>3.3.0</ratis.version>
     <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
     <javalin.version>7.3.0</javalin.version>
-    <lit-html.version>3.3.1</lit-html.version>
+    <lit-html.version>3.3.2</lit-html.version>
     <uplot.version>1.6.30</uplot.version>
-    <postgresql.version>42.7.14</postgresql.version>
-    <jackson.version>2.22.4</jackson.version>
+    <postgresql.version>42.7.15</postgresql.version>
+    <jackson.version>2.23.1</jackson.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
-    <hikaricp.version>7.0.2</hikaricp.version>
-    <jetcd.version>0.8.6</jetcd.version>
+    <logback.version>1.6.10</logback.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
+    <jetcd.version>0.8.7</jetcd.version>
     <errorprone.version>2.42.0</errorprone.version> <!-- the last one that runs on Java 17 -->
     <junit.version>6.1.3</junit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
@@ -78,21 +78,22 @@
     <pluginManagement>
       <plugins>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.4.0</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin>
-          <artifactId>maven-compiler-plugin</artifactId><version>3.14.1</version>
+          <artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
           <!-- texts are joined by plain code: made at run time, as is usual, each place costs a start up to a millisecond -->
           <configuration><compilerArgs><arg>-Xlint:all,-processing,-serial,-try</arg><arg>-Werror</arg><arg>-parameters</arg><arg>-XDstringConcat=inline</arg></compilerArgs></configuration>
         </plugin>
-        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
+        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
+        <!-- Later versions of the surefire, failsafe and exec plugins need Maven 3.9. -->
         <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
         <plugin><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version></plugin>
-        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
+        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.2</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>properties-maven-plugin</artifactId><version>1.3.1</version></plugin>
         <plugin><groupId>de.dentrassi.maven</groupId><artifactId>rpm</artifactId><version>1.13.0</version></plugin>
       </plugins>

@@ -88,7 +88,7 @@ public record PostgresBinaries(Path directory, Map<String, String> names, int ma
         return directory.resolve(names.getOrDefault(name, name));
     }
 
-    public boolean has(String name) {
+    boolean has(String name) {
         return Files.isExecutable(program(name));
     }
 

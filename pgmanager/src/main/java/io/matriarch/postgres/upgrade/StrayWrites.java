@@ -35,7 +35,7 @@ record StrayWrites(List<String> changes, long shutdowns, String end) {
     /** Reads the WAL from a shutdown checkpoint on; with the position zero, all of it. */
     static StrayWrites since(Programs version, WalSegments wal, Timeline timeline, Lsn from)
             throws OperationFailedException, IOException {
-        if (!version.binaries().has("pg_waldump")) {
+        if (!version.has("pg_waldump")) {
             return unknown(version.binaries().program("pg_waldump") + " is missing");
         }
         OptionalLong first = wal.first(timeline, from);

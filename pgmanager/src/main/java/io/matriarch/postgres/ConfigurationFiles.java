@@ -44,8 +44,7 @@ public final class ConfigurationFiles {
     private static final Pattern TARGET = Pattern.compile("(?im)^\\s*(recovery_target\\w*)[ \\t=]++(?!'?(?:latest)?'?\\s*(?:#|$))");
     /** Those that may be given besides the targets. */
     public static final List<String> RECOVERY_NAMES = List.of("primary_conninfo", "primary_slot_name",
-            "restore_command",
-            "archive_cleanup_command", "recovery_end_command", "recovery_min_apply_delay");
+            "restore_command", "archive_cleanup_command", "recovery_end_command", "recovery_min_apply_delay");
 
     private final DataDirectory dataDirectory;
     private final Path configDir;

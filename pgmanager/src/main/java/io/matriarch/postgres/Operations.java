@@ -43,8 +43,8 @@ public final class Operations {
 
     /** The tools of the trade. */
     public record Parts(DataDirectory dataDirectory, ConfigurationFiles files, ControlFile control,
-            ServerProcess server, LocalSql sql,
-                 Starter starter, ReplicaCreation creation, Rewind rewind, Founding founding, Hooks hooks) {
+            ServerProcess server, LocalSql sql, Starter starter, ReplicaCreation creation, Rewind rewind,
+            Founding founding, Hooks hooks) {
     }
 
     Operations(Parts parts, Supplier<ServerSettings> settings, PgPass pgpass, Drain sessions, DivergedWal diverged) {

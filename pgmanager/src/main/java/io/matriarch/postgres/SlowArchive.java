@@ -9,7 +9,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a slow archive from holding up the end of a server that has nothing else left to do, and with it the next primary. What the
- * archive has not got by then it gets when the data is started again: as a primary by the server itself, as a replica by {@code BacklogArchiver}.
+ * archive has not got by then it gets when the data is started again: as a primary by the server itself, as a replica
+ * by {@code BacklogArchiver}.
  * For one stop of a server; one thread.
  */
 final class SlowArchive {

@@ -48,8 +48,7 @@ public final class BacklogArchiver implements AutoCloseable {
 
     /** The collaborators. {@code operation} returns the operation that is running. */
     public record Parts(DataDirectory dataDirectory, ControlFile control, ServerProcess server, LocalSql sql,
-            ReadyWal shell, PredecessorWal predecessor,
-                 Supplier<Optional<Operation>> operation) {
+            ReadyWal shell, PredecessorWal predecessor, Supplier<Optional<Operation>> operation) {
     }
 
     private record Failure(int attempts, long dueRound, Presence presence) {

@@ -47,8 +47,7 @@ import org.slf4j.LoggerFactory;
 /** The backup work on this machine. */
 @Internal
 public record LocalBackups(Repository repository, ServerSettings settings, Programs programs,
-        Supplier<Connections.Target> primary, LocalRestoreSite site)
-        implements Backups {
+        Supplier<Connections.Target> primary, LocalRestoreSite site) implements Backups {
 
     /** How the names of the agents' restore points begin. */
     static final String TEST_POINT = "matriarch-";

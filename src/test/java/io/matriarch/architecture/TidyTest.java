@@ -61,7 +61,7 @@ class TidyTest {
             Map.entry("tools.upgrade", Set.of("cluster", "config", "dcs", "doctor", "ha", "raft", "rest",
                     "tools.backup", "tools.cli", "tools.gate")),
             Map.entry("tools.backup", Set.of("tools.cli", "tools.gate", "tools.setup", "backup", "cluster", "config", "dcs", "doctor", "rest")),
-            Map.entry("tools.deploy", Set.of("removal", "tools.cli", "tools.gate", "tools.drill", "tools.setup",
+            Map.entry("tools.deploy", Set.of("removal", "tools.cli", "tools.gate", "tools.host", "tools.setup",
                     "cluster", "config", "dcs", "doctor", "platform", "postgres", "postgres.backup",
                     "raft", "rest", "tls")),
             Map.entry("tools.diagnose", Set.of("tools.cli", "tools.roll", "cluster", "config", "dcs", "doctor", "explain", "rest")),
@@ -69,7 +69,8 @@ class TidyTest {
             Map.entry("tools.roll", Set.of("tools.cli", "doctor", "rest", "raft", "dcs", "store", "cluster", "config")),
             Map.entry("tools.setup", Set.of("platform", "config")),
             Map.entry("tools.migrate", Set.of("tools.cli", "postgres", "ha", "tls", "dcs", "store", "cluster", "config")),
-            Map.entry("tools.drill", Set.of("platform", "postgres", "raft", "dcs", "cluster", "config")),
+            Map.entry("tools.host", Set.of("platform")),
+            Map.entry("tools.drill", Set.of("tools.host", "platform", "postgres", "raft", "dcs", "cluster", "config")),
             Map.entry("agent.doctor", Set.of("site", "platform", "doctor", "loop", "postgres", "ha", "raft", "dcs", "cluster", "config")),
             Map.entry("agent", Set.of("lost", "removal", "tls", "agent.doctor", "doctor", "tools", "rest.console", "rest", "router", "etcdapi", "loop", "postgres", "ha", "raft", "etcd",
                     "dcs", "store", "cluster", "config")));
@@ -79,6 +80,11 @@ class TidyTest {
 
     /** These classes of {@code postgres} are a layer above its features. They are released, so they cannot move. */
     private static final Set<String> POSTGRES_ENTRY_POINTS = Set.of("LocalPostgres", "UnledStart");
+
+    /** These packages are built into a jar of their own. */
+    private static final Set<String> DRILLS = Set.of("tools.bench", "tools.drill");
+    private static final Set<String> DRILL_COMMANDS =
+            Set.of("BenchCommand", "DemoCommand", "GamedayCommand", "DrillGround", "Foresight");
 
     private static final Set<String> PURE = Set.of("backup", "cluster", "store", "ha", "doctor", "explain", "site");
 
@@ -137,6 +143,14 @@ class TidyTest {
                         assertFalse(code.contains("io.matriarch." + feature), "the core uses " + feature));
             }
         });
+    }
+
+    @Test
+    void onlyTheirCommandsUseBenchmarksAndDrills() {
+        List<Sources.SourceFile> others = Sources.main().stream()
+                .filter(file -> !DRILLS.contains(file.room()) && !DRILL_COMMANDS.contains(file.name())).toList();
+        each(others, file -> DRILLS.forEach(room ->
+                assertFalse(file.text().contains("io.matriarch." + room), "only its commands may use " + room)));
     }
 
     @Test

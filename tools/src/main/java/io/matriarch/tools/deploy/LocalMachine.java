@@ -9,9 +9,9 @@ import io.matriarch.platform.Platform;
 import io.matriarch.postgres.PostgresBinaries;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.HttpMemberApi;
-import io.matriarch.tools.drill.DrillException;
-import io.matriarch.tools.drill.PostgresPrograms;
-import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.host.AgentUser;
+import io.matriarch.tools.host.HostException;
+import io.matriarch.tools.host.InstalledPostgres;
 import io.matriarch.tools.setup.Machine;
 import java.io.IOException;
 import java.net.BindException;
@@ -153,7 +153,8 @@ final class LocalMachine implements Machine {
     @Override
     public OptionalInt postgres(Optional<Path> programs) {
         String path = System.getenv().getOrDefault("PATH", "");
-        return programs.map(PostgresPrograms::at).orElseGet(() -> PostgresPrograms.newest(path)).map(found -> major(found.version()))
+        return programs.map(InstalledPostgres::at).orElseGet(() -> InstalledPostgres.newest(path))
+                .map(found -> major(found.version()))
                 .orElse(OptionalInt.empty());
     }
 
@@ -207,10 +208,10 @@ final class LocalMachine implements Machine {
             above = above.getParent();
         }
         try {
-            List<String> asAgent = ServerAccount.choose().prefix();
+            List<String> asAgent = AgentUser.choose().prefix();
             return Optional.ofNullable(above).filter(directory -> said(Stream.concat(asAgent.stream(), Stream.of("/bin/sh", "-c",
                     "test -w \"$1\" || echo no", "sh", directory.toString())).toArray(String[]::new)).filter("no"::equals).isPresent());
-        } catch (DrillException e) {
+        } catch (HostException e) {
             // root cannot become another user here, so the answer is unknown
             return Optional.empty();
         }

@@ -15,7 +15,7 @@ import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.Terminal;
-import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.host.AgentUser;
 import io.matriarch.tools.setup.NodeCheck;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +83,7 @@ final class SetupCheck {
         Map<String, Object> dynamic = cluster.map(view -> view.config().document()).orElse(config.bootstrap().dcs());
         List<String> findings = new ArrayList<>(new NodeCheck(machine, witnesses).agent(config, file, dynamic));
         BackupSettings.of(dynamic).ifPresent(settings -> {
-            ServerAccount account = ServerAccount.choose();
+            AgentUser account = AgentUser.choose();
             new RepositoryProbe(account.dropTo(), account.prefix(), ofService).problem(config, settings, cluster)
                     .ifPresent(problem -> findings.add("backup.repository: " + settings.location() + " cannot be used: " + problem));
         });

@@ -3,7 +3,7 @@ package io.matriarch.tools.deploy;
 import io.matriarch.platform.Platform;
 import io.matriarch.platform.PostgresLayout;
 import io.matriarch.tools.cli.UsageError;
-import io.matriarch.tools.drill.PostgresPrograms;
+import io.matriarch.tools.host.InstalledPostgres;
 import io.matriarch.tools.setup.ClusterFiles;
 import io.matriarch.tools.setup.ClusterPlan.Programs;
 import java.nio.file.Path;
@@ -30,13 +30,13 @@ final class SetupPaths {
 
     Optional<Programs> programs(String searchPath) {
         if (binDir.isEmpty()) {
-            return PostgresPrograms.newest(searchPath)
+            return InstalledPostgres.newest(searchPath)
                     .map(found -> new Programs(found.binDir().toString(), found.version()));
         }
         Path directory = checked("--bin-dir", binDir.get());
         OptionalInt major = PostgresLayout.major(directory);
         String version = major.isPresent() ? String.valueOf(major.getAsInt())
-                : PostgresPrograms.at(directory).map(PostgresPrograms::version).orElse("as installed");
+                : InstalledPostgres.at(directory).map(InstalledPostgres::version).orElse("as installed");
         return Optional.of(new Programs(directory.toString(), version));
     }
 

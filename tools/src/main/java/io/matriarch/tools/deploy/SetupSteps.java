@@ -4,7 +4,7 @@ import io.matriarch.config.HostPort;
 import io.matriarch.platform.Family;
 import io.matriarch.platform.Platform;
 import io.matriarch.platform.Platform.Feature;
-import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.host.AgentUser;
 import io.matriarch.tools.setup.ClusterPlan;
 import io.matriarch.tools.setup.ClusterPlan.Node;
 import io.matriarch.tools.setup.ShellWord;
@@ -105,7 +105,7 @@ final class SetupSteps {
     /** What brings a machine its files. Those that are there already are kept, with ~ at the end of their names. */
     String sending(Node node, SshLogin login) {
         String host = node.hosts().get(0);
-        String here = ServerAccount.isRoot() ? UNPACKING : login.asRoot(UNPACKING);
+        String here = AgentUser.isRoot() ? UNPACKING : login.asRoot(UNPACKING);
         String unpacking = " | " + (isHere(host) ? here : "ssh " + login.at(host) + " " + login.asRoot(UNPACKING));
         // The drop-in must belong to root, and an archive gets only one owner.
         String dropIn = "tar -C " + ShellWord.of(directory.toString()) + " --owner=root --group=root --transform 's,^,"

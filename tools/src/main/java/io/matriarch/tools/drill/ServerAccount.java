@@ -1,5 +1,6 @@
 package io.matriarch.tools.drill;
 
+import io.matriarch.tools.host.AgentUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,41 +11,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The user that the agents and their PostgreSQL run as: whoever runs this process, and an unprivileged one instead of
- * root, since PostgreSQL refuses to run as root.
+ * The {@link AgentUser} of a drill, with the files and the priority that it is given.
  *
  * @param dropTo the user to become; empty to stay who we are
  */
 public record ServerAccount(Optional<String> dropTo) {
 
-    private static final List<String> CANDIDATES = List.of("postgres", "nobody");
-
     /** @throws DrillException as root when there is nobody to become or no program to do it with */
     public static ServerAccount choose() {
-        if (!isRoot()) {
-            return new ServerAccount(Optional.empty());
-        }
-        if (!Files.isExecutable(Path.of("/usr/bin/setpriv"))) {
-            throw new DrillException("PostgreSQL refuses to run as root, and setpriv (package util-linux), which is needed to switch users, is missing; run"
-                    + " this as an ordinary user");
-        }
-        return CANDIDATES.stream().filter(name -> Shell.succeeds(List.of("id", "-u", name))).findFirst()
-                .map(name -> new ServerAccount(Optional.of(name)))
-                .orElseThrow(() -> new DrillException("PostgreSQL refuses to run as root, and there is neither a user"
-                        + " postgres nor a user nobody; run this as an ordinary user"));
+        return new ServerAccount(DrillException.translating(AgentUser::choose).dropTo());
     }
 
     /** Whether this process is root. */
     public static boolean isRoot() {
-        return "root".equals(System.getProperty("user.name"));
+        return AgentUser.isRoot();
     }
 
     /** What to put before a command to run it as that user; the program replaces itself, so the process id stays. */
     public List<String> prefix() {
-        List<String> prefix = new ArrayList<>();
-        dropTo.ifPresent(user -> prefix.addAll(List.of("/usr/bin/setpriv", "--reuid=" + user, "--regid="
-                + group(user), "--init-groups", "--")));
-        return prefix;
+        return DrillException.translating(new AgentUser(dropTo)::prefix);
     }
 
     /** As {@link #prefix} for an agent, which may raise its priority as its unit permits it; only root can grant that. */
@@ -78,9 +63,5 @@ public record ServerAccount(Optional<String> dropTo) {
                     .lookupPrincipalByName(dropTo.get());
             Files.setOwner(path, owner);
         }
-    }
-
-    private static String group(String user) {
-        return Shell.output(List.of("id", "-g", user)).strip();
     }
 }

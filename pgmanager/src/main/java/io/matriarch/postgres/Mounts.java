@@ -23,7 +23,7 @@ public final class Mounts {
     private Mounts() {
     }
 
-    /** @param real without symbolic links */
+    /** Checks whether a volume is mounted at a path, which must have no symbolic links. */
     public static boolean isMountPoint(Path real) throws IOException {
         return MountTable.read().isMountPoint(real);
     }

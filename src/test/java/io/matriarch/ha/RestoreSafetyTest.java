@@ -104,7 +104,8 @@ class RestoreSafetyTest {
             Observation s = situation.seen();
             Optional<ClusterView> view = s.cluster().map(v -> new ClusterView(v.revision(), v.initialize(), v.leader(),
                     v.members(), v.config(), v.failover(), v.history(), v.status(), v.sync(), v.failsafe(), v.hold(),
-                    v.backup(), new Versioned<>(Optional.of(restore), new Revision(8))));
+                    v.backup(), new Versioned<>(Optional.of(restore), new Revision(8)), Versioned.absent(),
+                    Situation.stored(restore)));
             return new Observation(s.now(), s.wall(), view, s.lock(), s.postgres(), s.peers(), s.task(), s.intent(),
                     s.settings(), s.memory(), s.cuts(), files);
         }

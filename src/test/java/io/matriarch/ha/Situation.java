@@ -1,6 +1,8 @@
 package io.matriarch.ha;
 
 import io.matriarch.cluster.BackupState;
+import io.matriarch.cluster.ClusterDocuments;
+import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ClusterStatus;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
@@ -17,6 +19,7 @@ import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.StoredKey;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineGrants;
@@ -220,9 +223,16 @@ public final class Situation {
     }
 
     public Situation upgrading(UpgradeOperation upgrade) {
-        operations =
-                new Operations(List.of(), new Versioned<>(Optional.of(upgrade), new Revision(8)), Versioned.absent());
+        operations = stored(upgrade);
         return this;
+    }
+
+    /** Returns the operations of a cluster whose store has this record. */
+    static Operations stored(Record operation) {
+        ClusterKeys keys = ClusterKeys.of("service", "main");
+        String name = operation instanceof RestoreOperation ? keys.operation() : keys.currentOperation();
+        StoredKey key = new StoredKey(name, Versioned.text(operation), new Revision(8), LeaseId.NONE);
+        return ClusterDocuments.view(keys, new Revision(10), List.of(key)).operations();
     }
 
     public Situation pausedCluster() {

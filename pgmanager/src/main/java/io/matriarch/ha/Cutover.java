@@ -3,10 +3,8 @@ package io.matriarch.ha;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation.Former;
-import io.matriarch.cluster.RestoreOperation.Step;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
-import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.BackupSettings;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,7 +31,7 @@ final class Cutover {
 
     private static boolean isUninformed(Facts f) {
         boolean lastSeenFree = f.memory().unlockedSince().isPresent();
-        boolean hasFiles = f.seen().restore().copy().isPresent() || !f.seen().upgrade().id().isEmpty();
+        boolean hasFiles = f.seen().hasFilesOfCutover();
         boolean possible = lastSeenFree || hasFiles || f.memory().upkeep().config().containsKey(BackupSettings.KEY);
         Revision epoch = f.seen().lock().lock().orElseThrow().epoch();
         return possible && f.view().filter(view -> view.revision().compareTo(epoch) >= 0).isEmpty();
@@ -44,9 +42,7 @@ final class Cutover {
     }
 
     private static boolean isHalted(ClusterView view) {
-        boolean restores = view.operation().value().filter(restore -> restore.step() == Step.STOPPING).isPresent();
-        boolean upgrades = UpgradeOperation.in(view).filter(UpgradeOperation::forbidsPromotions).isPresent();
-        return view.isUnlocked() && (restores || upgrades);
+        return view.isUnlocked() && view.operations().hasCutover();
     }
 
     /** Checks whether the lock has been free, and promotions forbidden, for at least this time. */

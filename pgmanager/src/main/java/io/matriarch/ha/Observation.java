@@ -65,4 +65,9 @@ public record Observation(Tick now, Instant wall, Optional<ClusterView> cluster,
                         || operation instanceof Operation.StartPrimary || operation instanceof Operation.Restart)
                 .isPresent();
     }
+
+    /** Checks whether this member has files of an operation that may have stopped the cluster. */
+    boolean hasFilesOfCutover() {
+        return restore.copy().isPresent() || !upgrade.id().isEmpty();
+    }
 }

@@ -44,7 +44,14 @@ public record Operations(List<Entry> entries, Versioned<UpgradeOperation> upgrad
         /** A {@link SiteChange} that this version can read. */
         SITE,
         /** A record of another kind or format. */
-        UNKNOWN
+        UNKNOWN;
+
+        private boolean isCarriedOutByAgents() {
+            return switch (this) {
+                case RESTORE, UPGRADE, SITE -> true;
+                case COMMAND, ROLL_LOCK, ROLL_PROGRESS, MIGRATION, UNKNOWN -> false;
+            };
+        }
     }
 
     /**
@@ -144,6 +151,11 @@ public record Operations(List<Entry> entries, Versioned<UpgradeOperation> upgrad
     /** Returns an operation that this version cannot carry out, and that lets no member become primary. */
     public Optional<OperationHeader> forbiddingPromotions() {
         return unknownHeaders().filter(OperationHeader::forbidsPromotions).findFirst();
+    }
+
+    /** Checks whether an operation that this version carries out lets no member become primary. */
+    public boolean hasCutover() {
+        return entries.stream().anyMatch(entry -> entry.source().isCarriedOutByAgents() && entry.forbidsPromotions());
     }
 
     /** Returns why an order to change the primary cannot be carried out, as a clause. */

@@ -45,6 +45,8 @@ class ReleasedOperationKeysTest {
         assertEquals(List.of(Step.CHECKING, Step.CONFIRMED, Step.STOPPING, Step.COMMITTED, Step.UNDO_ORDERED,
                 Step.UNDOING, Step.FINISHED), records.stream().map(UpgradeOperation::step).distinct().toList());
         assertTrue(records.get(records.size() - 1).isUndone());
+        assertEquals(List.of("Checking", "Confirmed", "Stopping", "Converting", "Committed", "Undo", "Ended"),
+                records.stream().map(upgrade -> upgrade.state().getClass().getSimpleName()).distinct().toList());
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class UpgradeOperationTest {
     private static final ClusterKeys KEYS = ClusterKeys.of("service", "main");
@@ -31,7 +32,7 @@ class UpgradeOperationTest {
     void theFormatIsThatOfTheGoldenFile() throws IOException {
         UpgradeOperation committed = SampleUpgrade.committed("42", "43");
         List<UpgradeOperation> records = List.of(SampleUpgrade.begun(),
-                SampleUpgrade.begun().aborted(Optional.of("why")).orElseThrow(), committed,
+                SampleUpgrade.begun().aborted(Optional.of("why")), committed,
                 committed.undoing(SampleUpgrade.C));
         List<String> golden = Files.readAllLines(Path.of("src/test/resources/golden/upgrade-key-v1.txt"));
         assertEquals(golden, records.stream().map(Versioned::text).toList());
@@ -57,6 +58,15 @@ class UpgradeOperationTest {
         assertEquals(List.of("orders"), read.order().stoppedPublishers());
         assertEquals(SampleUpgrade.withChangedData().suspect(),
                 UpgradeOperation.begin("u2", "ann", Instant.EPOCH, read.order(), Optional.of(read)).suspect());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"commit", "shutdown", "returns_to"})
+    void aRecordThatLacksAFieldOfItsStepIsStillReadWithItsFloor(String field) {
+        String whole = Versioned.text(SampleUpgrade.committed("42", "43").undoing(SampleUpgrade.C));
+        ClusterView view = view(whole.replace('"' + field + '"', "\"other\""), "43");
+        assertEquals(new UpgradeState.Incomplete(field), UpgradeOperation.in(view).orElseThrow().state());
+        assertTrue(UpgradeOperation.supersedes(view, Optional.of("42")));
     }
 
     @Test

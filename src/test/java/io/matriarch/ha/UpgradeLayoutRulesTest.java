@@ -101,6 +101,13 @@ class UpgradeLayoutRulesTest {
     }
 
     @Test
+    void anIncompleteRecordForbidsPromotionsOnlyIfItsStepDoes() {
+        UpgradeOperation undoing = SampleUpgrade.begun().with(next -> next.step = Step.UNDOING);
+        assertEquals(Rule.UPGRADE_WAITS, Situation.racing().upgrading(undoing).decision().rule());
+        assertEquals(Rule.ACQUIRE, Situation.racing().upgrading(undoing.aborted(Optional.empty())).decision().rule());
+    }
+
+    @Test
     void aFollowerThatMayConfirmIsNamedByTheCommit() {
         assertEquals(Rule.UPGRADE_STOPS, beforeTheStop().rule());
         assertEquals(Set.of(B), standbys(afterTheConversion(B, C)));

@@ -53,7 +53,7 @@ public final class SampleUpgrade {
 
     /** Returns an aborted upgrade after which the cluster went on with changed data. */
     public static UpgradeOperation withChangedData() {
-        return begun().aborted(Optional.empty()).orElseThrow()
+        return begun().aborted(Optional.empty())
                 .with(next -> next.suspect = Optional.of(new UpgradeOperation.Suspect("u1", A, true)));
     }
 }

@@ -129,7 +129,10 @@ final class UpgradeTrial extends OperationTrial {
 
     @Override
     void abort() {
-        operation().aborted(Optional.of("by the operator")).ifPresent(this::write);
+        UpgradeOperation aborted = operation().aborted(Optional.of("by the operator"));
+        if (!aborted.equals(operation())) {
+            write(aborted);
+        }
     }
 
     void begin() {

@@ -12,6 +12,8 @@ import io.matriarch.cluster.UpgradeOperation.Order;
 import io.matriarch.cluster.UpgradeOperation.Release;
 import io.matriarch.cluster.UpgradeOperation.Shutdown;
 import io.matriarch.cluster.UpgradeOperation.Step;
+import io.matriarch.cluster.UpgradeState;
+import io.matriarch.cluster.UpgradeState.Converting;
 import io.matriarch.ha.Operation.UpgradeStep;
 import io.matriarch.ha.UpgradeFiles.Phase;
 import java.time.Duration;
@@ -66,7 +68,7 @@ record UpgradeCutover(UpgradeOperation upgrade) implements CutoverKind {
     }
 
     private Effect aborting(Facts f, String why) {
-        return UpgradeRules.write(f, upgrade.aborted(Optional.of(why)).orElseThrow());
+        return UpgradeRules.write(f, upgrade.aborted(Optional.of(why)));
     }
 
     @Override
@@ -81,15 +83,16 @@ record UpgradeCutover(UpgradeOperation upgrade) implements CutoverKind {
 
     @Override
     public Decision whileHalted(Facts f) {
-        if (isPrimary(f) && upgrade.shutdown().isPresent()) {
-            return convertAndCommit(f, upgrade.shutdown().get());
+        UpgradeState state = upgrade.state();
+        if (isPrimary(f) && state instanceof Converting converting) {
+            return convertAndCommit(f, converting);
         }
         if (isPrimaryLost(f)) {
             return UpgradeRules.abort(f, upgrade, "the primary, " + upgrade.order().primary() + ", was lost");
         }
         boolean owesProof = upgrade.order().witnesses().contains(f.me()) && !upgrade.proven().contains(f.me());
-        if (owesProof && upgrade.shutdown().isPresent()) {
-            return prove(f, upgrade.shutdown().get());
+        if (owesProof && state instanceof Converting converting) {
+            return prove(f, converting.end());
         }
         String reason = "upgrade: waiting for " + upgrade.order().primary() + " to upgrade its data";
         return f.decide(Rule.UPGRADE_WAITS, reason, owesProof ? Facts.SOON : Facts.CALM);
@@ -136,7 +139,7 @@ record UpgradeCutover(UpgradeOperation upgrade) implements CutoverKind {
         return f.decide(Rule.UPGRADE_WAITS, "upgrade: waiting for the primary's last WAL", Facts.SOON);
     }
 
-    private Decision convertAndCommit(Facts f, Shutdown end) {
+    private Decision convertAndCommit(Facts f, Converting step) {
         UpgradeFiles files = f.seen().upgrade();
         Optional<String> failure = UpgradeRules.failure(f, UpgradeStep.Kind.CONVERT);
         if (failure.isPresent()) {
@@ -144,13 +147,13 @@ record UpgradeCutover(UpgradeOperation upgrade) implements CutoverKind {
         }
         boolean isOfThisUpgrade = files.id().equals(upgrade.id());
         if (isOfThisUpgrade && files.converted().isPresent()) {
-            return awaitProofs(f, end).orElseGet(() -> commit(f, files.converted().get()));
+            return awaitProofs(f, step).orElseGet(() -> commit(f, files.converted().get()));
         }
         if (files.isUnreadable()) {
             return UpgradeRules.abort(f, upgrade, "the result of pg_upgrade cannot be read on " + f.me());
         }
         boolean isUntouched = isOfThisUpgrade && files.phase() == Phase.JOINED && !f.postgres().alive()
-                && f.shutdownPosition().equals(Optional.of(end.checkpoint()));
+                && f.shutdownPosition().equals(Optional.of(step.end().checkpoint()));
         if (!isUntouched) {
             return UpgradeRules.abort(f, upgrade, "pg_upgrade was interrupted on " + f.me());
         }
@@ -158,13 +161,13 @@ record UpgradeCutover(UpgradeOperation upgrade) implements CutoverKind {
                 new UpgradeStep(UpgradeStep.Kind.CONVERT, upgrade.id()));
     }
 
-    private Optional<Decision> awaitProofs(Facts f, Shutdown end) {
+    private Optional<Decision> awaitProofs(Facts f, Converting step) {
         for (MemberName name : upgrade.order().witnesses()) {
-            if (!upgrade.proven().contains(name)) {
+            if (!step.proven().contains(name)) {
                 Duration patience = upgrade.estimate().orElse(Duration.ZERO).plus(PROOFS);
                 boolean isLate = Cutover.isHaltedFor(f, f.member(name).isPresent() ? patience : ARRIVAL);
                 if (isLate && !UpgradeRules.advances(f, name)) {
-                    String why = name + " has not shown that it has the WAL up to " + end.checkpoint();
+                    String why = name + " has not shown that it has the WAL up to " + step.end().checkpoint();
                     return Optional.of(UpgradeRules.abort(f, upgrade, why));
                 }
                 return Optional.of(UpgradeRules.waits(f, "waiting for " + name + " to have the last WAL"));

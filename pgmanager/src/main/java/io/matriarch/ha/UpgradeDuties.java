@@ -49,8 +49,8 @@ final class UpgradeDuties {
         if (upgrade.step() != Step.CHECKING || hasCommand || !f.holds()) {
             return Optional.empty();
         }
-        return upgrade.aborted(Optional.of("its command has ended before the confirmation"))
-                .map(ended -> UpgradeRules.write(f, ended));
+        UpgradeOperation ended = upgrade.aborted(Optional.of("its command has ended before the confirmation"));
+        return Optional.of(UpgradeRules.write(f, ended));
     }
 
     private static Optional<Effect> check(Facts f, UpgradeOperation upgrade) {

@@ -8,6 +8,14 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.cluster.UpgradeOperation.Order;
 import io.matriarch.cluster.UpgradeOperation.Step;
+import io.matriarch.cluster.UpgradeState;
+import io.matriarch.cluster.UpgradeState.Committed;
+import io.matriarch.cluster.UpgradeState.Confirmed;
+import io.matriarch.cluster.UpgradeState.Converting;
+import io.matriarch.cluster.UpgradeState.Incomplete;
+import io.matriarch.cluster.UpgradeState.Reverting;
+import io.matriarch.cluster.UpgradeState.Stopping;
+import io.matriarch.cluster.UpgradeState.Undo;
 import io.matriarch.ha.Operation.UpgradeStep;
 import io.matriarch.ha.UpgradeFiles.Phase;
 import java.time.Duration;
@@ -44,18 +52,29 @@ final class UpgradeRules {
 
     private static Optional<Decision> cutover(Facts f, UpgradeOperation upgrade) {
         if (f.paused()) {
-            boolean waits = upgrade.forbidsPromotions() && !f.postgres().mayWrite();
-            return waits ? Optional.of(waits(f, "waiting for the end of the pause")) : Optional.empty();
+            return suspend(f, upgrade, "waiting for the end of the pause");
         }
-        return switch (upgrade.step()) {
-            case CONFIRMED -> obstacle(f, upgrade).map(why -> abort(f, upgrade, why))
+        UpgradeState state = upgrade.state();
+        if (state instanceof Confirmed) {
+            return obstacle(f, upgrade).map(why -> abort(f, upgrade, why))
                     .or(() -> Cutover.decide(f, new UpgradeCutover(upgrade)));
-            case STOPPING -> Cutover.decide(f, new UpgradeCutover(upgrade));
-            case REVERTING -> Optional.of(new UpgradeCutover(upgrade).revert(f));
-            case UNDO_ORDERED -> new UpgradeUndo(upgrade).agree(f);
-            case UNDOING -> Cutover.decide(f, new UpgradeUndo(upgrade));
-            case CHECKING, COMMITTED, ABORTED, FINISHED -> Optional.empty();
-        };
+        } else if (state instanceof Stopping || state instanceof Converting) {
+            return Cutover.decide(f, new UpgradeCutover(upgrade));
+        } else if (state instanceof Reverting) {
+            return Optional.of(new UpgradeCutover(upgrade).revert(f));
+        } else if (state instanceof Undo step) {
+            UpgradeUndo undo = new UpgradeUndo(upgrade, step);
+            return step.agreed() ? Cutover.decide(f, undo) : undo.agree(f);
+        } else if (state instanceof Incomplete incomplete) {
+            return suspend(f, upgrade, incomplete.reason());
+        }
+        return Optional.empty();
+    }
+
+    /** A primary keeps running, and promotions stay forbidden if they were. */
+    private static Optional<Decision> suspend(Facts f, UpgradeOperation upgrade, String reason) {
+        boolean waits = upgrade.forbidsPromotions() && !f.postgres().mayWrite();
+        return waits ? Optional.of(waits(f, reason)) : Optional.empty();
     }
 
     /** An order that cannot be carried out now is aborted, or it would stop the cluster at an unforeseen time. */
@@ -114,7 +133,7 @@ final class UpgradeRules {
         String what = upgrade.isUnderWay() ? "upgrade: aborted: " : "upgrade: the undo is aborted: ";
         // The reason is published with the decision, and the message of a program may quote the schema.
         return Facts.noting(f.decide(Rule.UPGRADE_ABORTS, what + "see 'matriarch upgrade show'", Facts.SOON,
-                write(f, upgrade.aborted(Optional.of(why)).orElseThrow())), List.of(Decision.Note.warning(what + why)));
+                write(f, upgrade.aborted(Optional.of(why)))), List.of(Decision.Note.warning(what + why)));
     }
 
     static Effect write(Facts f, UpgradeOperation next) {
@@ -143,17 +162,17 @@ final class UpgradeRules {
     /** Checks whether the follower is about to stream. Until then, a commit would exist only on the primary. */
     static boolean awaitsFollower(Facts f) {
         Optional<UpgradeOperation> upgrade = f.view().flatMap(UpgradeOperation::in)
-                .filter(found -> found.step() == Step.COMMITTED && found.order().primary().equals(f.me()));
-        if (upgrade.isEmpty()) {
+                .filter(found -> found.order().primary().equals(f.me()));
+        if (upgrade.isEmpty() || !(upgrade.get().state() instanceof Committed step)) {
             return false;
         }
         Duration patience = upgrade.get().estimate().orElse(Duration.ZERO).plus(TO_LINK);
-        Instant opened = upgrade.get().commit().orElseThrow().opened().orElse(f.seen().wall());
+        Instant opened = step.commit().opened().orElse(f.seen().wall());
         boolean mayLink = UpgradeLayout.of(f).standbys(upgrade.get().order()).stream()
                 .flatMap(name -> f.member(name).stream())
                 .anyMatch(member -> !member.record().state().equals(PostgresState.CREATING_REPLICA.wire()));
         boolean isEarly = Duration.between(opened, f.seen().wall()).abs().compareTo(patience) < 0;
-        return mayLink && (isEarly || advances(f, upgrade.get().order().follower().orElseThrow()));
+        return mayLink && (isEarly || upgrade.get().order().follower().filter(name -> advances(f, name)).isPresent());
     }
 
     /** Checks whether a member publishes progress. The key of an agent that hangs expires. */

@@ -9,6 +9,7 @@ import io.matriarch.cluster.UpgradeOperation.Commit;
 import io.matriarch.cluster.UpgradeOperation.Release;
 import io.matriarch.cluster.UpgradeOperation.Shutdown;
 import io.matriarch.cluster.UpgradeOperation.Step;
+import io.matriarch.cluster.UpgradeState.Undo;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -17,7 +18,7 @@ import java.util.Set;
  * The cutover back to the old version. Once no member can write, the replica with the old data takes the lock, and is
  * promoted by the usual rules.
  */
-record UpgradeUndo(UpgradeOperation upgrade) implements CutoverKind {
+record UpgradeUndo(UpgradeOperation upgrade, Undo step) implements CutoverKind {
     /** A store that was away has dropped the keys of living members, too. They write them again within this time. */
     private static final Duration KEY_RETURNS = Duration.ofSeconds(5);
 
@@ -49,7 +50,7 @@ record UpgradeUndo(UpgradeOperation upgrade) implements CutoverKind {
     /** The primary stops only after the member with the old data has shown that it is alive and still has it. */
     Optional<Decision> agree(Facts f) {
         if (!isMine(f)) {
-            boolean isGone = f.holds() && f.member(upgrade.returnsTo().orElseThrow()).isEmpty();
+            boolean isGone = f.holds() && f.member(step.returnsTo()).isEmpty();
             return isGone ? Optional.of(abortWithoutMember(f)) : Optional.empty();
         }
         Optional<String> obstacle = obstacle(f);
@@ -61,12 +62,12 @@ record UpgradeUndo(UpgradeOperation upgrade) implements CutoverKind {
     }
 
     private boolean isMine(Facts f) {
-        return upgrade.returnsTo().equals(Optional.of(f.me()));
+        return step.returnsTo().equals(f.me());
     }
 
     /** After the undo only this member has the data, so it must be able to take the lock again if it loses it. */
     private Optional<String> obstacle(Facts f) {
-        if (!SupersededData.isPresent(f) || !upgrade.proven().contains(f.me())) {
+        if (!SupersededData.isPresent(f) || !step.proven().contains(f.me())) {
             return Optional.of(f.me() + " no longer has the old data");
         }
         if (f.settings().nofailover()) {
@@ -76,12 +77,12 @@ record UpgradeUndo(UpgradeOperation upgrade) implements CutoverKind {
     }
 
     private Decision abortWithoutMember(Facts f) {
-        return UpgradeRules.abort(f, upgrade, upgrade.returnsTo().orElseThrow() + " is not running");
+        return UpgradeRules.abort(f, upgrade, step.returnsTo() + " is not running");
     }
 
     @Override
     public Decision whileHalted(Facts f) {
-        MemberName target = upgrade.returnsTo().orElseThrow();
+        MemberName target = step.returnsTo();
         if (!isMine(f)) {
             boolean isGone = f.member(target).isEmpty() && Cutover.isHaltedFor(f, KEY_RETURNS);
             return isGone ? abortWithoutMember(f) : UpgradeRules.waits(f, "waiting for " + target + " to take over");
@@ -93,15 +94,14 @@ record UpgradeUndo(UpgradeOperation upgrade) implements CutoverKind {
         if (!Cutover.nobodyWrites(f, this)) {
             return f.decide(Rule.UPGRADE_WAITS, "upgrade undo: waiting for the primary to stop", Facts.SOON);
         }
-        return commit(f, f.systemIdentifier().orElseThrow(), upgrade.shutdown().orElseThrow());
+        return commit(f, f.systemIdentifier().orElseThrow(), step.end(), step.commit());
     }
 
     /** The timeline key returns to what it said of the old data, so that the promotion takes an unused number. */
-    private Decision commit(Facts f, String old, Shutdown end) {
+    private Decision commit(Facts f, String old, Shutdown end, Commit made) {
         UpgradeOperation undone = upgrade.with(next -> {
             next.step = Step.FINISHED;
-            next.commit = upgrade.commit()
-                    .map(commit -> new Commit(commit.at(), commit.checkpoint(), Optional.empty(), commit.aftercare()));
+            next.commit = Optional.of(new Commit(made.at(), made.checkpoint(), Optional.empty(), made.aftercare()));
             next.floor = Optional.of(new Floor(upgrade.id(), old, end.timeline(), f.clusterIdentifier()));
             next.release = Optional.of(new Release(upgrade.order().from(), Optional.empty()));
         });

@@ -166,6 +166,30 @@ public record UpgradeOperation(String kind, String id, String by, Instant begun,
         return Boolean.TRUE.equals(member.record().extra().get(SUPERSEDED_FIELD));
     }
 
+    /** Returns the step with its own fields. */
+    public UpgradeState state() {
+        return switch (step) {
+            case CHECKING -> new UpgradeState.Checking();
+            case CONFIRMED -> new UpgradeState.Confirmed();
+            case STOPPING -> shutdown.isEmpty() ? new UpgradeState.Stopping()
+                    : new UpgradeState.Converting(shutdown.get(), proven);
+            case REVERTING -> new UpgradeState.Reverting();
+            case COMMITTED, UNDO_ORDERED, UNDOING ->
+                    commit.isEmpty() ? new UpgradeState.Incomplete("commit") : stateAfter(commit.get());
+            case ABORTED, FINISHED -> new UpgradeState.Ended();
+        };
+    }
+
+    private UpgradeState stateAfter(Commit made) {
+        if (step == Step.COMMITTED) {
+            return new UpgradeState.Committed(made);
+        }
+        if (returnsTo.isEmpty() || shutdown.isEmpty()) {
+            return new UpgradeState.Incomplete(returnsTo.isEmpty() ? "returns_to" : "shutdown");
+        }
+        return new UpgradeState.Undo(returnsTo.get(), step == Step.UNDOING, shutdown.get(), proven, made);
+    }
+
     /** Checks whether it is neither committed nor aborted. */
     public boolean isUnderWay() {
         return step.compareTo(Step.COMMITTED) < 0;
@@ -212,19 +236,19 @@ public record UpgradeOperation(String kind, String id, String by, Instant begun,
                 draft.suspect);
     }
 
-    /** Returns the record after an abort; empty if there is nothing to abort. */
-    public Optional<UpgradeOperation> aborted(Optional<String> why) {
-        Optional<Step> next = switch (step) {
-            case CHECKING, CONFIRMED -> Optional.of(Step.ABORTED);
-            case STOPPING -> Optional.of(Step.REVERTING);
-            case UNDO_ORDERED, UNDOING -> Optional.of(Step.COMMITTED);
-            case REVERTING, COMMITTED, ABORTED, FINISHED -> Optional.empty();
+    /** Returns the record after an abort, which is this one if there is nothing to abort. */
+    public UpgradeOperation aborted(Optional<String> why) {
+        Step after = switch (step) {
+            case CHECKING, CONFIRMED -> Step.ABORTED;
+            case STOPPING -> Step.REVERTING;
+            case UNDO_ORDERED, UNDOING -> Step.COMMITTED;
+            case REVERTING, COMMITTED, ABORTED, FINISHED -> step;
         };
-        return next.map(after -> with(draft -> {
+        return after == step ? this : with(draft -> {
             draft.step = after;
             draft.error = why;
             draft.returnsTo = Optional.empty();
-        }));
+        });
     }
 
     /** Returns the record with the order to return to the old data of a member. */

@@ -60,8 +60,7 @@ final class UpgradeEnd {
                     + " be aborted." + (upgrade.isOpen() ? " To return to the old version: matriarch upgrade undo"
                     : ""));
         }
-        UpgradeOperation next = upgrade.aborted(Optional.of(session.operator().user() + " has run 'upgrade abort'"))
-                .orElse(upgrade);
+        UpgradeOperation next = upgrade.aborted(Optional.of(session.operator().user() + " has run 'upgrade abort'"));
         return leavesPrimary && next.step() == Step.REVERTING ? next.with(draft -> draft.step = Step.ABORTED) : next;
     }
 
@@ -81,7 +80,7 @@ final class UpgradeEnd {
             return;
         }
         Plan plan = planUndo(first);
-        String id = UpgradeOperation.in(first).orElseThrow().id();
+        String id = UpgradePlan.undoable(first).id();
         gate.check();
         UpgradeText.plan(plan).forEach(terminal::line);
         if (!force && !terminal.confirm("Give up these commits, and undo the upgrade?")) {

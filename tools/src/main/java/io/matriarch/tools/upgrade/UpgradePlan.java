@@ -10,6 +10,7 @@ import io.matriarch.cluster.UpgradeOperation.Commit;
 import io.matriarch.cluster.UpgradeOperation.Order;
 import io.matriarch.cluster.UpgradeOperation.Report;
 import io.matriarch.cluster.UpgradeOperation.Step;
+import io.matriarch.cluster.UpgradeState.AfterCommit;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.PostgresVersions;
@@ -116,11 +117,16 @@ final class UpgradePlan {
         return remarks;
     }
 
-    /** Returns the member to which an undo returns, or throws why there is none. */
-    static MemberName wayBack(ClusterView view) {
-        UpgradeOperation upgrade = UpgradeOperation.in(view).filter(found -> found.isOpen() && !found.isUnderWay())
+    /** Returns the upgrade that is committed and still open, or throws. */
+    static UpgradeOperation undoable(ClusterView view) {
+        return UpgradeOperation.in(view).filter(found -> found.isOpen() && !found.isUnderWay())
                 .orElseThrow(() -> new CtlError("no upgrade is committed and still open. After 'upgrade finish', only a"
                         + " backup has the old version; see upgrade.md. See also: matriarch upgrade show"));
+    }
+
+    /** Returns the member to which an undo returns, or throws why there is none. */
+    static MemberName wayBack(ClusterView view) {
+        UpgradeOperation upgrade = undoable(view);
         UpgradeWish.notPaused(view);
         MemberName member = UpgradeStatus.of(view).flatMap(UpgradeStatus::wayBack).orElseThrow(() -> new CtlError(
                 upgrade.order().held().map(name -> name + " has kept the old version, but does not report it. Start"
@@ -164,8 +170,11 @@ final class UpgradePlan {
 
     static Plan undo(ClusterView view, Instant now, Map<MemberName, CloneRoom> rooms) {
         MemberName member = wayBack(view);
-        UpgradeOperation upgrade = UpgradeOperation.in(view).orElseThrow();
-        Commit commit = upgrade.commit().orElseThrow();
+        UpgradeOperation upgrade = undoable(view);
+        if (!(upgrade.state() instanceof AfterCommit step)) {
+            throw new CtlError("the key operations/current lacks a field of its step. See: matriarch upgrade show");
+        }
+        Commit commit = step.commit();
         Lsn end = view.members().values().stream().flatMap(one -> one.record().xlogLocation().stream())
                 .reduce(view.status().optime(), Lsn::max);
         long bytes = Math.max(1, end.value() - commit.checkpoint().value());

@@ -193,7 +193,7 @@ final class UpgradeStart {
         if (UpgradeStore.find(session.store().read(), id).filter(own -> own.step() == Step.CHECKING).isPresent()) {
             store.change(view -> {
                 UpgradeOperation upgrade = UpgradeStore.own(view, id);
-                return upgrade.step() == Step.CHECKING ? upgrade.aborted(Optional.empty()).orElseThrow() : upgrade;
+                return upgrade.step() == Step.CHECKING ? upgrade.aborted(Optional.empty()) : upgrade;
             });
         }
     }

@@ -9,6 +9,10 @@ import io.matriarch.cluster.UpgradeOperation.Commit;
 import io.matriarch.cluster.UpgradeOperation.Order;
 import io.matriarch.cluster.UpgradeOperation.Report;
 import io.matriarch.cluster.UpgradeOperation.Step;
+import io.matriarch.cluster.UpgradeState;
+import io.matriarch.cluster.UpgradeState.Incomplete;
+import io.matriarch.cluster.UpgradeState.Stopping;
+import io.matriarch.cluster.UpgradeState.Undo;
 import io.matriarch.doctor.ServerFacts;
 import io.matriarch.doctor.UpgradeStatus;
 import io.matriarch.ha.UpgradeLayout;
@@ -94,14 +98,18 @@ final class UpgradeWatch {
         if (view.isPaused()) {
             return Waiting.pending("the cluster is paused");
         }
+        UpgradeState state = upgrade.state();
+        if (state instanceof Incomplete incomplete) {
+            throw new CtlError(incomplete.reason());
+        }
         return switch (upgrade.step()) {
             case CHECKING -> busy("waiting for the checks and the confirmation");
             case CONFIRMED -> busy("waiting for the replicas to catch up, and for a last check");
-            case STOPPING -> busy(upgrade.shutdown().isEmpty() ? "stopping " + primary : "writes are stopped: "
+            case STOPPING -> busy(state instanceof Stopping ? "stopping " + primary : "writes are stopped: "
                     + primary + " runs pg_upgrade");
             case REVERTING -> Waiting.pending("aborted; waiting for " + primary + " to put its old data back");
-            case UNDO_ORDERED -> Waiting.pending("waiting for " + upgrade.returnsTo().orElseThrow() + " to agree");
-            case UNDOING -> busy("stopping the primary");
+            case UNDO_ORDERED, UNDOING -> state instanceof Undo undo && !undo.agreed()
+                    ? Waiting.pending("waiting for " + undo.returnsTo() + " to agree") : busy("stopping the primary");
             case COMMITTED, FINISHED, ABORTED -> opening(view, upgrade);
         };
     }

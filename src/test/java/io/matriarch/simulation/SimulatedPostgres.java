@@ -6,6 +6,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.ha.ArchiveAdvice;
 import io.matriarch.ha.Closed;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.GuardState;
@@ -42,6 +43,7 @@ final class SimulatedPostgres implements Postgres {
     private final Operations operations;
     private Optional<SimulatedRestoreSite> site = Optional.empty();
     private Optional<SimulatedUpgradeSite> upgrades = Optional.empty();
+    private Optional<SimulatedArchive.Access> archive = Optional.empty();
     private OperationRun run;
     private Optional<Told> told = Optional.empty();
     private Optional<Revision> intended = Optional.empty();
@@ -69,6 +71,15 @@ final class SimulatedPostgres implements Postgres {
         upgrades = Optional.of(new SimulatedUpgradeSite(world, host, this::exited));
     }
 
+    void archive(SimulatedArchive.Access access) {
+        archive = Optional.of(access);
+    }
+
+    @Override
+    public void advise(ArchiveAdvice advice) {
+        archive.ifPresent(access -> access.advise(advice));
+    }
+
     @Override
     public Optional<UpgradeSite> upgradeSite() {
         return upgrades.map(UpgradeSite.class::cast);
@@ -92,8 +103,11 @@ final class SimulatedPostgres implements Postgres {
             machine.spend(Math.min(machine.work(chance.between(MILLI, 8 * MILLI)), machine.clock().toReal(timeout.toNanos())));
         }
         Closed closed = run == null || !run.isRunning() || run.hasLaunched() ? server.closed() : Closed.NO;
-        return server.life().stalls().observed(ServerStatus.of(server, closed, operations.streaming(), task(), machine).withGuard(guardState()).withSync(
-                server.standbyNames(), new Revision(server.cutEpoch())));
+        PostgresStatus status = server.life().stalls().observed(
+                ServerStatus.of(server, closed, operations.streaming(), task(), machine).withGuard(guardState())
+                        .withSync(server.standbyNames(), new Revision(server.cutEpoch())));
+        archive.ifPresent(access -> access.observed(status, machine.now()));
+        return status;
     }
 
     @Override
@@ -114,6 +128,9 @@ final class SimulatedPostgres implements Postgres {
         } else if (operation instanceof Operation.UpgradeStep step) {
             upgrades.orElseThrow().perform(step, run);
         } else {
+            if (operation instanceof Operation.Promote) {
+                archive.ifPresent(SimulatedArchive.Access::beforePromotion);
+            }
             operations.perform(server, run);
         }
         return true;

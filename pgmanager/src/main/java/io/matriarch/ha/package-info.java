@@ -27,7 +27,8 @@
  * {@link Recovery}, {@link StaleData},
  * {@link CrashHandover}, {@link CrashCandidates}, {@link CrashMemory}, {@link CrashedWal}, {@link StandbyLeader}
  * <li>A replica (whom it follows, and what becomes of one that cannot): {@link Following}, {@link Upstreams}, {@link Upstream},
- * {@link LeftBehind}, {@link CloneAttempts}, {@link AheadOfPrimary}, {@link ArchiveAdvice}, {@link RewindAdvice}
+ * {@link LeftBehind}, {@link CloneAttempts}, {@link AheadOfPrimary}, {@link ArchiveAdvice}, {@link RewindAdvice},
+ * {@link ArchiveUse}
  * <li>Synchronous replication (the sync key and {@code synchronous_standby_names}, one safe step at a time):
  * {@link SyncReplication}, {@link SyncCandidates}, {@link StandbySlots},
  * {@link SyncEligibility}, {@link SyncStep}, {@link PrioritySteps}, {@link QuorumSteps},

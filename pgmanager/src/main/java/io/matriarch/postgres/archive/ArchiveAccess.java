@@ -3,10 +3,14 @@ package io.matriarch.postgres.archive;
 import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
 import io.matriarch.ha.ArchiveAdvice;
+import io.matriarch.ha.ArchiveUse;
+import io.matriarch.ha.ArchiveUse.Archive;
+import io.matriarch.ha.ArchiveUse.Supply;
 import io.matriarch.ha.Closed;
 import io.matriarch.ha.LongTaskStatus.Outcome;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.Tick;
 import io.matriarch.ha.Upstream;
 import io.matriarch.postgres.ConfigurationFiles;
 import io.matriarch.postgres.ControlFile;
@@ -41,15 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when the {@link RestoreGate} is open. PostgreSQL asks the archive before any other source and waits for the
- * answer without a limit, so the gate is closed unless the standby cannot do without the archive:
- *
- * <ul>
- * <li>its source has removed WAL that it needs ({@link WalGap});
- * <li>it has no source to stream from ({@link ArchiveAdvice#feeds}, a standby cluster), and has replayed its own WAL;
- * <li>it is a copy without WAL and without a source;
- * <li>it is being promoted, and the archive may have more than it has.
- * </ul>
+ * Collects the facts for {@link ArchiveUse}, and sets the {@link RestoreGate} as that decides.
  *
  * <p>Any thread. The loop's observations are acted on by a thread of this class, since the data volume may hang.
  */
@@ -57,8 +53,6 @@ import org.slf4j.LoggerFactory;
 public final class ArchiveAccess implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveAccess.class);
-    private static final Duration FAILOVER_LIMIT = Duration.ofSeconds(5);
-    private static final Duration TO_STREAM = Duration.ofSeconds(3);
 
     /** The collaborators. */
     public record Parts(DataDirectory data, ConfigurationFiles files, ControlFile control, ServerProcess server,
@@ -75,11 +69,8 @@ public final class ArchiveAccess implements AutoCloseable {
     private Optional<WalGap> gap = Optional.empty();
     /** Whether the server was started on a copy that came without any WAL. */
     private boolean bareCopy;
-    /** Whether the gate has been open since the standby last streamed. */
-    private boolean fed;
+    private ArchiveUse use = ArchiveUse.NONE;
     private boolean launching;
-    private boolean wasOpen;
-    private long closedUntil = System.nanoTime();
     private long starts;
     /** Counts the events after which an answer of the source is out of date. */
     private long changes;
@@ -197,7 +188,7 @@ public final class ArchiveAccess implements AutoCloseable {
                 return;
             }
             revoke();
-            if (!wasOpen) {
+            if (!use.open()) {
                 return;
             }
         }
@@ -208,19 +199,17 @@ public final class ArchiveAccess implements AutoCloseable {
             return;
         }
         synchronized (this) {
-            closedUntil = System.nanoTime() + TO_STREAM.toNanos();
+            use = use.tryingSource(new Tick(System.nanoTime()));
         }
     }
 
     private String promote(Work work, OperationRunner.Steps steps) throws OperationFailedException {
         ServerSettings now = settings.get();
-        Duration longest = RestoreGate.patience(now);
-        boolean patient = now.standbyCluster().isPresent() || advice.replacesLostSite()
-                || longest.compareTo(FAILOVER_LIMIT) < 0;
+        Duration patience = ArchiveUse.patience(archive(now), advice, RestoreGate.patience(now));
         RestoreGate.Loan loan;
         try {
             wrapAdopted(now);
-            loan = gate.lend(beforePromotion(now), patient ? longest : FAILOVER_LIMIT, "the promotion");
+            loan = gate.lend(beforePromotion(now), patience, "the promotion");
         } catch (IOException e) {
             LOG.warn("cannot prepare restore_command for the promotion: {}", e.toString());
             revoke();
@@ -232,19 +221,20 @@ public final class ArchiveAccess implements AutoCloseable {
         }
     }
 
-    /** The managed repository costs a failover no time, unless the standby has just depended on it. */
-    private synchronized Optional<Passage> beforePromotion(ServerSettings now) throws IOException {
+    private Archive archive(ServerSettings now) {
         Optional<String> command = now.restoreCommand();
-        if (command.isEmpty()) {
-            return Optional.empty();
+        boolean managed = command.isPresent() && PgBackRestConfig.asPrimary(now)
+                .map(config -> config.restoreCommand(parts.data.path())).equals(command);
+        boolean ofOtherSite = command.isPresent() && now.hasOnlyArchiveOfOtherSite();
+        return new Archive(command.isPresent(), managed, now.standbyCluster().isPresent(), ofOtherSite);
+    }
+
+    private synchronized Optional<Passage> beforePromotion(ServerSettings now) throws IOException {
+        Archive archive = archive(now);
+        if (archive.managed() && advice.replacesLostSite()) {
+            PgBackRestConfig.asPrimary(now).orElseThrow().write(); // a standby cluster has not used it yet
         }
-        Optional<PgBackRestConfig> backups = PgBackRestConfig.asPrimary(now);
-        boolean managed = backups.map(config -> config.restoreCommand(parts.data.path())).equals(command);
-        if (managed && advice.replacesLostSite()) {
-            backups.orElseThrow().write(); // a standby cluster has not used it yet
-        }
-        boolean readsOwnArchive = now.standbyCluster().isPresent() && !managed;
-        boolean replays = advice.replacesLostSite() || readsOwnArchive || (advice.mayHaveMore() && (fed || !managed));
+        boolean replays = use.replaysBeforePromotion(archive, advice);
         return replays ? Optional.of(ofCluster(now).untilFirstMiss()) : Optional.empty();
     }
 
@@ -308,18 +298,22 @@ public final class ArchiveAccess implements AutoCloseable {
         Optional<PostgresStatus> open = seen.filter(PostgresStatus::connectable);
         if (open.isPresent()) {
             gap = gap.filter(known -> open.get().position().compareTo(known.end()) < 0);
-            fed &= open.get().receiver().filter(receiver -> receiver.status().equals("streaming")).isEmpty();
+            use = use.observed(open.get());
         }
         try {
             ServerSettings now = settings.get();
-            Optional<Passage> wanted = wanted(now);
+            Supply supply = use.supply(archive(now), advice, new LocalStandby(), new Tick(System.nanoTime()));
+            Optional<Passage> wanted = switch (supply) {
+                case NOTHING -> Optional.empty();
+                case GAP -> gap.map(WalGap::passage);
+                case ALL -> Optional.of(ofCluster(now));
+            };
             if (wanted.isPresent()) {
                 gate.install(now.restoreCommand().orElseThrow());
             }
             gate.set(wanted);
-            boolean moved = wanted.isPresent() != wasOpen;
-            wasOpen = wanted.isPresent();
-            fed |= wasOpen;
+            boolean moved = wanted.isPresent() != use.open();
+            use = use.supplied(supply);
             Optional<ProcessTable.Identity> startup = moved ? parts.server.startupProcess() : Optional.empty();
             if (startup.isPresent()) {
                 parts.server.signal(startup.get(), "HUP"); // it sleeps for seconds between its attempts
@@ -329,29 +323,38 @@ public final class ArchiveAccess implements AutoCloseable {
         }
     }
 
-    private Optional<Passage> wanted(ServerSettings now) throws IOException {
-        boolean triesSource = System.nanoTime() - closedUntil < 0;
-        boolean withoutSource = !triesSource && (advice.feeds() || now.standbyCluster().isPresent());
-        boolean runs = launching || parts.server.postmaster().isPresent();
-        boolean hasArchive = now.restoreCommand().isPresent() && !now.hasOnlyArchiveOfOtherSite();
-        if (!runs || !parts.data.isMarkedStandby() || !hasArchive) {
-            return Optional.empty();
+    /** Is asked with the lock held. */
+    private final class LocalStandby implements ArchiveUse.Standby {
+        @Override
+        public boolean runs() {
+            return (launching || parts.server.postmaster().isPresent()) && parts.data.isMarkedStandby();
         }
-        if (gap.isPresent()) {
-            return Optional.of(gap.get().passage());
+
+        @Override
+        public boolean hasGap() {
+            return gap.isPresent();
         }
-        bareCopy = bareCopy || (parts.data.isFreshCopy() && hasNoWal());
-        boolean needsWal = bareCopy ? withoutSource || source().isEmpty() : withoutSource && hasReplayedOwnWal();
-        return needsWal ? Optional.of(ofCluster(now)) : Optional.empty();
+
+        @Override
+        public boolean isBareCopy() {
+            bareCopy = bareCopy || (parts.data.isFreshCopy() && hasNoWal());
+            return bareCopy;
+        }
+
+        @Override
+        public boolean hasSource() throws IOException {
+            return source().isPresent();
+        }
+
+        @Override
+        public boolean hasReplayedOwnWal() {
+            boolean waits = seen.filter(status -> status.closed() != Closed.NO).isPresent();
+            return parts.server.postmaster().isPresent() && (waits || parts.data.acceptsConnections());
+        }
     }
 
     private boolean hasNoWal() {
         return parts.control.read().flatMap(new WalOnDisk(parts.data.path())::find).isEmpty();
-    }
-
-    private boolean hasReplayedOwnWal() {
-        boolean waits = seen.filter(status -> status.closed() != Closed.NO).isPresent();
-        return parts.server.postmaster().isPresent() && (waits || parts.data.acceptsConnections());
     }
 
     /** The store of a standby cluster does not know the timelines of the remote cluster. */

@@ -4,17 +4,14 @@ import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.BackupState.Kind;
 import io.matriarch.cluster.BackupState.Outcome;
 import io.matriarch.cluster.RestoreOperation;
-import io.matriarch.dcs.StoreDcs;
-import io.matriarch.dcs.WriteResult;
 import io.matriarch.rest.ClusterMode;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
-import io.matriarch.tools.cli.Pause;
+import io.matriarch.tools.cli.StoreRecords;
 import io.matriarch.tools.cli.Waiting;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -23,30 +20,20 @@ import java.util.stream.Stream;
 /** Changes and watches the keys {@code backup} and {@code operation} for a command. One thread. */
 final class BackupStore {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final int ATTEMPTS = 20;
-    private static final long POLL_MILLIS = 200;
+    private static final Duration TIMEOUT = StoreRecords.TIMEOUT;
 
-    private final CtlSession session;
-    private final Waiting waiting;
+    private final StoreRecords records;
 
     BackupStore(CtlSession session) {
-        this.session = session;
-        this.waiting = new Waiting(session.terminal(), System::nanoTime, () -> Pause.millis(POLL_MILLIS));
+        records = new StoreRecords(session, new Waiting(session.terminal(), System::nanoTime, StoreRecords.PAUSE));
     }
 
     BackupView read() {
-        return new BackupView(session.store().read());
+        return new BackupView(records.session().store().read());
     }
 
-    /** Returns the first view in which nothing is pending. A store that does not respond counts as pending. */
     BackupView await(String advice, Function<BackupView, Optional<Waiting.Pending>> pending) {
-        AtomicReference<BackupView> last = new AtomicReference<>();
-        waiting.until(advice, () -> {
-            last.set(read());
-            return pending.apply(last.get());
-        });
-        return last.get();
+        return new BackupView(records.await(advice, view -> pending.apply(new BackupView(view))));
     }
 
     /** Waits for the outcome of a request, as long as an agent works. */
@@ -72,7 +59,8 @@ final class BackupStore {
         }
         String id = cluster.state().open(Kind.LIST).stream().findFirst().orElseGet(() -> send(Kind.LIST));
         Supplier<Optional<Outcome>> outcome = () -> read().state().request(id).flatMap(BackupState.Request::outcome);
-        return new Waiting(text -> { }, TIMEOUT, System::nanoTime, waiting.pause()).atMost(TIMEOUT, () -> outcome.get().isPresent() ? Optional.empty()
+        Waiting silent = new Waiting(text -> { }, TIMEOUT, System::nanoTime, StoreRecords.PAUSE);
+        return silent.atMost(TIMEOUT, () -> outcome.get().isPresent() ? Optional.empty()
                 : Optional.of("no agent has listed the repository within " + TIMEOUT.toSeconds() + " s"))
                 .or(() -> outcome.get().flatMap(done -> done.error().map(error -> done.member() + " cannot list the repository: " + error)));
     }
@@ -80,8 +68,11 @@ final class BackupStore {
     /** Adds a request, and returns its id. */
     String send(Kind kind) {
         String id = UUID.randomUUID().toString();
-        write("backup list", (cluster, dcs) -> cluster.state().request(id).isPresent() ? Optional.empty()
-                : Optional.of(dcs.writeBackup(cluster.state().asking(id, kind), cluster.view().backup().modified(), Optional.empty(), TIMEOUT)));
+        records.change("backup list", (view, dcs) -> {
+            BackupState state = new BackupView(view).state();
+            return state.request(id).isPresent() || dcs.writeBackup(state.asking(id, kind), view.backup().modified(),
+                    Optional.empty(), TIMEOUT).isApplied();
+        });
         return id;
     }
 
@@ -91,26 +82,11 @@ final class BackupStore {
      * @param change returns the stored operation if there is nothing to do, as after a write whose outcome was unknown
      */
     void change(Function<BackupView, RestoreOperation> change) {
-        write("restore show", (cluster, dcs) -> Optional.of(change.apply(cluster)).filter(next -> !cluster.restore().equals(Optional.of(next)))
-                .map(next -> dcs.writeOperation(next, cluster.view().operation().modified(), Optional.empty(), TIMEOUT)));
-    }
-
-    private interface Attempt {
-
-        /** Returns empty if nothing has to be written. */
-        Optional<WriteResult> write(BackupView cluster, StoreDcs dcs);
-    }
-
-    private void write(String check, Attempt attempt) {
-        String advice = "It is unknown whether the change was stored. Check: matriarch " + check;
-        try (StoreDcs dcs = new StoreDcs(session.store().replicated(), session.keys())) {
-            for (int i = 0; i < ATTEMPTS; i++) {
-                if (attempt.write(await(advice, cluster -> Optional.empty()), dcs).map(WriteResult::isApplied).orElse(true)) {
-                    return;
-                }
-                Pause.millis(POLL_MILLIS);
-            }
-        }
-        throw new CtlError("the store has not confirmed the change in " + ATTEMPTS + " attempts. " + advice);
+        records.change("restore show", (view, dcs) -> {
+            BackupView cluster = new BackupView(view);
+            RestoreOperation next = change.apply(cluster);
+            return cluster.restore().equals(Optional.of(next))
+                    || dcs.writeOperation(next, view.operation().modified(), Optional.empty(), TIMEOUT).isApplied();
+        });
     }
 }

@@ -5,12 +5,10 @@ import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.store.Bytes;
-import io.matriarch.store.Command;
 import io.matriarch.store.Compare;
 import io.matriarch.store.KeyValue;
-import io.matriarch.store.Op;
-import io.matriarch.store.RangeRequest;
-import io.matriarch.store.Result;
+import io.matriarch.tools.cli.StoreKeys.Reply;
+import io.matriarch.tools.cli.StoreKeys.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,21 +30,19 @@ final class CommandJournal {
     /** Whether the store has confirmed the event. A write that another command came before is tried again; one with an unknown outcome is not. */
     static boolean append(ReplicatedStore store, ClusterKeys keys, JournalEvent event) {
         Bytes key = Bytes.of(keys.events(NAME));
+        StoreKeys stored = new StoreKeys(store, PATIENCE);
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            if (!(store.range(RangeRequest.of(key, Bytes.EMPTY), ReplicatedStore.Consistency.LINEARIZABLE, PATIENCE).join() instanceof ReplicatedStore.Outcome.Done read
-                    && read.applied().result() instanceof Result.RangeResult range)) {
+            Reply read = stored.read(key);
+            if (!read.isDone()) {
                 return false;
             }
-            Optional<KeyValue> known = range.kvs().stream().findFirst();
+            Optional<KeyValue> known = read.key();
             List<JournalEvent> events = new ArrayList<>(known.map(found -> JournalEvent.parseAll(found.value().utf8())).orElse(List.of()));
             events.add(event);
-            Command write = new Command.Txn(List.of(Compare.modified(key, known.map(KeyValue::modRevision).orElse(0L))),
-                    List.of(new Op.PutOp(new Command.Put(key, Bytes.of(JournalEvent.newest(events, BYTES)), 0, false))), List.of());
-            if (!(store.propose(write, PATIENCE).join() instanceof ReplicatedStore.Outcome.Done done && done.applied().result() instanceof Result.TxnResult txn)) {
-                return false;
-            }
-            if (txn.succeeded()) {
-                return true;
+            Reply write = stored.write(List.of(Compare.modified(key, known.map(KeyValue::modRevision).orElse(0L))),
+                    StoreKeys.put(key, Bytes.of(JournalEvent.newest(events, BYTES)), 0));
+            if (write.status() != Status.CONFLICT) {
+                return write.isDone();
             }
         }
         return false;

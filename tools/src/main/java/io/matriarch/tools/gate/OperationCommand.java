@@ -7,12 +7,15 @@ import io.matriarch.cluster.Operations.Source;
 import io.matriarch.config.Internal;
 import io.matriarch.doctor.OpenOperation;
 import io.matriarch.site.SiteOrders;
+import io.matriarch.store.Bytes;
 import io.matriarch.store.Op;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.ClusterArgument;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.Invocation;
+import io.matriarch.tools.cli.StoreKeys;
+import io.matriarch.tools.cli.StoreKeys.Reply;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.cli.UsageError;
 import java.util.List;
@@ -80,9 +83,9 @@ public final class OperationCommand implements Runnable {
             if (!force && !terminal.confirm("Discard it?")) {
                 throw new AbortedError();
             }
-            Optional<String> failure = KeyWrites.write(session, view.operations(), List.of(end(entry, dropFloor)));
-            if (failure.isPresent()) {
-                throw new CtlError(failure.get() + ". See what is open: matriarch list");
+            Reply reply = KeyWrites.write(session, view.operations(), List.of(), end(entry, dropFloor));
+            if (!reply.isDone()) {
+                throw new CtlError(KeyWrites.text(reply) + ". See what is open: matriarch list");
             }
             session.note("operation", "discarded: " + meaning, Map.of("key", entry.stored().key()));
             terminal.line(dropFloor ? "Success: its floor was dropped" : "Success: it was discarded");
@@ -102,10 +105,10 @@ public final class OperationCommand implements Runnable {
         if (!force && !terminal.confirm("Drop the floor?")) {
             throw new AbortedError();
         }
-        Optional<String> failure = KeyWrites.write(session, drill.view().operations(),
-                drill.unchanged(session.keys()), List.of(drill.drop(session.keys())));
-        if (failure.isPresent()) {
-            throw new CtlError(failure.get() + ". Run the command again");
+        Reply reply = KeyWrites.write(session, drill.view().operations(),
+                drill.unchanged(session.keys()), drill.drop(session.keys()));
+        if (!reply.isDone()) {
+            throw new CtlError(KeyWrites.text(reply) + ". Run the command again");
         }
         session.note("operation", "dropped the floor: " + drill.meaning(), Map.of("key", session.keys().timeline()));
         terminal.line("Success: the floor was dropped. If no member takes over: matriarch failover --candidate NAME");
@@ -133,7 +136,7 @@ public final class OperationCommand implements Runnable {
     private static Op end(Entry entry, boolean dropFloor) {
         Optional<String> discarded = OperationHeader.discarded(entry.stored().value(), !dropFloor);
         if (entry.isRunning() || discarded.isEmpty()) {
-            return KeyWrites.delete(entry.stored().key());
+            return StoreKeys.delete(Bytes.of(entry.stored().key()));
         }
         return KeyWrites.put(entry.stored().key(), discarded.get(), 0);
     }

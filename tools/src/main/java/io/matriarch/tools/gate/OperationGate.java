@@ -12,6 +12,7 @@ import io.matriarch.store.Command;
 import io.matriarch.store.Op;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.StoreKeys.Reply;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -73,7 +74,7 @@ public final class OperationGate implements AutoCloseable {
         RunningCommand me = entered.orElseGet(() -> ThisProcess.running(command, cluster.operator(), cluster.now()));
         boolean isFirst = entered.isEmpty();
         entered = Optional.of(me);
-        Optional<String> failure = Optional.empty();
+        String cause = "";
         int attempts = command == LongCommand.PROMOTE_CLUSTER ? 1 : ATTEMPTS; // nothing stops it, so it does not insist
         for (int attempt = 0; attempt <= attempts; attempt++) {
             ClusterView view = cluster.store().read();
@@ -93,15 +94,16 @@ public final class OperationGate implements AutoCloseable {
                 break; // this read only had to show the outcome of the last write
             }
             long next = new SecureRandom().nextLong(1, Long.MAX_VALUE);
-            failure = KeyWrites.write(cluster, view.operations(), List.of(
+            Reply reply = KeyWrites.write(cluster, view.operations(), List.of(),
                     new Op.GrantOp(new Command.LeaseGrant(next, RunningCommand.LEASE.toMillis())),
-                    KeyWrites.put(cluster.keys().runningCommand(), Versioned.text(me), next)));
-            if (failure.isEmpty()) {
+                    KeyWrites.put(cluster.keys().runningCommand(), Versioned.text(me), next));
+            if (reply.isDone()) {
                 keep(next);
                 return;
             }
+            cause = KeyWrites.text(reply);
         }
-        String trouble = "other long commands cannot be kept out, because " + failure.orElseThrow();
+        String trouble = "other long commands cannot be kept out, because " + cause;
         if (!command.isForEmergencies()) {
             throw new CtlError(command.words() + " was not started: " + trouble + ". See: matriarch raft status");
         }

@@ -5,6 +5,7 @@ import io.matriarch.store.Command;
 import io.matriarch.store.Compare;
 import io.matriarch.store.KeyValue;
 import io.matriarch.store.Op;
+import io.matriarch.tools.cli.StoreKeys;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,12 +32,12 @@ final class Change {
 
     /** Puts a key without a lease. */
     Change put(String name, Bytes value) {
-        operations.add(new Op.PutOp(new Command.Put(picture.path(name), value, 0, false)));
+        operations.add(StoreKeys.put(picture.path(name), value, 0));
         return given(name);
     }
 
     Change delete(String name) {
-        operations.add(new Op.DeleteOp(new Command.DeleteRange(picture.path(name), Bytes.EMPTY, false)));
+        operations.add(StoreKeys.delete(picture.path(name)));
         return given(name);
     }
 

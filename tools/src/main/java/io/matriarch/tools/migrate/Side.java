@@ -6,6 +6,8 @@ import io.matriarch.dcs.ReplicatedStore.Outcome;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.RangeRequest;
 import io.matriarch.store.Result;
+import io.matriarch.tools.cli.StoreKeys.Reply;
+import io.matriarch.tools.cli.StoreKeys.Status;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +57,7 @@ public final class Side implements AutoCloseable {
                 Bytes ofThisCommand = Bytes.of(keys.runningCommand());
                 return Picture.of(keys, range.revision(), range.kvs().stream().filter(kv -> !kv.key().equals(ofThisCommand)).toList());
             }
-            why = why(outcome);
+            why = Reply.of(outcome).why();
         }
         throw new StoreSilent(name + " does not answer: " + why);
     }
@@ -74,18 +76,13 @@ public final class Side implements AutoCloseable {
             if (change.isEmpty()) {
                 return seen;
             }
-            Outcome outcome = await(store.propose(change.get().command(), ATTEMPT));
-            if (outcome instanceof Outcome.Done done && done.applied().result() instanceof Result.ErrorResult refused) {
-                throw new MigrationException(name + " refused the request: " + refused.error().text());
+            Reply reply = Reply.of(await(store.propose(change.get().command(), ATTEMPT)));
+            if (reply.status() == Status.REFUSED) {
+                throw new MigrationException(name + " refused the request: " + reply.why());
             }
-            why = outcome instanceof Outcome.Unknown ? why(outcome) : why;
+            why = reply.status() == Status.UNKNOWN ? reply.why() : why;
         }
         throw new StoreSilent(name + " cannot be changed: " + why);
-    }
-
-    private static String why(Outcome outcome) {
-        return outcome instanceof Outcome.Unknown unknown ? unknown.why()
-                : ((Outcome.Done) outcome).applied().result() instanceof Result.ErrorResult refused ? refused.error().text() : "no answer";
     }
 
     private static Outcome await(CompletableFuture<Outcome> future) {

@@ -10,15 +10,15 @@ import io.matriarch.store.Command;
 import io.matriarch.store.Compare;
 import io.matriarch.store.KeyValue;
 import io.matriarch.store.Op;
-import io.matriarch.store.RangeRequest;
-import io.matriarch.store.Result;
+import io.matriarch.tools.cli.StoreKeys;
+import io.matriarch.tools.cli.StoreKeys.Reply;
+import io.matriarch.tools.cli.StoreKeys.Status;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +56,8 @@ public final class RollStore implements AutoCloseable {
 
     /** Takes the lock until this is closed; {@code holder} is what others are told. */
     public void lock(String holder) {
-        boolean taken = write(Compare.absent(lockKey), new Op.GrantOp(new Command.LeaseGrant(lease, LEASE.toMillis())), put(lockKey, holder, lease));
+        boolean taken = write(Compare.absent(lockKey), new Op.GrantOp(new Command.LeaseGrant(lease, LEASE.toMillis())),
+                StoreKeys.put(lockKey, Bytes.of(holder), lease));
         if (!taken && read(lockKey).filter(key -> key.lease() == lease).isEmpty()) {
             throw new RollException(rival().orElse("another roll has just finished. Repeat the command"));
         }
@@ -91,22 +92,15 @@ public final class RollStore implements AutoCloseable {
 
     /** Stores the progress. A roll that has changed nothing leaves no key, so that it stands in the way of no other. */
     void save(RollProgress progress) {
-        writeLocked(progress.isUntouched() ? deletion() : put(progressKey, JsonText.write(FactsDocument.write(progress)), 0));
+        writeLocked(progress.isUntouched() ? StoreKeys.delete(progressKey)
+                : StoreKeys.put(progressKey, Bytes.of(JsonText.write(FactsDocument.write(progress))), 0));
     }
 
     /** Deletes the progress, and tells whether there was any. */
     public boolean forget() {
         boolean present = read(progressKey).isPresent();
-        writeLocked(deletion());
+        writeLocked(StoreKeys.delete(progressKey));
         return present;
-    }
-
-    private Op deletion() {
-        return new Op.DeleteOp(new Command.DeleteRange(progressKey, Bytes.EMPTY, false));
-    }
-
-    private static Op put(Bytes key, String value, long onLease) {
-        return new Op.PutOp(new Command.Put(key, Bytes.of(value), onLease, false, false, false));
     }
 
     private void writeLocked(Op change) {
@@ -116,26 +110,24 @@ public final class RollStore implements AutoCloseable {
     }
 
     private boolean write(Compare condition, Op... changes) {
-        Command txn = new Command.Txn(List.of(condition), List.of(changes), List.of());
-        return ((Result.TxnResult) result(() -> store.propose(txn, ATTEMPT))).succeeded();
+        return known(keys -> keys.write(List.of(condition), changes)).isDone();
     }
 
     private Optional<KeyValue> read(Bytes key) {
-        Result found = result(() -> store.range(RangeRequest.of(key, Bytes.EMPTY), ReplicatedStore.Consistency.LINEARIZABLE, ATTEMPT));
-        return ((Result.RangeResult) found).kvs().stream().findFirst();
+        return known(keys -> keys.read(key)).key();
     }
 
-    private static Result result(Supplier<CompletableFuture<ReplicatedStore.Outcome>> call) {
+    private Reply known(Function<StoreKeys, Reply> call) {
         for (int attempt = 1; ; attempt++) {
-            ReplicatedStore.Outcome outcome = call.get().join();
-            if (outcome instanceof ReplicatedStore.Outcome.Done done) {
-                if (done.applied().result() instanceof Result.ErrorResult refusal) {
-                    throw new RollException("the store refused the roll's keys: " + refusal.error().text());
-                }
-                return done.applied().result();
+            Reply reply = call.apply(new StoreKeys(store, ATTEMPT));
+            if (reply.status() == Status.REFUSED) {
+                throw new RollException("the store refused the roll's keys: " + reply.why());
+            }
+            if (reply.status() != Status.UNKNOWN) {
+                return reply;
             }
             if (attempt == ATTEMPTS) {
-                throw new RollException("the keys of the roll cannot be read or written: " + ((ReplicatedStore.Outcome.Unknown) outcome).why());
+                throw new RollException("the keys of the roll cannot be read or written: " + reply.why());
             }
         }
     }

@@ -16,6 +16,11 @@ class OneWayTest {
         assertOnlyIn("StoreKeys", "tools/", "Command.Put", "Command.DeleteRange", "TxnResult", "ErrorResult");
     }
 
+    @Test
+    void oneClassQuotesForAShell() {
+        assertOnlyIn("ShellQuoting", "", "'\\\\''", "'\\\"'\\\"'");
+    }
+
     private static void assertOnlyIn(String owner, String directory, String... texts) {
         List<String> found = PRODUCT.stream().filter(file -> file.path().startsWith(directory))
                 .filter(file -> Stream.of(texts).anyMatch(file.text()::contains))

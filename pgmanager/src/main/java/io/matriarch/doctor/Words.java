@@ -2,6 +2,7 @@ package io.matriarch.doctor;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.ShellQuoting;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.stream.Collectors;
@@ -31,8 +32,7 @@ public final class Words {
 
     /** As one word of a shell. */
     public static String shell(Object text) {
-        String plain = text.toString();
-        return plain.matches("[\\w.:/@%+=,-]+") ? plain : "'" + plain.replace("'", "'\\''") + "'";
+        return ShellQuoting.ifNeeded(text.toString(), "");
     }
 
     /** As an SQL literal. */

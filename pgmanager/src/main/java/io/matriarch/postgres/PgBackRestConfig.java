@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.config.BackupAccess;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.Internal;
+import io.matriarch.config.ShellQuoting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,7 +111,7 @@ public record PgBackRestConfig(DataDirectory dataDirectory, String scope, Backup
     }
 
     public static String shell(List<String> words) {
-        return words.stream().map(word -> word.matches("[\\w./=:@,+-]+") ? word : "'" + word.replace("'", "'\\''").replace("%", "%%") + "'")
+        return words.stream().map(word -> ShellQuoting.ifNeeded(word, "%").replace("%", "%%"))
                 .collect(Collectors.joining(" "));
     }
 

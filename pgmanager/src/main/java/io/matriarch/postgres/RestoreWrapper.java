@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.ShellQuoting;
 import java.nio.file.Path;
 
 /**
@@ -75,7 +76,7 @@ final class RestoreWrapper {
     }
 
     private static String prefix(Path script) {
-        return "/bin/sh " + quoted(script.toString()).replace("%", "%%") + " ";
+        return "/bin/sh " + ShellQuoting.always(script.toString()).replace("%", "%%") + " ";
     }
 
     static String script(String command) {
@@ -99,15 +100,11 @@ final class RestoreWrapper {
                 literal.append(command.charAt(next));
                 next += pair.equals("%%") ? 2 : 1;
             } else {
-                word.append(quoted(literal.toString())).append(variable);
+                word.append(ShellQuoting.always(literal.toString())).append(variable);
                 literal.setLength(0);
                 next += 2;
             }
         }
-        return word.append(quoted(literal.toString())).toString();
-    }
-
-    private static String quoted(String text) {
-        return "'" + text.replace("'", "'\\''") + "'";
+        return word.append(ShellQuoting.always(literal.toString())).toString();
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.copy;
 
 import io.matriarch.config.Internal;
+import io.matriarch.config.ShellQuoting;
 import io.matriarch.postgres.ConfigurationFiles;
 import io.matriarch.postgres.Parameters;
 import io.matriarch.postgres.ValueText;
@@ -153,7 +154,7 @@ public record CopySettings(Map<String, String> ofBackup, Map<String, String> ofC
 
     private static String command(Map<String, String> parameters) {
         return parameters.entrySet().stream().map(parameter -> parameter.getKey() + "=" + parameter.getValue())
-                .map(word -> word.matches("[\\w./=:,-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+                .map(word -> ShellQuoting.ifNeeded(word, "@%+"))
                 .collect(Collectors.joining(" -p ", "matriarch edit-config -p ", ""));
     }
 }

@@ -1,5 +1,7 @@
 package io.matriarch.tools.setup;
 
+import io.matriarch.config.ShellQuoting;
+
 /** Text as one word of a shell, to be typed or copied. Pure. */
 public final class ShellWord {
 
@@ -8,6 +10,6 @@ public final class ShellWord {
 
     /** In quotes where it needs them. */
     public static String of(String text) {
-        return text.matches("[\\w./:@%+-][\\w./:@%+=-]*") ? text : "'" + text.replace("'", "'\\''") + "'";
+        return text.startsWith("=") ? ShellQuoting.always(text) : ShellQuoting.ifNeeded(text, ",");
     }
 }

@@ -21,6 +21,13 @@ class OneWayTest {
         assertOnlyIn("ShellQuoting", "", "'\\\\''", "'\\\"'\\\"'");
     }
 
+    @Test
+    void oneClassConfiguresJackson() {
+        assertOnlyIn("Jackson", "", "new ObjectMapper", "new JsonMapper", "JsonMapper.builder", "new JsonFactory",
+                "JsonFactory.builder", "SerializationFeature", "DeserializationFeature", "MapperFeature", "ReadFeature",
+                "WriteFeature", "registerModule", "plain().set");
+    }
+
     private static void assertOnlyIn(String owner, String directory, String... texts) {
         List<String> found = PRODUCT.stream().filter(file -> file.path().startsWith(directory))
                 .filter(file -> Stream.of(texts).anyMatch(file.text()::contains))

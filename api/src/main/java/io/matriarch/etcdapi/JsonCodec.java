@@ -1,12 +1,11 @@
 package io.matriarch.etcdapi;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.store.Bytes;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -32,13 +31,11 @@ final class JsonCodec {
     private static final int MAX_DEPTH = 250;
     private static final BigInteger UINT64_END = BigInteger.ONE.shiftLeft(64);
 
-    private final JsonFactory factory = JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build()).build();
-    private final ObjectMapper mapper = new ObjectMapper(factory);
+    private final ObjectMapper mapper = Jackson.withDepthLimit(MAX_DEPTH);
 
     String encode(Message message) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator out = factory.createGenerator(text)) {
+        try (JsonGenerator out = mapper.createGenerator(text)) {
             write(out, message);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -97,7 +94,7 @@ final class JsonCodec {
     List<Message> decode(Shape shape, byte[] body, boolean all) {
         List<Message> messages = new ArrayList<>();
         // from a text, since Jackson would take bytes for UTF-16 or UTF-32 when they look like it
-        try (JsonParser parser = factory.createParser(text(body))) {
+        try (JsonParser parser = mapper.createParser(text(body))) {
             while ((all || messages.isEmpty()) && parser.nextToken() != null) {
                 if (messages.size() == MAX_MESSAGES) {
                     throw new IllegalArgumentException("too many messages in one body");

@@ -1,8 +1,8 @@
 package io.matriarch.etcdapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.store.AuthState;
 import io.matriarch.tls.SigningKey;
 import java.io.IOException;
@@ -14,7 +14,6 @@ import java.util.Base64;
 /** JSON web tokens with etcd's claims: whoever has the key can make and read them. */
 final class WebTokens implements Tokens {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Status ONLY_READS = Status.unknown("auth: token signing attempted with verify-only key");
 
     private final SigningKey key;
@@ -32,8 +31,8 @@ final class WebTokens implements Tokens {
         if (!key.signs()) {
             throw new CallRefused(ONLY_READS);
         }
-        ObjectNode head = JSON.createObjectNode().put("alg", key.method()).put("typ", "JWT");
-        ObjectNode claims = JSON.createObjectNode().put("exp", clock.instant().plus(life).getEpochSecond())
+        ObjectNode head = Jackson.plain().createObjectNode().put("alg", key.method()).put("typ", "JWT");
+        ObjectNode claims = Jackson.plain().createObjectNode().put("exp", clock.instant().plus(life).getEpochSecond())
                 .put("revision", auth.revision()).put("username", user);
         String content = encoded(bytes(head.toString())) + "." + encoded(bytes(claims.toString()));
         return content + "." + encoded(key.sign(bytes(content)));
@@ -62,9 +61,10 @@ final class WebTokens implements Tokens {
     private JsonNode claims(String token) {
         String[] parts = token.replaceFirst("^Bearer ", "").split("\\.", -1);
         try {
-            boolean ours = parts.length == 3 && JSON.readTree(decoded(parts[0])).path("alg").asText().equals(key.method())
+            boolean ours = parts.length == 3
+                    && Jackson.plain().readTree(decoded(parts[0])).path("alg").asText().equals(key.method())
                     && key.isSigned(bytes(parts[0] + "." + parts[1]), decoded(parts[2]));
-            JsonNode claims = ours ? JSON.readTree(decoded(parts[1])) : JSON.createObjectNode();
+            JsonNode claims = ours ? Jackson.plain().readTree(decoded(parts[1])) : Jackson.plain().createObjectNode();
             if (claims.path("username").isTextual() && claims.path("revision").isNumber()) {
                 return claims;
             }

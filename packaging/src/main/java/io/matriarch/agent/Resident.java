@@ -1,7 +1,7 @@
 package io.matriarch.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
@@ -66,7 +66,7 @@ record Resident(Optional<String> scope, Optional<String> name, boolean removalPe
         if (reply.head().toLowerCase(Locale.ROOT).contains("\n" + RecordedReplies.HEADER.toLowerCase(Locale.ROOT) + ":")) {
             return Optional.empty(); // it answers for an agent that has ended
         }
-        JsonNode document = new ObjectMapper().readTree(reply.body());
+        JsonNode document = Jackson.plain().readTree(reply.body());
         return !document.hasNonNull("role") ? Optional.empty() : Optional.of(new Resident(text(document, "scope"), text(document, "name"),
                 document.path("matriarch").path("removal_pending").asBoolean(false)));
     }

@@ -2,7 +2,7 @@ package io.matriarch.loop;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
@@ -22,7 +22,6 @@ import java.util.TreeMap;
 /** Reads the status document of another member, be it ours or Patroni's. */
 public final class PeerReports {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int MILLIS = 1000;
 
     private PeerReports() {
@@ -32,7 +31,7 @@ public final class PeerReports {
     public static Optional<PeerReport> parse(String document, Tick receivedAt) {
         JsonNode root;
         try {
-            root = JSON.readTree(document);
+            root = Jackson.plain().readTree(document);
         } catch (JsonProcessingException e) {
             return Optional.empty();
         }
@@ -75,18 +74,19 @@ public final class PeerReports {
 
     /** The body of the request to be cut. */
     static String question(OperatorIntent.CutRequest request) {
-        return JSON.createObjectNode().put("epoch", request.epoch().value()).put("leader", request.asker().value())
+        return Jackson.plain().createObjectNode().put("epoch", request.epoch().value())
+                .put("leader", request.asker().value())
                 .toString();
     }
 
     static String text(Map<String, Object> fields) {
-        return JSON.valueToTree(fields).toString();
+        return Jackson.plain().valueToTree(fields).toString();
     }
 
     /** Reads a vote; empty when the document is none. */
     static Optional<CutVote> vote(String document) {
         try {
-            JsonNode root = JSON.readTree(document);
+            JsonNode root = Jackson.plain().readTree(document);
             boolean complete = root != null && root.path("epoch").isIntegralNumber()
                     && root.path("timeline").isIntegralNumber() && root.path("lsn").isIntegralNumber();
             return complete ? Optional.of(new CutVote(new Revision(root.get("epoch").asLong()),

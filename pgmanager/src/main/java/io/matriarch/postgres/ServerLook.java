@@ -1,7 +1,7 @@
 package io.matriarch.postgres;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.doctor.FactsDocument;
 import io.matriarch.doctor.ServerFacts;
 import java.sql.Connection;
@@ -16,7 +16,6 @@ import java.util.Optional;
  */
 final class ServerLook {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration PATIENCE = Duration.ofSeconds(3);
     private static final int HAS_DATABASE_COLLATIONS = 15;
 
@@ -71,7 +70,7 @@ final class ServerLook {
             boolean modern = connection.getMetaData().getDatabaseMajorVersion() >= HAS_DATABASE_COLLATIONS;
             Optional<String> answer = LocalSql.ask(connection, QUESTION.replace("DATABASE_VERSION",
                     modern ? "pg_database_collation_actual_version(oid)" : "NULL"));
-            Map<String, Object> facts = JSON.readerForMapOf(Object.class).readValue(answer.orElse("{}"));
+            Map<String, Object> facts = Jackson.plain().readerForMapOf(Object.class).readValue(answer.orElse("{}"));
             facts.put("programs", onDisk(programs));
             facts.put("transactions", ClientSessions.transactions(connection).stream().filter(open -> open.seconds() > 0).map(FactsDocument::write).toList());
             facts.put("overrides", OverrideLook.at(connection, settings).stream().map(FactsDocument::write).toList());

@@ -1,9 +1,9 @@
 package io.matriarch.etcd;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
 import io.matriarch.store.Compare;
@@ -21,18 +21,16 @@ import java.util.Optional;
 /** The JSON of etcd's gateway: 64-bit numbers as text, bytes in base64, what is zero or empty left out. */
 final class Json {
 
-    private static final ObjectMapper MAPPER = new ObjectMapper();
-
     private Json() {
     }
 
     static ObjectNode object() {
-        return MAPPER.createObjectNode();
+        return Jackson.plain().createObjectNode();
     }
 
     /** @throws IOException when it is not a JSON object */
     static JsonNode parse(String text) throws IOException {
-        JsonNode node = MAPPER.readTree(text);
+        JsonNode node = Jackson.plain().readTree(text);
         if (node == null || !node.isObject()) {
             throw new IOException("not a JSON object");
         }
@@ -41,7 +39,7 @@ final class Json {
 
     /** @throws IOException when it is not a JSON array */
     static JsonNode parseArray(String text) throws IOException {
-        JsonNode node = MAPPER.readTree(text);
+        JsonNode node = Jackson.plain().readTree(text);
         if (node == null || !node.isArray()) {
             throw new IOException("not a JSON array");
         }

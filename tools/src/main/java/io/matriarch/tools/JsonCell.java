@@ -1,8 +1,8 @@
 package io.matriarch.tools;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.Jackson;
 
 /**
  * A JSON document in a row.
@@ -12,7 +12,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
  */
 record JsonCell(String text, Object value) {
 
-    private static final ObjectMapper READER = new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+    private static final ObjectMapper READER = Jackson.withExactNumbers();
 
     static JsonCell of(String text) {
         try {

@@ -1,12 +1,12 @@
 package io.matriarch.postgres.backup;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupReport.Fault;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.postgres.Backups.Failure;
 import io.matriarch.postgres.ConfigurationFiles;
@@ -52,7 +52,7 @@ final class PgBackRest implements Repository {
     /** The listing waits for a comparison, and a segment has up to 1 GB. */
     private static final Duration COMPARISON_TIMEOUT = Duration.ofMinutes(5);
     /** With a wrong passphrase, messages quote what was decrypted. */
-    private static final JsonMapper JSON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS).build();
+    private static final JsonMapper JSON = Jackson.withControlCharacters();
     private static final Pattern PERCENT = Pattern.compile(", (\\d{1,3})\\.\\d\\d%\\)");
     private static final Pattern CANNOT_DECRYPT = Pattern.compile("\\[(Format|Crypto|Checksum|JsonFormat)Error].*", Pattern.DOTALL);
     /** TLS fails with a CryptoError too. */

@@ -1,7 +1,7 @@
 package io.matriarch.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.PostgresqlConfig;
@@ -105,7 +105,7 @@ final class LocalMachine implements Machine {
         }
         try {
             HttpResponse<String> response = api.exchange("GET", (https ? "https://" : "http://") + rest, "patroni", Map.of(), TO_ANSWER);
-            JsonNode status = new ObjectMapper().readTree(response.body());
+            JsonNode status = Jackson.plain().readTree(response.body());
             String name = status.path("patroni").path("name").asText();
             Duration ahead = response.headers().firstValue("Date").map(date -> Duration.between(Instant.now(),
                     ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant())).orElse(Duration.ZERO);

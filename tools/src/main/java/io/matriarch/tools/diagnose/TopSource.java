@@ -1,7 +1,7 @@
 package io.matriarch.tools.diagnose;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.config.OwnThread;
 import io.matriarch.tools.cli.MemberApi;
 import java.util.ArrayList;
@@ -26,7 +26,6 @@ final class TopSource {
     private final String cluster;
     private final MemberApi api;
     private final List<String> urls;
-    private final ObjectMapper json = new ObjectMapper();
     private volatile boolean refused;
 
     /** @param urls of the members, as they publish them, the preferred one first */
@@ -59,7 +58,7 @@ final class TopSource {
             if (reply.status() == 401) {
                 refused = true;
             }
-            return json.readTree(reply.text());
+            return Jackson.plain().readTree(reply.text());
         });
         new OwnThread("top-request").execute(request);
         try {

@@ -2,7 +2,7 @@ package io.matriarch.tools.drill;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.Jackson;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -54,7 +54,7 @@ public final class RestDoor {
         try {
             return send(HttpRequest.newBuilder(URI.create(url + path)).timeout(PATIENT)
                     .header("Authorization", authorization)
-                    .method(method, HttpRequest.BodyPublishers.ofString(new ObjectMapper().writeValueAsString(body))));
+                    .method(method, HttpRequest.BodyPublishers.ofString(Jackson.plain().writeValueAsString(body))));
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(e);
         }
@@ -64,7 +64,8 @@ public final class RestDoor {
     public Optional<Map<String, Object>> object(String path) {
         return get(path).flatMap(reply -> {
             try {
-                return Optional.of(new ObjectMapper().readValue(reply.text(), new TypeReference<Map<String, Object>>() { }));
+                return Optional.of(Jackson.plain().readValue(reply.text(),
+                        new TypeReference<Map<String, Object>>() { }));
             } catch (JsonProcessingException e) {
                 // An agent that is about to stop may cut its answer short.
                 return Optional.empty();

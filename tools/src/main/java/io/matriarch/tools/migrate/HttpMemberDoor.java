@@ -2,7 +2,7 @@ package io.matriarch.tools.migrate;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.tls.ChainTrust;
 import io.matriarch.tls.TlsException;
@@ -39,7 +39,8 @@ public final class HttpMemberDoor implements MemberDoor {
                 return new Answer.Closed();
             }
             HttpResponse<String> response = api.deliver(HttpRequest.newBuilder(uri).timeout(PATIENCE).GET().build(), PATIENCE);
-            return new Answer.Document(new ObjectMapper().readValue(response.body(), new TypeReference<Map<String, Object>>() { }));
+            return new Answer.Document(Jackson.plain().readValue(response.body(),
+                    new TypeReference<Map<String, Object>>() { }));
         } catch (JsonProcessingException e) {
             return new Answer.Silent("the service at that address is not an agent");
         } catch (IOException | TlsException | IllegalArgumentException e) {

@@ -2,8 +2,8 @@ package io.matriarch.tools.migrate;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.store.Bytes;
 import java.util.Optional;
@@ -24,8 +24,6 @@ record Note(Direction direction, boolean finished, boolean opened, boolean wasPa
 
     /** Which store the cluster is on its way to. */
     enum Direction { FORWARD, BACK }
-
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     Note finish() {
         return new Note(direction, true, opened, wasPaused, config, primary, rest);
@@ -72,10 +70,11 @@ record Note(Direction direction, boolean finished, boolean opened, boolean wasPa
     }
 
     Bytes write() {
-        ObjectNode json = MAPPER.createObjectNode().put("direction", direction.name()).put("finished", finished)
+        ObjectNode json = Jackson.plain().createObjectNode().put("direction", direction.name())
+                .put("finished", finished)
                 .put("opened", opened).put("was_paused", wasPaused).put("config", config);
         primary.ifPresent(name -> json.put("primary", name.value()));
-        rest.ifPresent(progress -> json.set("rest", MAPPER.valueToTree(progress)));
+        rest.ifPresent(progress -> json.set("rest", Jackson.plain().valueToTree(progress)));
         return Bytes.of(json.toString());
     }
 
@@ -88,12 +87,12 @@ record Note(Direction direction, boolean finished, boolean opened, boolean wasPa
     static Optional<Note> of(Picture picture) {
         return picture.key(Picture.NOTE).map(kv -> {
             try {
-                JsonNode json = MAPPER.readTree(kv.value().utf8());
+                JsonNode json = Jackson.plain().readTree(kv.value().utf8());
                 return new Note(Direction.valueOf(json.path("direction").asText()), json.path("finished").asBoolean(),
                         json.path("opened").asBoolean(),
                         json.path("was_paused").asBoolean(), json.path("config").asText(),
                         Optional.of(json.path("primary").asText("")).filter(text -> !text.isEmpty()).map(MemberName::new),
-                        Optional.ofNullable(MAPPER.treeToValue(json.get("rest"), RestProgress.class)));
+                        Optional.ofNullable(Jackson.plain().treeToValue(json.get("rest"), RestProgress.class)));
             } catch (JsonProcessingException | IllegalArgumentException e) {
                 throw new MigrationException("the key " + picture.path(Picture.NOTE).utf8()
                         + " cannot be parsed; if no migration of this cluster is in progress, delete it");

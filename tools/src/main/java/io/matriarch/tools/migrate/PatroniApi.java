@@ -2,7 +2,7 @@ package io.matriarch.tools.migrate;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.cluster.MemberName;
 import java.io.IOException;
 import java.util.Collections;
@@ -10,8 +10,6 @@ import java.util.Map;
 
 /** The REST API of one Patroni. A {@link StoreSilent} means that it, or the store behind it, does not answer now. */
 record PatroniApi(PatroniHosts hosts, String url) {
-
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     PatroniState state() {
         // /cluster reads the store. The other endpoints answer from what was read last.
@@ -39,7 +37,7 @@ record PatroniApi(PatroniHosts hosts, String url) {
 
     private JsonNode get(String path) {
         try {
-            return MAPPER.readTree(send("GET", path, Map.of()));
+            return Jackson.plain().readTree(send("GET", path, Map.of()));
         } catch (JsonProcessingException e) {
             throw new MigrationException("the service at " + url + " is not Patroni: /" + path + " is not JSON");
         }

@@ -2,8 +2,8 @@ package io.matriarch.tools.migrate;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.cluster.ClusterDocuments;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.store.Bytes;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -52,7 +52,7 @@ final class Pause {
 
     private static Map<String, Object> parse(String text) {
         try {
-            return new ObjectMapper().readValue(text, new TypeReference<Map<String, Object>>() { });
+            return Jackson.plain().readValue(text, new TypeReference<Map<String, Object>>() { });
         } catch (JsonProcessingException e) {
             throw new MigrationException("the migration's progress key holds a configuration that is not a JSON object");
         }

@@ -1,7 +1,7 @@
 package io.matriarch.tools.migrate;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HostPort;
@@ -17,7 +17,6 @@ import java.util.TreeMap;
 /** The members as their REST APIs show them, whether Patroni or an agent answers there. One thread. */
 record RestMembers(RestProgress progress, PatroniHosts hosts, Means means) {
 
-    private static final ObjectMapper MAPPER = new ObjectMapper();
     /** Between three different times of reading the store lies a whole cycle of Patroni's HA loop. */
     private static final int READS_AROUND_A_CYCLE = 3;
 
@@ -40,7 +39,7 @@ record RestMembers(RestProgress progress, PatroniHosts hosts, Means means) {
     /** Returns {@code /patroni}; a missing node without an answer. */
     JsonNode status(MemberName member) {
         return means.door().ask(address(member).api()) instanceof MemberDoor.Answer.Document document
-                ? MAPPER.valueToTree(document.fields()) : MAPPER.missingNode();
+                ? Jackson.plain().valueToTree(document.fields()) : Jackson.plain().missingNode();
     }
 
     boolean runs(MemberName member, Orders.Agent agent) {

@@ -19,6 +19,7 @@ import io.matriarch.tools.FakeWorld;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.MemberApi;
 import io.matriarch.tools.cli.Operator;
+import io.matriarch.tools.roll.RollException;
 import io.matriarch.tools.roll.RollStore;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -33,6 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -148,17 +150,11 @@ class OperationGateTest {
     @CsvSource({"NODE_ADD, 5", "PROMOTE_CLUSTER, 1"})
     void theLastWriteCountsEvenIfItIsNotConfirmed(LongCommand command, int last) {
         AtomicInteger writes = new AtomicInteger();
-        InvocationHandler unconfirmed = (proxy, method, arguments) -> {
-            if (!(arguments[0] instanceof Command.Txn)) {
-                return method.invoke(world.replicated, arguments);
-            }
+        confirmNoWrite(write -> {
             if (writes.incrementAndGet() == last) {
-                method.invoke(world.replicated, arguments);
+                apply(write);
             }
-            return CompletableFuture.completedFuture(new ReplicatedStore.Outcome.Unknown("no answer"));
-        };
-        world.wire = store -> (ReplicatedStore) Proxy.newProxyInstance(getClass().getClassLoader(),
-                new Class<?>[] {ReplicatedStore.class}, unconfirmed);
+        });
         try (OperationGate gate = new OperationGate(world.session(), command)) {
             gate.enter();
             assertEquals("", world.err());
@@ -166,6 +162,42 @@ class OperationGateTest {
             assertEquals(FakeWorld.NOW.getEpochSecond(), stored.begun().getEpochSecond());
         }
         assertEquals(List.of(), world.view().operations().open());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NODE_ADD, 0", "NODE_ADD, 4", "PROMOTE_CLUSTER, 0", "UPGRADE, 2"})
+    void aWriteThatArrivesAfterTheLastReadLeavesNoKeyBehind(LongCommand command, int arriving) throws Exception {
+        List<Command> delayed = new ArrayList<>();
+        confirmNoWrite(delayed::add);
+        Start start = start(command, 1);
+        apply(delayed.get(arriving));
+        assertEquals(1, world.view().operations().open().size());
+        start.running().close();
+        assertEquals(List.of(), world.view().operations().open());
+        assertEquals(command.isForEmergencies(), start.refusal().isEmpty());
+        String said = start.refusal().orElseGet(world::err);
+        assertTrue(said.contains("it is unknown whether other long commands are kept out"), said);
+    }
+
+    @Test
+    void aRollLeavesNoUnconfirmedLockBehind() {
+        confirmNoWrite(this::apply);
+        try (RollStore roll = new RollStore(world.wire.apply(world.replicated), KEYS, 1)) {
+            assertThrows(RollException.class, () -> roll.lock("roll restart"));
+        }
+        assertEquals(List.of(), world.view().operations().open());
+    }
+
+    private void confirmNoWrite(Consumer<Command> network) {
+        InvocationHandler unconfirmed = (proxy, method, arguments) -> {
+            if (!(arguments[0] instanceof Command.Txn write)) {
+                return method.invoke(world.replicated, arguments);
+            }
+            network.accept(write);
+            return CompletableFuture.completedFuture(new ReplicatedStore.Outcome.Unknown("no answer"));
+        };
+        world.wire = store -> (ReplicatedStore) Proxy.newProxyInstance(getClass().getClassLoader(),
+                new Class<?>[] {ReplicatedStore.class}, unconfirmed);
     }
 
     @Test
@@ -301,7 +333,10 @@ class OperationGateTest {
     }
 
     private void put(String key, String value) {
-        world.replicated.propose(new Command.Put(Bytes.of(key), Bytes.of(value), 0, false), Duration.ofSeconds(5))
-                .join();
+        apply(new Command.Put(Bytes.of(key), Bytes.of(value), 0, false));
+    }
+
+    private void apply(Command write) {
+        world.replicated.propose(write, Duration.ofSeconds(5)).join();
     }
 }

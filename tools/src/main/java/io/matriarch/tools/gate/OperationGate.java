@@ -13,10 +13,14 @@ import io.matriarch.store.Op;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.StoreKeys.Reply;
+import io.matriarch.tools.cli.StoreKeys.Status;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +40,8 @@ public final class OperationGate implements AutoCloseable {
     private final LongCommand command;
     private Optional<RunningCommand> entered = Optional.empty();
     private Optional<Background.Repetition> renewals = Optional.empty();
-    private volatile long lease;
+    /** The lease of the key or, until it is known, that of each write which may still be applied. */
+    private volatile List<Long> leases = List.of();
 
     public OperationGate(CtlSession session, LongCommand command) {
         this(() -> session, command);
@@ -74,13 +79,14 @@ public final class OperationGate implements AutoCloseable {
         RunningCommand me = entered.orElseGet(() -> ThisProcess.running(command, cluster.operator(), cluster.now()));
         boolean isFirst = entered.isEmpty();
         entered = Optional.of(me);
-        String cause = "";
+        List<Long> unconfirmed = new ArrayList<>();
+        String trouble = "";
         int attempts = command == LongCommand.PROMOTE_CLUSTER ? 1 : ATTEMPTS; // nothing stops it, so it does not insist
         for (int attempt = 0; attempt <= attempts; attempt++) {
             ClusterView view = cluster.store().read();
             Optional<Entry> running = open(view).stream().filter(entry -> entry.source() == Source.COMMAND).findFirst();
             if (running.flatMap(Entry::command).equals(Optional.of(me))) { // also after an unconfirmed write
-                keep(running.orElseThrow().stored().lease().value());
+                keep(List.of(running.orElseThrow().stored().lease().value()));
                 return;
             }
             refuseIfStopped(view);
@@ -98,12 +104,17 @@ public final class OperationGate implements AutoCloseable {
                     new Op.GrantOp(new Command.LeaseGrant(next, RunningCommand.LEASE.toMillis())),
                     KeyWrites.put(cluster.keys().runningCommand(), Versioned.text(me), next));
             if (reply.isDone()) {
-                keep(next);
+                keep(List.of(next));
                 return;
             }
-            cause = KeyWrites.text(reply);
+            if (reply.status() == Status.UNKNOWN) {
+                unconfirmed.add(next);
+                keep(unconfirmed);
+                trouble = "it is unknown whether other long commands are kept out, because " + KeyWrites.text(reply);
+            } else if (unconfirmed.isEmpty()) {
+                trouble = "other long commands cannot be kept out, because " + KeyWrites.text(reply);
+            }
         }
-        String trouble = "other long commands cannot be kept out, because " + cause;
         if (!command.isForEmergencies()) {
             throw new CtlError(command.words() + " was not started: " + trouble + ". See: matriarch raft status");
         }
@@ -137,24 +148,25 @@ public final class OperationGate implements AutoCloseable {
         }
     }
 
-    private void keep(long granted) {
-        lease = granted;
+    private void keep(List<Long> granted) {
+        leases = List.copyOf(granted);
         if (renewals.isEmpty()) {
             renewals = Optional.of(Background.repeat(LOG, "renew the key of the command", RENEWAL,
-                    () -> propose(new Command.LeaseRenew(lease, 0, 0))));
+                    () -> propose(lease -> new Command.LeaseRenew(lease, 0, 0))));
         }
     }
 
     /** The outcome does not matter: a renewal is repeated, and a lease that is not revoked expires. */
-    private void propose(Command request) {
-        session.get().store().replicated().propose(request, RENEWAL).join();
+    private void propose(LongFunction<Command> request) {
+        leases.stream().map(lease -> session.get().store().replicated().propose(request.apply(lease), RENEWAL))
+                .toList().forEach(CompletableFuture::join);
     }
 
     @Override
     public void close() {
         if (renewals.isPresent()) {
             renewals.get().close();
-            propose(new Command.LeaseRevoke(lease));
+            propose(Command.LeaseRevoke::new);
         }
     }
 }

@@ -39,6 +39,7 @@ public final class RollStore implements AutoCloseable {
     private final Bytes lockKey;
     private final long lease;
     private Optional<Background.Repetition> renewals = Optional.empty();
+    private boolean mayHoldLock;
 
     /** The {@code lease} is a positive number that no other process uses. The store stays the caller's to close. */
     public RollStore(ReplicatedStore store, ClusterKeys keys, long lease) {
@@ -56,6 +57,7 @@ public final class RollStore implements AutoCloseable {
 
     /** Takes the lock until this is closed; {@code holder} is what others are told. */
     public void lock(String holder) {
+        mayHoldLock = true; // also if the outcome stays unknown
         boolean taken = write(Compare.absent(lockKey), new Op.GrantOp(new Command.LeaseGrant(lease, LEASE.toMillis())),
                 StoreKeys.put(lockKey, Bytes.of(holder), lease));
         if (!taken && read(lockKey).filter(key -> key.lease() == lease).isEmpty()) {
@@ -135,9 +137,9 @@ public final class RollStore implements AutoCloseable {
     /** Gives up the lock. Where the store does not hear that, the lease ends by itself. */
     @Override
     public void close() {
-        renewals.ifPresent(running -> {
-            running.close();
+        renewals.ifPresent(Background.Repetition::close);
+        if (mayHoldLock) {
             store.propose(new Command.LeaseRevoke(lease), ATTEMPT).join();
-        });
+        }
     }
 }

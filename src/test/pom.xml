@@ -177,7 +177,6 @@
               <execution><id>postgresql-19</id><goals><goal>integration-test</goal></goals>
                 <configuration><skipTests>${skip.newest}</skipTests><groups>any() | none()</groups>
                   <forkCount>2</forkCount><reportNameSuffix>postgresql-19</reportNameSuffix>
-                  <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests> <!-- none may be left to resume -->
                   <test>AdviceSqlIT,
                     VersionDifferencesIT,ServerParameterTest,LongWalIT,ClosedStandbyIT,WalTailIT,NextLogIT,
                     LostCommitsIT,ComparisonIT,HandOverIT#aQuery*,CrashHandoverIT#inAsynchronous*,RestoreIT#aDropped*</test>

@@ -68,7 +68,9 @@ record Outcomes(Path directory) {
             Files.writeString(Files.createDirectories(directory).resolve(testClass), line.replaceAll("\\R", " ") + "\n",
                     StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            // JUnit only logs a listener's exception, and a failure without a record would pass.
+            System.err.println("cannot record an outcome in " + directory + ": " + e);
+            Runtime.getRuntime().halt(1);
         }
     }
 }

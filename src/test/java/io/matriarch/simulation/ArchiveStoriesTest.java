@@ -62,8 +62,10 @@ class ArchiveStoriesTest {
             streaming.endReceiver(replica);
             streaming.usualLag(replica);
         }
-        story.nemesis().crash(story.primary(), 30 * Options.SECOND);
+        Host crashed = story.primary();
+        story.world().crash(crashed);
         long lost = end - Promotions.awaitPromotion(story).server().orElseThrow().branch().start();
+        story.world().boot(crashed);
         story.whole(90);
         return lost;
     }

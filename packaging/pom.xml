@@ -6,6 +6,8 @@
   <artifactId>packaging</artifactId>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>tools</artifactId></dependency>
+    <dependency><groupId>io.matriarch</groupId><artifactId>tools</artifactId>
+      <version>${project.version}</version><classifier>drills</classifier></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
   </dependencies>
   <build>

@@ -21,6 +21,22 @@
           <compilerArgs combine.children="append"><arg>-Xlint:-classfile</arg></compilerArgs>
         </configuration>
       </plugin>
+      <!-- The benchmarks and drills get a jar of their own. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution><id>default-jar</id>
+            <configuration>
+              <excludes><exclude>**/tools/bench/**</exclude><exclude>**/tools/drill/**</exclude></excludes>
+            </configuration>
+          </execution>
+          <execution><id>drills</id><goals><goal>jar</goal></goals>
+            <configuration><classifier>drills</classifier>
+              <includes><include>**/tools/bench/**</include><include>**/tools/drill/**</include></includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -10,8 +10,11 @@ import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -37,6 +40,18 @@ class DistributionIT {
         }
         assertTrue(Files.isExecutable(BUILT.resolve("bin/matriarch")));
         assertEquals(List.of(), Pages.deadLinks(BUILT.resolve("README.md"), BUILT.resolve("docs")));
+    }
+
+    @Test
+    void theDrillsHaveAJarOfTheirOwnThatTheMainJarNames() throws IOException {
+        URL[] main = {BUILT.resolve("lib/matriarch.jar").toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(main, null)) {
+            for (String file : List.of("drill/LocalCluster.class", "bench/LoadBench.class", "bench/load.py.txt")) {
+                List<URL> found = Collections.list(loader.getResources("io/matriarch/tools/" + file));
+                assertEquals(1, found.size(), file + " is in " + found);
+                assertTrue(found.get(0).getPath().contains("-drills.jar!"), found::toString);
+            }
+        }
     }
 
     @Test

@@ -18,7 +18,11 @@ public record AgentUser(Optional<String> dropTo) {
 
     private static final List<String> CANDIDATES = List.of("postgres", "nobody");
 
-    /** @throws HostException as root when there is nobody to become or no program to do it with */
+    /**
+     * Returns the present user, or an unprivileged one in place of root.
+     *
+     * @throws HostException as root when there is nobody to become or no program to do it with
+     */
     public static AgentUser choose() {
         if (!isRoot()) {
             return new AgentUser(Optional.empty());

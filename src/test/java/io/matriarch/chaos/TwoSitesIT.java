@@ -34,10 +34,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Two clusters of three with a slow link between them, one backup repository, and clients that write to all nodes. */
-@Tag(Part.TIMING)
+@Tag(Part.CLUSTERS)
 @Needs({Program.POSTGRES, Program.IP, Program.NFT, Program.PGBACKREST, Program.RCLONE, Program.PYTHON})
 class TwoSitesIT {
-    private static final int SWAPS = 10;
+    private static final int SWAPS = Part.isRelease() ? 10 : 2;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     /** pgBackRest tries a repository that refuses for at least this long. */
     private static final Duration RETRIES = Duration.ofMinutes(1);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.ha.Operation;
+import io.matriarch.harness.Part;
 import io.matriarch.tls.LogLines;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,10 +19,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A primary stops while its archive takes no WAL, and goes on as a replica. */
+@Tag(Part.NEWEST)
 class SlowArchiveIT {
 
     private static final Duration LONG = Duration.ofMinutes(5);

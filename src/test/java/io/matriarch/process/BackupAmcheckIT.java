@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The restore test finds damage that page checksums do not show, and its promoted copy leaves no trace. */
 @Needs({Program.POSTGRES, Program.PGBACKREST})
-@Tag(Part.CLUSTERS)
+@Tag(Part.NEWEST)
 class BackupAmcheckIT {
 
     private static final String KEY = "CREATE OR REPLACE FUNCTION key(n int) RETURNS int IMMUTABLE LANGUAGE sql AS ";

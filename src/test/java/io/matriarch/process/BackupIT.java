@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Backups stay restorable across failovers, and the restore test notices when they are not. */
 @Needs({Program.POSTGRES, Program.PGBACKREST})
 @Tag(Part.CLUSTERS)
+@Tag(Part.NEWEST)
 class BackupIT {
 
     private static final String ROWS = "SELECT count(*) || ' ' || sum(n) FROM orders";

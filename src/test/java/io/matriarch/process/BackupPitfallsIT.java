@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backups and restores of a working database, where pgBackRest or PostgreSQL alone would do the wrong thing. */
 @Needs({Program.POSTGRES, Program.PGBACKREST})
-@Tag(Part.CLUSTERS)
+@Tag(Part.NEWEST)
 class BackupPitfallsIT {
 
     private static final String ROWS = "SELECT count(*) FROM orders";

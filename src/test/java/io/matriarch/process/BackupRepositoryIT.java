@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A repository that others have written to, a node with an environment of its own, and what pgBackRest reports. */
 @Needs({Program.POSTGRES, Program.PGBACKREST})
-@Tag(Part.CLUSTERS)
+@Tag(Part.NEWEST)
 class BackupRepositoryIT {
 
     private static final String TABLE = "CREATE TABLE orders AS SELECT generate_series(1, 1000) n";

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Repositories on storage servers, all of them on loopback. */
 @Needs({Program.POSTGRES, Program.PGBACKREST, Program.RCLONE})
+@Tag(Part.NEWEST)
 class BackupStorageIT {
 
     private static final String ROWS = "SELECT count(*) FROM orders";
@@ -41,7 +42,6 @@ class BackupStorageIT {
     }
 
     @Test
-    @Tag(Part.NEWEST)
     void sftpChecksTheKeyOfTheHost() throws Exception {
         Path files = BackedUpCluster.directory(temp, "sftp");
         Path key = files.resolve("user");
@@ -75,7 +75,6 @@ class BackupStorageIT {
     }
 
     @Test
-    @Tag(Part.CLUSTERS)
     void azure() throws Exception {
         Path files = BackedUpCluster.directory(temp, "azure");
         Path certificate = files.resolve("crt");
@@ -113,7 +112,6 @@ class BackupStorageIT {
     }
 
     @Test
-    @Tag(Part.CLUSTERS)
     void theCheckOfANodeReachesTheRepository() throws Exception {
         try (S3Server s3 = S3Server.start(BackedUpCluster.directory(temp, "s3"));
              BackedUpCluster cluster = start(1, s3.repository(), s3.access())) {
@@ -134,7 +132,6 @@ class BackupStorageIT {
     }
 
     @Test
-    @Tag(Part.CLUSTERS)
     void anEmptyPassphraseCreatesNoRepository() throws Exception {
         try (BackedUpCluster cluster = start(1, "{path: /dev/null/main}", "")) {
             Path file = cluster.primary().site().configFile();

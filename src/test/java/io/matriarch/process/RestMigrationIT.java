@@ -44,16 +44,19 @@ class RestMigrationIT {
     }
 
     @Test
+    @Tag(Part.RELEASE)
     void fromConsul() throws Exception {
         migrate(PatroniStore.Kind.CONSUL, Replication.SYNC, installed(), Set.of());
     }
 
     @Test
+    @Tag(Part.RELEASE)
     void fromZooKeeper() throws Exception {
         migrate(PatroniStore.Kind.ZOOKEEPER, Replication.SYNC, installed(), Set.of());
     }
 
     @Test
+    @Tag(Part.RELEASE)
     void fromRaftAndBack() throws Exception {
         migrate(PatroniStore.Kind.RAFT, Replication.SYNC, installed(), Set.of(Also.ROLLBACK));
     }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The whole cluster goes back in time with one command. */
 @Needs({Program.POSTGRES, Program.PGBACKREST})
 @Tag(Part.CLUSTERS)
+@Tag(Part.NEWEST)
 class RestoreIT {
 
     private static final String ROWS = "SELECT count(*) FROM orders";

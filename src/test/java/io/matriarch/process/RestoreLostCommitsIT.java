@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The rows that a failover gave up are saved with the commands of the manual. */
 @Needs({Program.POSTGRES, Program.PGBACKREST})
-@Tag(Part.CLUSTERS)
+@Tag(Part.NEWEST)
 class RestoreLostCommitsIT {
 
     private static final String TABLE = "CREATE TABLE orders (n serial PRIMARY KEY); INSERT INTO orders VALUES (1)";

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restores of data that does not run under the default settings. */
 @Needs({Program.POSTGRES, Program.PGBACKREST})
-@Tag(Part.CLUSTERS)
+@Tag(Part.NEWEST)
 class RestoreSettingsIT {
 
     private static final String TABLE = "CREATE TABLE orders AS SELECT generate_series(1, 1000) n";

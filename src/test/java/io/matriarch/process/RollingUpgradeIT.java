@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A cluster of a released version, whose agents are replaced one by one under a writer, while a script that was written for
- * that version goes on. Runs for each release; {@code -Dmatriarch.released=} selects one commit, or the directory of one installation.
+ * that version goes on. Runs for the last release, and in the release run for each.
+ * {@code -Dmatriarch.released=} selects one commit, or the directory of one installation.
  */
 @Tag(Part.CLUSTERS)
 class RollingUpgradeIT {
@@ -62,7 +63,10 @@ class RollingUpgradeIT {
 
     static List<String> releases() {
         String selected = System.getProperty("matriarch.released", "");
-        return selected.isEmpty() ? Releases.COMMITS : List.of(selected);
+        if (!selected.isEmpty()) {
+            return List.of(selected);
+        }
+        return Part.isRelease() ? Releases.COMMITS : List.of(Releases.COMMITS.get(Releases.COMMITS.size() - 1));
     }
 
     @ParameterizedTest

@@ -8,6 +8,7 @@ import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
+import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.RestDoor;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,9 +28,16 @@ class TimelineGrantsIT {
     private static final String LAST_RELEASE_WITHOUT_GRANTS = "763e0d02";
 
     @Test
+    void aReplicaPromotedByHandLosesTheElection(@TempDir Path dir) throws Exception {
+        try (RunningCluster running = RunningCluster.start(OnEtcd.plan(dir, 3, Replication.QUORUM), agent -> { })) {
+            skipANumber(running);
+        }
+    }
+
+    @Test
+    @Tag(Part.RELEASE)
     @Timeout(value = 20, unit = TimeUnit.MINUTES) // includes the build of the release
-    void aReplicaPromotedByHandLosesTheElectionAndOlderAgentsRunAfterTheSkippedNumber(@TempDir Path dir)
-            throws Exception {
+    void olderAgentsRunAfterTheSkippedNumber(@TempDir Path dir) throws Exception {
         ReleasedProgram programs = ReleasedProgram.find(
                 System.getProperty("matriarch.released", LAST_RELEASE_WITHOUT_GRANTS), dir);
         LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
@@ -37,16 +45,19 @@ class TimelineGrantsIT {
                 LocalNetwork.loopback(), usual.replication(), "");
         try (RunningCluster running = RunningCluster.start(plan,
                 agent -> ReleasedProgram.use(agent.site(), programs.current()))) {
-            running.writeSlowly();
-            promoteByHandAndLoseThePrimary(running);
-            assertEquals(3, SkippedTimeline.of(running.primary()), "the number of the promotion by hand is skipped");
-
+            skipANumber(running);
             for (LocalAgent agent : running.cluster().agents()) {
                 downgrade(running, agent, programs);
             }
             switchOver(running);
             assertTrue(SkippedTimeline.of(running.primary()) > 3);
         }
+    }
+
+    private static void skipANumber(RunningCluster running) throws Exception {
+        running.writeSlowly();
+        promoteByHandAndLoseThePrimary(running);
+        assertEquals(3, SkippedTimeline.of(running.primary()), "the number of the promotion by hand is skipped");
     }
 
     /** The archive may keep the files of the discarded timeline, and refuse others of the same names. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a switchover and its plan say about a real replica that lacks something. */
 @Needs({Program.POSTGRES, Program.PGBACKREST})
-@Tag(Part.CLUSTERS)
+@Tag(Part.NEWEST)
 class UnfitCandidateIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three peers in processes of their own, killed, frozen and wiped; each test leaves the group whole. */
-@Tag(Part.TIMING)
 class PeerFaultsIT {
 
     /** The figure for a long run is given by the system property. */
@@ -75,6 +74,7 @@ class PeerFaultsIT {
     }
 
     @Test
+    @Tag(Part.TIMING)
     void aKilledLeaderIsReplacedAndComesBack() throws Exception {
         int leader = leader();
         TestPeers.put(store, "before", "1");
@@ -91,6 +91,7 @@ class PeerFaultsIT {
     }
 
     @Test
+    @Tag(Part.TIMING)
     void aFrozenLeaderIsReplacedAndNeverServesWhatItKnewBefore() throws Exception {
         int leader = leader();
         TestPeers.put(store, "frozen", "old");
@@ -124,6 +125,7 @@ class PeerFaultsIT {
     }
 
     @Test
+    @Tag(Part.TIMING)
     void aLeaseThatIsRenewedOutlivesTheRaftLeader() throws Exception {
         long ttl = 2500;
         TestPeers.propose(store, new Command.LeaseGrant(500, ttl));
@@ -145,6 +147,7 @@ class PeerFaultsIT {
     }
 
     @Test
+    @Tag(Part.TIMING)
     void aWipedPeerReplacesItself() throws Exception {
         int victim = (leader() + 1) % 3;
         String oldId = status().peers().stream().filter(p -> p.address().equals(ADDRESSES.get(victim))).findFirst()
@@ -165,6 +168,7 @@ class PeerFaultsIT {
     }
 
     @Test
+    @Tag(Part.TIMING)
     void aTornTailIsForgottenAndFetchedAgain() throws Exception {
         int victim = (leader() + 1) % 3;
         String id = idOf(victim);
@@ -181,6 +185,7 @@ class PeerFaultsIT {
     }
 
     @Test
+    @Tag(Part.TIMING)
     void aCorruptLogIsSetAsideAndThePeerJoinsAnew() throws Exception {
         int victim = (leader() + 1) % 3;
         String id = idOf(victim);
@@ -198,6 +203,7 @@ class PeerFaultsIT {
         }
     }
 
+    /** It measures no time, so other tests run while it sleeps. */
     @Test
     @EnabledIfSystemProperty(named = "matriarch.test.long", matches = "true",
             disabledReason = "takes two minutes; -Dmatriarch.test.long=true runs it")
@@ -213,6 +219,7 @@ class PeerFaultsIT {
     }
 
     @Test
+    @Tag(Part.TIMING)
     void leadersAreKilledAndALeaseThatIsRenewedLivesOn() throws Exception {
         AtomicBoolean over = new AtomicBoolean();
         CompletableFuture<List<Long>> holder = CompletableFuture.supplyAsync(() -> renewUntil(over));

@@ -12,6 +12,7 @@ import io.matriarch.cluster.RestoreOperation.Target;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.Operation;
+import io.matriarch.harness.Part;
 import io.matriarch.postgres.DataDirectory;
 import io.matriarch.postgres.PostgresBinaries;
 import io.matriarch.postgres.Programs;
@@ -23,9 +24,11 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The undo of a restore returns to data that crashed during a transaction with more than 64 subtransactions. */
+@Tag(Part.NEWEST)
 class ClosedKeptDataIT extends TwoMembers {
 
     private static final String SUBTRANSACTIONS = """

@@ -1,5 +1,6 @@
 package io.matriarch.architecture;
 
+import io.matriarch.harness.Memory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
@@ -30,6 +31,9 @@ public final class LastWords implements TempDirFactory, TestExecutionExceptionHa
 
     @Override
     public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context) throws Exception {
+        if (Memory.suits(context.getRequiredTestClass())) {
+            return lookInto(Memory.createDirectory());
+        }
         return lookInto(TempDirFactory.Standard.INSTANCE.createTempDirectory(element, context));
     }
 

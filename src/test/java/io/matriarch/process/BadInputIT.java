@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.OnDisk;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts that cannot come to anything: each names its cause and the way out, ends with 1 and leaves nothing half made. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@OnDisk
 class BadInputIT {
 
     private final List<TriedAgent> agents = new ArrayList<>();

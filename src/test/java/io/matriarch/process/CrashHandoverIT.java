@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.harness.Needs;
+import io.matriarch.harness.OnDisk;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.AgentLaunch;
@@ -19,7 +20,6 @@ import io.matriarch.tools.drill.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A primary that crashes with much WAL to recover hands over or recovers in place, and no acknowledged row is lost. */
 @Needs(Program.POSTGRES)
 @Tag(Part.CLUSTERS)
+@OnDisk
 class CrashHandoverIT {
 
     @TempDir

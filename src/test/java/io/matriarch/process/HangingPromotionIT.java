@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.matriarch.harness.LoopVolume;
 import io.matriarch.harness.Needs;
+import io.matriarch.harness.OnDisk;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.LocalAgent;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The primary's node fails and returns, and the volume of its synchronous standby hangs during the promotion. */
 @Needs(Program.POSTGRES)
 @Tag(Part.CLUSTERS)
+@OnDisk
 class HangingPromotionIT {
 
     @Test

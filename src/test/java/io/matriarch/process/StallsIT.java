@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.harness.LoopVolume;
 import io.matriarch.harness.Needs;
+import io.matriarch.harness.OnDisk;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.AgentLaunch;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Part.CLUSTERS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@OnDisk
 class StallsIT {
 
     private final Map<LocalAgent, LoopVolume> volumes = new HashMap<>();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Program;
+import io.matriarch.tools.InProcess;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
@@ -167,9 +168,15 @@ final class BackedUpCluster implements AutoCloseable {
     }
 
     Run attempt(String... words) throws IOException, InterruptedException {
-        return attempt(Path.of(System.getProperty("matriarch.home")), words);
+        if (words[0].equals("roll")) { // it would take over SIGINT
+            return attempt(Path.of(System.getProperty("matriarch.home")), words);
+        }
+        InProcess.Result result = InProcess.attempt(cluster.agent(0).site().configFile(), words);
+        System.out.println("$ matriarch " + String.join(" ", words) + "\n" + result.output());
+        return new Run(result.code(), result.output());
     }
 
+    /** Runs a command in a process of its own. */
     Run attempt(Path installation, String... words) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(installation.resolve("bin/matriarch").toString(), "-c",
                 cluster.agent(0).site().configFile().toString()));
@@ -244,9 +251,10 @@ final class BackedUpCluster implements AutoCloseable {
 
     void await(String what, Callable<Boolean> condition) throws Exception {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        Poll poll = new Poll();
         while (!condition.call()) {
             assertTrue(System.nanoTime() - deadline < 0, () -> cluster.failure("waited in vain: " + what).getMessage());
-            Poll.pause();
+            poll.pauseByCost();
         }
     }
 

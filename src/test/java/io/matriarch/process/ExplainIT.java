@@ -78,7 +78,7 @@ class ExplainIT {
 
     @AfterAll
     void stop() throws Exception {
-        for (AutoCloseable part : Arrays.asList(browser, running, network, disks)) {
+        for (AutoCloseable part : Arrays.asList(operator, browser, running, network, disks)) {
             if (part != null) {
                 part.close();
             }

@@ -4,13 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.OnDisk;
 import io.matriarch.harness.Part;
+import io.matriarch.tools.InProcess;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.drill.Shell;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A replica has its data and its log file behind a symbolic link to a bind mount, which goes and comes. */
 @Tag(Part.CLUSTERS)
+@OnDisk
 class LateMountIT {
 
     private RunningCluster running;
@@ -34,7 +36,7 @@ class LateMountIT {
         Path dir = temporary.toRealPath();
         volume = dir.resolve("volume");
         point = dir.resolve("point");
-        try (RunningCluster started = RunningCluster.start(LocalCluster.Plan.usual(3, dir), agent -> { })) {
+        try (RunningCluster started = RunningCluster.start(OnEtcd.plan(dir, 3, Replication.QUORUM), agent -> { })) {
             running = started;
             running.writeSlowly();
             member = running.replica();
@@ -111,10 +113,8 @@ class LateMountIT {
         return member.site().dir().resolve("raft/volumes");
     }
 
-    private String output(String command) throws IOException {
-        Process process = new ProcessBuilder(System.getProperty("matriarch.home") + "/bin/matriarch", "-c",
-                running.primary().site().configFile().toString(), command).redirectErrorStream(true).start();
-        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).replaceAll("\\s+", " ");
+    private String output(String command) {
+        return InProcess.attempt(running.primary().site().configFile(), command).output().replaceAll("\\s+", " ");
     }
 
     private void awaitReport(String text) {

@@ -34,6 +34,7 @@ class LogicalConsumerIT {
                 AgentLaunch.find(usual.account(), dir, text -> { }), usual.network(), usual.replication(), "");
         try (RunningCluster started = RunningCluster.start(plan, agent -> { })) {
             running = started;
+            running.writeSlowly();
             createSlot();
             demoteAndReturn();
             LocalAgent first = running.primary();

@@ -5,15 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.doctor.Words;
+import io.matriarch.tools.InProcess;
+import io.matriarch.tools.ResidentCommands;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalNetwork;
+import io.matriarch.users.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -22,14 +27,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Does what an operator does during an incident: opens the console, runs {@code explain} on the nodes, and runs the commands that it prints. */
-final class OnCallOperator {
+final class OnCallOperator implements AutoCloseable {
 
+    /** Each question makes an agent assess the whole cluster. */
+    private static final long REPEAT_MILLIS = 250;
     private static final String START = "systemctl start matriarch";
     private static final String READ_LOG = "journalctl -u matriarch -n 50";
 
     private final RunningCluster running;
     private final LocalNetwork network;
     private final Browser browser;
+    private final Map<LocalAgent, ResidentCommands> commands = new HashMap<>();
 
     /** The exit code and the output of a command. */
     private record Output(int exitCode, String text) {
@@ -69,8 +77,23 @@ final class OnCallOperator {
     /** Runs {@code explain} on each node until it has the exit code and all texts. Returns the output on the first node. */
     String explain(List<LocalAgent> nodes, int exitCode, String... texts) {
         List<String> outputs = nodes.stream().map(node -> await("explain on " + node.name() + " exits with " + exitCode + " and says " + List.of(texts),
-                () -> shell(node, "matriarch explain"), output -> output.exitCode() == exitCode && Stream.of(texts).allMatch(output.text()::contains)).text()).toList();
+                () -> explainOn(node),
+                output -> output.exitCode() == exitCode && Stream.of(texts).allMatch(output.text()::contains))
+                .text()).toList();
         return outputs.get(0);
+    }
+
+    private Output explainOn(LocalAgent node) {
+        List<String> prefix = network.prefix(running.cluster().agents().indexOf(node));
+        InProcess.Result result = commands
+                .computeIfAbsent(node, key -> new ResidentCommands(prefix, node.site().configFile()))
+                .attempt("explain");
+        return new Output(result.code(), result.output());
+    }
+
+    @Override
+    public void close() {
+        commands.values().forEach(ResidentCommands::close);
     }
 
     /** Runs each printed command that begins with a prefix, on the host that is printed with it. Returns their output. */
@@ -120,6 +143,9 @@ final class OnCallOperator {
         List<T> last = new ArrayList<>();
         try {
             running.await(what, () -> {
+                if (!last.isEmpty()) {
+                    Await.pause(REPEAT_MILLIS);
+                }
                 last.add(0, question.get());
                 if (Boolean.getBoolean("matriarch.test.long") && (last.size() == 1 || !last.get(0).equals(last.get(1)))) {
                     System.out.println("== " + what + "\n" + last.get(0));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.harness.LongLease;
+import io.matriarch.tools.InProcess;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
@@ -148,10 +149,8 @@ final class PatroniSite implements AutoCloseable {
         }
     }
 
-    private void assertResumeIsRefused() throws IOException {
-        Process resume = new ProcessBuilder(PROGRAM, "-c", cluster.agent(0).site().configFile().toString(), "resume")
-                .redirectErrorStream(true).start();
-        String said = new String(resume.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    private void assertResumeIsRefused() {
+        String said = InProcess.attempt(cluster.agent(0).site().configFile(), "resume").output();
         assertTrue(said.contains("a migration is unfinished"), said);
     }
 

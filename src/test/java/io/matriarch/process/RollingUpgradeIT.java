@@ -12,6 +12,7 @@ import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.RestDoor;
+import io.matriarch.users.Processes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -76,8 +77,11 @@ class RollingUpgradeIT {
         try (RunningCluster running = start(release, dir)) {
             Map<String, JsonNode> shapes = answers(running);
             script(running, programs.released());
-            String rolled = Matriarch.run("-c", running.primary().site().configFile().toString(), "roll", "restart", "--all", "--drain", "1", "--force");
-            assertTrue(rolled.contains("roll restart is complete"), rolled);
+            // A roll takes over SIGINT, so it gets a process of its own.
+            String rolled = Processes.run(List.of(programs.current() + "/bin/matriarch", "-c",
+                    running.primary().site().configFile().toString(), "roll", "restart", "--all", "--drain", "1",
+                    "--force"));
+            assertTrue(rolled.startsWith("0 ") && rolled.contains("roll restart is complete"), rolled);
             List<LocalAgent> order = new ArrayList<>(running.cluster().agents());
             order.remove(running.primary());
             order.add(running.primary());

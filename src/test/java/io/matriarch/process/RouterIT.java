@@ -138,11 +138,8 @@ class RouterIT {
     }
 
     private String type(String... words) {
-        try {
-            return Matriarch.run(Stream.concat(Stream.of("-c", cluster.agent(0).site().configFile().toString()), Stream.of(words)).toArray(String[]::new));
-        } catch (IOException | InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+        Stream<String> options = Stream.of("-c", cluster.agent(0).site().configFile().toString());
+        return Matriarch.run(Stream.concat(options, Stream.of(words)).toArray(String[]::new));
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
 import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.TestCertificates;
+import io.matriarch.tools.InProcess;
 import io.matriarch.tools.drill.AgentSite;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
@@ -99,9 +100,7 @@ class SecureClusterIT {
             boolean running = cluster.agents().stream().allMatch(a -> a.isAlive() || killed.filter(a.name()::equals).isPresent());
             assertTrue(running && System.nanoTime() < deadline, () -> last + cluster.failure("not reached").getMessage());
             // as long as the group does not answer, the command fails and says so
-            seen = TestCertificates.run(Path.of(System.getProperty("matriarch.home"), "bin", "matriarch").toString(), "-c",
-                    configuration(0), "list", "-f", "tsv");
-            Poll.pause();
+            seen = InProcess.attempt(Path.of(configuration(0)), "list", "-f", "tsv").output();
         }
         return seen;
     }

@@ -164,9 +164,7 @@
                 <configuration><skipTests>${skip.clusters}</skipTests><groups>clusters</groups><forkCount>2</forkCount></configuration>
               </execution>
               <execution><id>newest</id><goals><goal>integration-test</goal></goals>
-                <configuration><skipTests>${skip.newest}</skipTests><groups>any() | none()</groups><forkCount>2</forkCount>
-                  <includes><include>**/process/Backup*IT</include><include>**/process/Restore*IT</include><include>**/SlowArchiveIT</include>
-                    <include>**/ClosedKeptDataIT</include><include>**/UnfitCandidateIT</include><include>**/Upgrade*IT</include></includes>
+                <configuration><skipTests>${skip.newest}</skipTests><groups>newest</groups><forkCount>2</forkCount>
                   <reportNameSuffix>newest</reportNameSuffix>
                   <!-- .ci/run puts the programs there -->
                   <environmentVariables>

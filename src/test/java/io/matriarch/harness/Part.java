@@ -12,7 +12,7 @@ public final class Part {
     public static final String SIMULATION = "simulation";
     /** Starts whole agents with the {@link LongLease}. Two such tests run in parallel. */
     public static final String CLUSTERS = "clusters";
-    /** Needs PostgreSQL 18 and the newest pgBackRest. This part also repeats the other tests of backups and restores with them. */
+    /** Runs with PostgreSQL 18 and the newest pgBackRest: backups, restores and major upgrades. */
     public static final String NEWEST = "newest";
     /** Boots Debian machines with systemd and ssh, and installs the package on them. Needs root. */
     public static final String HOSTS = "hosts";

@@ -11,6 +11,8 @@ import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
+import io.matriarch.tools.InProcess;
+import io.matriarch.tools.ResidentCommands;
 import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.users.Await;
 import java.io.IOException;
@@ -44,6 +46,8 @@ class TwoSitesIT {
     private static final Pattern ADVICE = Pattern.compile("matriarch (promote-cluster --after \\S+ --timeline \\d+)");
 
     private final List<Node> down = new ArrayList<>();
+    /** Their processes end with the nodes. */
+    private final Map<Node, ResidentCommands> commands = new HashMap<>();
     private ChaosCluster cluster;
     /** The site that is to be primary. */
     private int active;
@@ -124,7 +128,7 @@ class TwoSitesIT {
         must(drilled, "demote-cluster", "--force");
         cluster.clients().resume();
         awaitRoles();
-        await("consent of doctor", () -> cluster.command(at(drilled), "doctor").contains("would become primary"));
+        await("consent of doctor", () -> command(at(drilled), "doctor").contains("would become primary"));
     }
 
     private void failOver(int site) {
@@ -148,7 +152,7 @@ class TwoSitesIT {
         awaitWrites();
         await("rows of production alone", () -> cluster.site(active).stream().allMatch(node -> node.sql()
                 .value("select to_regclass('archived') where to_regclass('drill') is null").isPresent()));
-        await("backup", () -> cluster.command(at(active), "backup", "now").startsWith("0 "));
+        await("backup", () -> command(at(active), "backup", "now").startsWith("0 "));
     }
 
     private Node at(int site) {
@@ -163,8 +167,18 @@ class TwoSitesIT {
         assertEquals(200, at(site).rest().send("PATCH", "/config", Collections.singletonMap(key, value)).status());
     }
 
+    /** Returns the exit code as the first word, and then the output. */
+    private String command(Node node, String... words) {
+        InProcess.Result result = commands.computeIfAbsent(node,
+                key -> new ResidentCommands(node.namespace().command(), node.member().plan().configFile()))
+                .attempt(words);
+        String said = result.code() + " " + result.output().strip();
+        cluster.timeline().note("  " + List.of(words) + " on " + node.name() + ": exit code " + said);
+        return said;
+    }
+
     private String must(int site, String... words) {
-        String said = cluster.command(at(site), words);
+        String said = command(at(site), words);
         assertTrue(said.startsWith("0 "), said);
         return said;
     }
@@ -231,10 +245,10 @@ class TwoSitesIT {
         String earlier = status(active).path("change").path("id").asText();
         killWhen(() -> !status(active).path("change").path("id").asText().equals(earlier));
         killWhen(() -> !step().equals("DEMOTING"));
-        assertTrue(cluster.command(at(active), "doctor").contains("CRITICAL  operation-open"));
+        assertTrue(command(at(active), "doctor").contains("CRITICAL  operation-open"));
         killWhen(() -> !step().equals("STOPPED"));
         for (String refused : List.of("promote-cluster --force", "site-switchover --abort")) {
-            String said = step().equals("DECIDED") ? cluster.command(at(active), refused.split(" ", -1)) : "1 ";
+            String said = step().equals("DECIDED") ? command(at(active), refused.split(" ", -1)) : "1 ";
             assertTrue(said.startsWith("1 "), said);
         }
         killWhen(() -> status(1 - active).path("source").isMissingNode());
@@ -307,10 +321,10 @@ class TwoSitesIT {
     }
 
     private void backupsHaveFollowed() {
-        await("backup at the new primary site", () -> cluster.command(at(active), "backup", "now").startsWith("0 "));
+        await("backup at the new primary site", () -> command(at(active), "backup", "now").startsWith("0 "));
         assertFalse(must(active, "backup", "list").contains("inherited"));
         assertEquals(List.of(), new Inspection(cluster, PATIENCE).archiving());
-        String report = cluster.command(at(1 - active), "doctor");
+        String report = command(at(1 - active), "doctor");
         // A distribution's own cluster on this machine has the same port, which is reported as postgres-twice.
         assertFalse(Pattern.compile("CRITICAL  (?!postgres-twice)|backup-").matcher(report).find(), report);
     }
@@ -326,7 +340,7 @@ class TwoSitesIT {
         String segment = primary.sql().value("select pg_walfile_name(pg_switch_wal())").orElseThrow();
         await("archived segment", () -> primary.sql().value("select 1 from pg_stat_archiver"
                 + " where last_archived_wal >= '" + segment + "'").isPresent());
-        await("report of the link", () -> cluster.command(at(1 - active), "doctor").contains("CRITICAL  site-link"));
+        await("report of the link", () -> command(at(1 - active), "doctor").contains("CRITICAL  site-link"));
     }
 
     private void aLostSiteReturns() {
@@ -343,8 +357,8 @@ class TwoSitesIT {
         cluster.nodes().forEach(Node::heal);
         for (int site : List.of(active, lost)) {
             await("split brain at site " + site,
-                    () -> cluster.command(at(site), "doctor").contains("CRITICAL  split-brain"));
-            String explanation = cluster.command(at(site), "explain");
+                    () -> command(at(site), "doctor").contains("CRITICAL  split-brain"));
+            String explanation = command(at(site), "explain");
             assertTrue(explanation.contains("Split brain") && !explanation.contains("a later timeline"), explanation);
         }
         long began = System.nanoTime();
@@ -353,7 +367,7 @@ class TwoSitesIT {
                 nobody + "," + hosts(active));
         awaitRoles();
         assertEquals(Optional.empty(), cluster.timeline().first(began, event -> event.moment() == Moment.CLONE));
-        await("end of the split brain", () -> !cluster.command(at(active), "doctor").contains("split-brain"));
+        await("end of the split brain", () -> !command(at(active), "doctor").contains("split-brain"));
 
         must(active, "site-switchover", "--force");
         active = lost;

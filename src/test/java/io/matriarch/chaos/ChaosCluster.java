@@ -76,7 +76,7 @@ final class ChaosCluster implements AutoCloseable {
             subscriber = Optional.of(new Subscriber(this));
         }
         plan.prefix.addAll(account.prefix());
-        plan.preparations.forEach(Runnable::run);
+        KeptCertificates.prepare(plan);
         HttpClient http = TlsChoices.trusting(plan.restAuthority).version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(Duration.ofSeconds(2)).build();
         for (MemberPlan planned : plan.members) {

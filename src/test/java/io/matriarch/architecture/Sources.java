@@ -5,8 +5,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -61,6 +63,8 @@ final class Sources {
     /** One source file. */
     record SourceFile(String path, String text) {
 
+        /** By text. Many rules ask for the code of every file. */
+        private static final Map<String, String> CODE = new ConcurrentHashMap<>();
         private static final Pattern COMMENT = Pattern.compile("/\\*.*?\\*/|//[^\n]*", Pattern.DOTALL);
         private static final Pattern IMPORT =
                 Pattern.compile("^import (?:static )?io\\.matriarch\\.((?:[a-z]+\\.)+)", Pattern.MULTILINE);
@@ -83,7 +87,17 @@ final class Sources {
 
         /** The text with comments blanked out; positions and lines stay. */
         String code() {
-            return COMMENT.matcher(text).replaceAll(m -> m.group().replaceAll("[^\n]", " "));
+            return CODE.computeIfAbsent(text, SourceFile::blankComments);
+        }
+
+        private static String blankComments(String source) {
+            char[] code = source.toCharArray();
+            COMMENT.matcher(source).results().forEach(comment -> {
+                for (int at = comment.start(); at < comment.end(); at++) {
+                    code[at] = code[at] == '\n' ? '\n' : ' ';
+                }
+            });
+            return new String(code);
         }
 
         /** Returns the packages of the product that the file imports. The marker {@code Internal} does not count: every package may use it. */

@@ -29,10 +29,31 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PlantedBugsTest {
 
     private static final int MOST_SEEDS = 60;
-    /** The search for rare ones begins with a seed that has found them before. */
-    private static final Map<String, Integer> KNOWN = Map.of("CUT_EPOCH_LOST", 40, "PERMIT_OLDER_THAN_A_STALL", 34,
-            "START_OUTLIVES_A_FENCE", 29, "POSITIONS_NOT_COMPARED", 16, "LATE_PROMOTE", 9, "SLOW_IS_ABSENT", 9,
-            "GUARD_KEEPS_THE_LATER_DEADLINE", 8, "SLOTS_NAMED_LIKE_MEMBERS", 11, "SHORTER_LEASE_THAN_THE_GUARD_RELIES_ON", 7);
+    /** The search begins with the seed that found the bug last. Run this class by name to see the current seeds. */
+    private static final Map<String, Integer> KNOWN = Map.ofEntries(
+            Map.entry("ACQUIRE_WITHOUT_COMPARE", 4),
+            Map.entry("BACKENDS_OVERLOOKED", 2),
+            Map.entry("CONNECTS_BEFORE_COMPARING", 3),
+            Map.entry("CUT_EPOCH_LOST", 56),
+            Map.entry("EXPIRED_TOO_EARLY", 2),
+            Map.entry("GUARD_KEEPS_THE_LATER_DEADLINE", 42),
+            Map.entry("LAST_PAGE_NOT_READ", 2),
+            Map.entry("LATE_PROMOTE", 26),
+            Map.entry("LEADER_DROPS_SLOTS_BY_ITS_TAGS", 2),
+            Map.entry("LONGER_LEASE_COUNTS_BEFORE_IT_IS_APPLIED", 13),
+            Map.entry("LSN_COMPARED_BEFORE_THE_CUT", 13),
+            Map.entry("PERMIT_OLDER_THAN_A_STALL", 59),
+            Map.entry("POSITIONS_NOT_COMPARED", 16),
+            Map.entry("PUBLISHED_POSITION_IS_THE_END_OF_WAL", 2),
+            Map.entry("RENEWALS_CHANGE_THE_LEASE", 2),
+            Map.entry("SHORTER_LEASE_THAN_THE_GUARD_RELIES_ON", 7),
+            Map.entry("SLOTS_NAMED_LIKE_MEMBERS", 14),
+            Map.entry("SLOW_IS_ABSENT", 9),
+            Map.entry("START_OUTLIVES_A_FENCE", 34),
+            Map.entry("STRANGERS_CONFIRM", 6),
+            Map.entry("TAGS_IGNORED", 6),
+            Map.entry("UNKNOWN_RENEWAL_IS_SUCCESS", 3),
+            Map.entry("UNREACHED_TIMELINE_COUNTS", 5));
 
     private final Set<String> found = new ConcurrentSkipListSet<>();
 

@@ -24,7 +24,7 @@ public final class RunReport implements TestExecutionListener {
     private volatile TestPlan plan;
 
     public RunReport() {
-        this(Outcomes.ofThisRun(), line -> System.out.println(line));
+        this(Outcomes.ofThisRun(), line -> HeldOutput.console().println(line));
     }
 
     RunReport(Optional<Outcomes> outcomes, Consumer<String> printer) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.Part;
 import io.matriarch.store.AuthState;
 import io.matriarch.store.Bytes;
 import io.matriarch.tls.SigningKey;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,6 +79,7 @@ class TokensTest {
     }
 
     @Test
+    @Tag(Part.LONG)
     void passwordsCostWhatIsAskedForAndAreKnownWhateverTheyCost() {
         Bytes cheap = new Passwords(new SecureRandom(), 6).hashed("secret");
         Bytes dear = new Passwords(new SecureRandom(), 11).hashed("secret");

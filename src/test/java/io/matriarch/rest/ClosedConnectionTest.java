@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.config.RestApiConfig;
+import io.matriarch.harness.Part;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +24,7 @@ class ClosedConnectionTest {
     private static final int CHECKS = 1_100;
 
     @Test
+    @Tag(Part.LONG)
     void eachIsAnsweredWholeAndClosedWithoutAnException(@TempDir Path dir) throws IOException {
         RestApiConfig config = new RestApiConfig(new HostPort("127.0.0.1", 0), new HostPort("127.0.0.1", 8008), Optional.empty(), List.of(), false,
                 Map.of(), "original");

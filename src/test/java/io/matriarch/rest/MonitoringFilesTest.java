@@ -3,6 +3,7 @@ package io.matriarch.rest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The alerts and the dashboard that come with the program. A real Prometheus asks a real cluster for them in {@code SurfaceIT}. */
@@ -25,6 +27,7 @@ class MonitoringFilesTest {
     private static final Path TESTS = Path.of("src/test/resources/monitoring/alerts.test.yml");
 
     @Test
+    @Tag(Part.LONG)
     void eachAlertTellsOfItsTroubleAndNoneOfAHealthyCluster() throws IOException, InterruptedException {
         assertEquals(named(ALERTS, "- alert: (\\w+)"), named(TESTS, "alertname: (\\w+)\\n"), "each alert has a trouble that it tells of");
         assertEquals(named(ALERTS, "- alert: (\\w+)"), named(TESTS, "alertname: (\\w+), exp_alerts: \\[\\]"), "and is silent otherwise");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.cluster.RouteReport;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.RestApiConfig;
+import io.matriarch.harness.Part;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -13,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No caller of {@code GET /route} can lock out a router. */
 class RoutePollsTest {
 
     @Test
+    @Tag(Part.LONG)
     void everyRequestGetsAReportHoweverManyAreWaiting() throws IOException {
         HostPort listen = new HostPort("127.0.0.1", 0);
         List<Socket> waiting = new ArrayList<>();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Network;
 import io.matriarch.config.RouterConfig;
+import io.matriarch.harness.Part;
 import io.matriarch.loop.Ticker;
 import io.matriarch.router.RouterCounts.Refusal;
 import io.matriarch.router.Routes.Choice;
@@ -33,6 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -285,6 +287,7 @@ class RouterTest {
     }
 
     @Test
+    @Tag(Part.LONG)
     void sessionsOutlastAnotherPortAndATakenOneChangesNothing() throws Exception {
         leads("a", 1, server.getLocalPort());
         Socket client = client();

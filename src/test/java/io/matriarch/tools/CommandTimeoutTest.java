@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
+import io.matriarch.harness.Part;
 import io.matriarch.tools.cli.CommandTimeout;
 import io.matriarch.tools.cli.CtlContext;
 import io.matriarch.tools.cli.CtlError;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +68,7 @@ class CommandTimeoutTest {
     }
 
     @Test
+    @Tag(Part.LONG)
     void aSilentStoreGivesProgressAndNoWordOfAFirewall(@TempDir Path dir) throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Path file = Files.writeString(dir.resolve("ctl.yml"),
@@ -83,6 +86,7 @@ class CommandTimeoutTest {
     }
 
     @Test
+    @Tag(Part.LONG)
     void aSilentMemberIsCalledSlow() throws IOException {
         timeout.set("1");
         MemberApi api = new HttpMemberApi(new CtlConfig(Optional.empty(), false), false, timeout);

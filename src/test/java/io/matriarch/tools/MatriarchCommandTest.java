@@ -12,6 +12,7 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.dcs.WriteResult;
+import io.matriarch.harness.Part;
 import io.matriarch.tools.cli.CtlContext;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberApi;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -276,6 +278,7 @@ class MatriarchCommandTest {
     }
 
     @Test
+    @Tag(Part.LONG)
     void membersThatDoNotNoticeThePauseAreNamed() {
         world.config.put("loop_wait", 0);
         world.paused.addAll(List.of("a", "c"));

@@ -11,6 +11,7 @@ import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
 import io.matriarch.config.CtlConfig;
+import io.matriarch.harness.Part;
 import io.matriarch.tools.cli.HttpMemberApi;
 import io.matriarch.tools.cli.MemberApi;
 import io.matriarch.tools.cli.OutputFormat;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The commands for members: whom they take, what they ask, send and say. */
@@ -178,6 +180,7 @@ class MemberCommandsTest {
     }
 
     @Test
+    @Tag(Part.LONG)
     void aFailedCloneIsNotCalledCompleted() {
         world.reply = new MemberApi.Reply(200, "{\"state\": \"stopped\"}");
         world.run("", "reinit", "batman", "b", "--force", "--wait");
@@ -185,6 +188,7 @@ class MemberCommandsTest {
     }
 
     @Test
+    @Tag(Part.LONG)
     void reinitWaitsUntilTheReplicaIsBack() {
         world.reply = new MemberApi.Reply(200, "{\"state\": \"running\"}");
         assertEquals(0, world.run("", "reinit", "batman", "b", "--force", "--from-leader", "--wait"));

@@ -13,6 +13,7 @@ import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.BackupState.Kind;
 import io.matriarch.cluster.BackupState.Outcome;
+import io.matriarch.harness.Part;
 import io.matriarch.tools.FakeWorld;
 import io.matriarch.tools.cli.YamlText;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -87,6 +89,7 @@ class BackupCommandTest {
     }
 
     @Test
+    @Tag(Part.LONG)
     void fallsBackToTheStoredCatalog() {
         backups.errors.put(Kind.LIST, "timeout");
         assertEquals(0, world.run("", "backup", "list"), world::err);

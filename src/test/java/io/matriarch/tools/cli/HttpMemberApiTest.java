@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpsServer;
 import io.matriarch.config.ClientTls;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.KeyFiles;
+import io.matriarch.harness.Part;
 import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.TestCertificates;
 import io.matriarch.tls.TlsIdentity;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +84,7 @@ class HttpMemberApiTest {
 
     /** {@code URI} takes 127.1 for no host, as it does with names such as db_1. */
     @Test
+    @Tag(Part.LONG)
     void aHostNameThatUrlsDoNotAllowIsReachedAndCounts() throws Exception {
         serve(ours.issue("short", "node1", List.of("127.1"), CertificateAuthority.Use.MEMBER));
         assertEquals(204, ask(Optional.empty(), !INSECURE, "127.1"));

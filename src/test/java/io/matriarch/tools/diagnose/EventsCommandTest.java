@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.harness.Part;
 import io.matriarch.tools.FakeWorld;
 import io.matriarch.tools.cli.MemberApi;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What {@code events} prints. */
@@ -54,6 +56,7 @@ class EventsCommandTest {
     }
 
     @Test
+    @Tag(Part.LONG)
     void newEventsFollow() {
         AtomicInteger looks = new AtomicInteger();
         Thread operator = Thread.currentThread();

@@ -1,13 +1,14 @@
 package io.matriarch.ha;
 
 import io.matriarch.ha.SyncSettings.Mode;
+import io.matriarch.harness.Effort;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commits while strangers come and go under the names of members. */
 class ForeignConfirmationsTest {
 
-    private static final int SEEDS = Boolean.getBoolean("matriarch.test.long") ? 25 : 5;
+    private static final int SEEDS = Effort.of(2, 25);
 
     @ParameterizedTest
     @CsvSource({"PRIORITY, false, 1, true, true", "PRIORITY, true, 1, true, true", "PRIORITY, false, 2, true, true", "PRIORITY, false, 1, true, false",

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.config.RestApiConfig;
+import io.matriarch.harness.Effort;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class BrokenRequestsTest {
 
     private static final int CLIENTS = 16;
-    private static final int REQUESTS_EACH = 500;
+    private static final int REQUESTS_EACH = Effort.of(50, 500);
     private static final String CHECK = "GET /liveness HTTP/1.1\r\nHost: a\r\n\r\n";
     private static final String LAST = "GET /liveness HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
 

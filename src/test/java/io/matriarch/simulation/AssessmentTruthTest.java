@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -63,12 +64,21 @@ class AssessmentTruthTest {
     static void simulate() {
         Quiet.loop();
         List<UnaryOperator<Assessment>> variants = Stream.concat(Stream.of(REAL), Stream.of(Bug.values()).map(bug -> bug.change)).toList();
-        LongStream.range(FIRST, FIRST + SEEDS).forEach(seed -> BREACHES.addAll(new AssessmentTrial(seed, variants, TALLY).run()));
+        play(SEEDS, variants, AssessmentTrial::run);
         for (OpenWork work : OpenWork.values()) {
-            LongStream.range(FIRST, FIRST + Math.max(3, SEEDS / 5))
-                    .forEach(seed -> BREACHES.addAll(new AssessmentTrial(seed, variants, TALLY).runDuring(work)));
+            play(Math.max(3, SEEDS / 5), variants, trial -> trial.runDuring(work));
         }
         System.out.println(SEEDS + " seeds from " + FIRST + ": " + TALLY.counts());
+    }
+
+    private static void play(int seeds, List<UnaryOperator<Assessment>> variants,
+            Function<AssessmentTrial, List<AssessmentTrial.Breach>> run) {
+        LongStream.range(FIRST, FIRST + seeds).parallel().mapToObj(seed -> {
+            Tally own = new Tally();
+            List<AssessmentTrial.Breach> found = run.apply(new AssessmentTrial(seed, variants, own));
+            TALLY.add(own);
+            return found;
+        }).forEachOrdered(BREACHES::addAll);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.ha.SyncSettings;
+import io.matriarch.harness.Effort;
 import io.matriarch.harness.Part;
 import io.matriarch.simulation.OperationTrial.Blow;
 import io.matriarch.simulation.UpgradeTrial.Layout;
@@ -40,7 +41,7 @@ class ChangedDataStoriesTest {
             assertReplaced(trial);
             moments = trial.moments().stream().dropWhile(moment -> !moment.contains("REVERTING")).toList();
         }
-        for (String moment : moments) {
+        for (String moment : Effort.sample(moments, 3, mode.ordinal())) {
             try (UpgradeTrial trial = trial(mode, Layout.FOLLOWER_AND_HELD)) {
                 trial.at(moment, () -> trial.strike(Blow.POWER_CUT, trial.cast().get(0), 2));
                 assertReplaced(trial);

@@ -8,6 +8,7 @@ import io.matriarch.cluster.SiteChange;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.ha.SyncSettings;
+import io.matriarch.harness.Effort;
 import io.matriarch.harness.Part;
 import io.matriarch.site.SiteOrder;
 import io.matriarch.site.SiteOrders;
@@ -59,7 +60,7 @@ class DemotionStoriesTest {
     @ParameterizedTest
     @CsvSource({"QUORUM, true", "QUORUM, false", "PRIORITY, true", "OFF, false"})
     void noCommitFollowsTheFinalPositionAndAnAbortKeepsAll(SyncSettings.Mode mode, boolean powerFails) {
-        for (int moment = 0; moment < MOMENTS; moment++) {
+        for (int moment = 0; moment < MOMENTS; moment += Effort.stride(3)) {
             try (Story story = new Story(moment, Options.quiet().with(new SyncSettings(mode, false, 1, -1)))) {
                 story.pass(10);
                 World world = story.world();

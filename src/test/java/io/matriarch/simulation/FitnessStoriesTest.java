@@ -10,6 +10,7 @@ import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.ha.SyncSettings;
+import io.matriarch.harness.Effort;
 import io.matriarch.harness.Part;
 import java.time.Duration;
 import java.util.HashMap;
@@ -63,7 +64,7 @@ class FitnessStoriesTest {
     @ParameterizedTest
     @EnumSource(SyncSettings.Mode.class)
     void noViewPreventsAFailover(SyncSettings.Mode mode) {
-        for (int seed = 1; seed <= SEEDS; seed++) {
+        for (int seed = 1; seed <= Effort.of(1, SEEDS); seed++) {
             double usual = failover(seed, mode, story -> (viewer, member) -> false).seconds();
             assertEquals(usual, failover(seed, mode, story -> (viewer, member) -> true).seconds(), "all are impaired");
             assertEquals(usual, failover(seed, mode, story -> MemberName::equals).seconds(), 0.8, "opposite views");

@@ -3,6 +3,7 @@ package io.matriarch.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.Effort;
 import io.matriarch.harness.Part;
 import io.matriarch.router.Routes;
 import java.time.Duration;
@@ -32,7 +33,7 @@ class HoldStoriesTest {
     @ParameterizedTest
     @EnumSource
     void connectionsAreLetGo(Blow blow) {
-        for (int tenths = 0; tenths < 10; tenths++) {
+        for (int tenths = 0; tenths < 10; tenths += Effort.stride(3)) {
             play(blow, true, tenths);
             play(blow, false, tenths);
         }

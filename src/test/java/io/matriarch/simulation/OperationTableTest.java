@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.ha.SyncSettings;
+import io.matriarch.harness.Effort;
 import io.matriarch.harness.Part;
 import io.matriarch.simulation.OperationTrial.Blow;
 import io.matriarch.simulation.OperationTrial.Setting;
@@ -35,6 +36,8 @@ class OperationTableTest {
     private static final List<List<Integer>> GROUPS =
             List.of(List.of(0, 1), List.of(0, 2), List.of(1, 2), List.of(0, 1, 2));
     private static final int MOST_REPORTS = 2;
+    /** The default run strikes at one of this many moments. The number is odd, so the victims still take turns. */
+    private static final int SAMPLED_MOMENTS = 7;
     private static final String ROUNDS = "matriarch.sim.operations";
 
     @BeforeAll
@@ -63,15 +66,18 @@ class OperationTableTest {
         int victims = setting.isAlone() ? 1 : 4;
         long seed = setting.firstSeed();
         long turn = seed / 1_000_000;
-        boolean whole = (setting.isPlayedWhole() && Boolean.getBoolean("matriarch.test.long"))
+        boolean whole = (setting.isPlayedWhole() && Effort.isFull())
                 || Integer.getInteger(ROUNDS) != null;
         Long only = Long.getLong("matriarch.sim.seed");
+        boolean byRequest = only != null || whole;
+        List<String> chosen = byRequest ? moments : Effort.sample(moments, SAMPLED_MOMENTS, (int) turn);
         int played = 0;
         for (int round = 0; round < Integer.getInteger(ROUNDS, 1); round++) {
             for (String moment : moments) {
                 for (int victim = 0; victim < victims; victim++) {
                     seed++;
-                    if (only != null ? only == seed : whole || victim == (moments.indexOf(moment) + turn) % victims) {
+                    boolean hasTurn = chosen.contains(moment) && victim == (moments.indexOf(moment) + turn) % victims;
+                    if (only != null ? only == seed : whole || hasTurn) {
                         played++;
                         play(seed, setting, moment, victim, failures);
                     }

@@ -3,6 +3,7 @@ package io.matriarch.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.matriarch.harness.Effort;
 import io.matriarch.harness.Part;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -91,7 +92,7 @@ class SimulationTest {
 
     @Test
     void theSameSeedIsTheSameRun() {
-        for (long seed = 1; seed <= 3; seed++) {
+        for (long seed = 1; seed <= Effort.of(1, 3); seed++) {
             Simulation.Result first = Simulation.of(seed).run();
             Simulation.Result second = Simulation.of(seed).run();
             assertEquals(first.digest(), second.digest(), "seed " + seed);

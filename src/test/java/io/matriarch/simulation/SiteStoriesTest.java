@@ -9,6 +9,7 @@ import io.matriarch.cluster.Sites;
 import io.matriarch.config.SyncPlacement;
 import io.matriarch.ha.SyncSettings;
 import io.matriarch.ha.SyncSettings.Mode;
+import io.matriarch.harness.Effort;
 import io.matriarch.harness.Part;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,7 @@ class SiteStoriesTest {
     @ParameterizedTest
     @CsvSource({"QUORUM, true", "QUORUM, false", "PRIORITY, true", "PRIORITY, false"})
     void eitherSiteIsLostWithoutACommit(Mode mode, boolean powerFails) {
-        for (int seed = 1; seed <= SEEDS; seed++) {
+        for (int seed = 1; seed <= Effort.of(1, SEEDS); seed++) {
             try (Story story = story(seed, remoteOnly(mode, false), TWO_AND_TWO)) {
                 for (boolean ofPrimary : List.of(true, false, true)) {
                     List<Host> lost = site(story, ofPrimary);
@@ -100,7 +101,7 @@ class SiteStoriesTest {
     @ParameterizedTest
     @CsvSource({"QUORUM, true", "QUORUM, false", "PRIORITY, true", "PRIORITY, false"})
     void strictModeAcknowledgesNothingWhileOneSiteIsLeft(Mode mode, boolean ofPrimary) {
-        for (int seed = 1; seed <= SEEDS; seed++) {
+        for (int seed = 1; seed <= Effort.of(1, SEEDS); seed++) {
             try (Story story = story(seed, remoteOnly(mode, true), TWO_AND_TWO)) {
                 site(story, ofPrimary).forEach(host -> story.nemesis().crash(host, LONG));
                 story.pass(1);
@@ -170,7 +171,7 @@ class SiteStoriesTest {
     @ParameterizedTest
     @CsvSource({"QUORUM, true", "QUORUM, false", "PRIORITY, true", "PRIORITY, false"})
     void randomFaultsBreakNoInvariant(Mode mode, boolean strict) {
-        for (long seed = 1; seed <= Long.getLong("matriarch.sites.seeds", 2); seed++) {
+        for (long seed = 1; seed <= Long.getLong("matriarch.sites.seeds", Effort.of(1, 2)); seed++) {
             Options options = Options.of(seed).of(4, 1).with(remoteOnly(mode, strict)).with(at(TWO_AND_TWO));
             Simulation.Result result = new Simulation(seed, options, Variation.NONE).run();
             assertEquals(Optional.empty(), result.violation(), result::report);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.ha.SyncSettings;
+import io.matriarch.harness.Effort;
 import io.matriarch.harness.Part;
 import java.util.List;
 import java.util.Optional;
@@ -115,7 +116,8 @@ class StallStoriesTest {
 
     @Test
     void frequentStallsAmongOtherFaultsBreachNoInvariant() {
-        List<Simulation.Result> results = LongStream.rangeClosed(1, Long.getLong("matriarch.sim.stalls", 10)).parallel()
+        long seeds = Long.getLong("matriarch.sim.stalls", Effort.of(2, 10));
+        List<Simulation.Result> results = LongStream.rangeClosed(1, seeds).parallel()
                 .mapToObj(seed -> new Simulation(seed, Options.of(seed).with(new Members(List.of(), List.of(), List.of(), 0,
                         Set.of(Fault.VOLUME_HANG, Fault.POSTMASTER_FREEZE), 30 * Options.SECOND)), Variation.NONE).run()).toList();
         results.forEach(result -> assertEquals(Optional.empty(), result.violation(), result::report));

@@ -5,15 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.ha.SyncSettings;
+import io.matriarch.harness.Effort;
 import io.matriarch.harness.Part;
 import io.matriarch.postgres.Postgres;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Agents that cannot read the WAL of a stopped primary neither trust its data nor leave the cluster without one. */
 @Tag(Part.SIMULATION)
@@ -66,8 +68,12 @@ class UnreadableWalStoriesTest {
         }
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Effort.of(2, 6));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @MethodSource("seeds")
     void randomFaultsBreakNoInvariant(long seed) {
         Simulation.Result result = new Simulation(seed, Options.of(seed), new UnreadableWal()).run();
         assertEquals(Optional.empty(), result.violation(), result::report);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.Effort;
 import io.matriarch.store.Command.DeleteRange;
 import io.matriarch.store.Command.LeaseGrant;
 import io.matriarch.store.Command.LeaseRevoke;
@@ -18,7 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random commands, on the store and on a model that keeps a full copy of the state of every revision. */
@@ -28,8 +31,12 @@ class StoreModelTest {
     private static final StoreLimits LIMITS = new StoreLimits(1 << 16, 8, 1 << 24, 40);
     private static final Bytes OPEN_END = Bytes.of(new byte[] {0});
 
+    static LongStream seeds() {
+        return LongStream.of(1, 2, 3, 5, 8, 13, 21, 34, 55, 89, 144, 233).limit(Effort.of(3, 12));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 5, 8, 13, 21, 34, 55, 89, 144, 233})
+    @MethodSource("seeds")
     void theStoreAgreesWithTheModel(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         Store store = new Store(LIMITS);

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.harness.Effort;
+import io.matriarch.harness.Part;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.setup.Passwords;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,7 +48,8 @@ class PasswordRotationTest {
     @Test
     void locksNoAgentOutWhereverItIsKilledAndFinishesAfterAFailover() throws IOException {
         int point = 1;
-        for (FakeDeployment cluster = cluster(); cluster.killAfter(point, rotation("Hunter2")); cluster = cluster(), point++) {
+        for (FakeDeployment cluster = cluster(); cluster.killAfter(point, rotation("Hunter2"));
+                cluster = cluster(), point += Effort.stride(5)) {
             cluster.world.leader = Optional.of("b");
             cluster.run(false, rotation("unused"));
             assertEquals(Set.of("Hunter2"), Set.copyOf(cluster.passwords.values()));
@@ -95,6 +99,7 @@ class PasswordRotationTest {
     }
 
     @Test
+    @Tag(Part.LONG)
     void namesTheDelayOfAReplicaAndFinishesAfterIt() throws IOException {
         FakeDeployment cluster = cluster();
         cluster.world.published.put("c", Map.of(MemberRecord.APPLY_DELAY, 14_400_000));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.matriarch.cluster.SyncState;
+import io.matriarch.harness.Effort;
 import io.matriarch.tools.migrate.Orders.Agent;
 import java.util.List;
 import java.util.Optional;
@@ -86,12 +87,13 @@ class MigrationTest {
 
     /**
      * Kills the first step at each of its calls of a store, in a new world each time, and takes the second.
+     * The default run has a sample of the calls.
      *
      * @return how many calls there are
      */
     private static int eachMoment(Consumer<MigrationWorld> before, Consumer<MigrationWorld> first, Consumer<MigrationWorld> second,
                                   Consumer<MigrationWorld> good) {
-        for (int life = 0; life < MOST_CALLS; life++) {
+        for (int life = 0; life < MOST_CALLS; life += Effort.stride(7)) {
             MigrationWorld world = new MigrationWorld();
             before.accept(world);
             world.life = life;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.harness.Effort;
 import io.matriarch.tools.migrate.Orders.Agent;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,10 +44,10 @@ class RestMigrationTest {
         assertEquals(Optional.empty(), world.fresh().read().holder());
     }
 
-    /** Kills a command at each of its requests, in a new world each time. */
+    /** Kills a command at each of its requests (the default run: at a sample), in a new world each time. */
     private static void killEverywhere(boolean raft, Consumer<PatroniWorld> before, Consumer<PatroniWorld> command,
                                        Consumer<PatroniWorld> after) {
-        for (int life = 0; ; life++) {
+        for (int life = 0; ; life += Effort.stride(7)) {
             PatroniWorld world = new PatroniWorld(raft);
             before.accept(world);
             world.life = life;

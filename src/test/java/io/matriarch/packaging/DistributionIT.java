@@ -64,6 +64,7 @@ class DistributionIT {
     }
 
     @Test
+    @Tag(Part.LONG)
     void theVersionIsThatOfThePomAndTheCommitStaysOutOfStandardOutput() throws Exception {
         String version = "matriarch " + Files.readString(Path.of("pom.xml")).split("</?version>", 3)[1] + "\n";
         String commit = Files.exists(Path.of(".git")) ? "commit [0-9a-f]{8,}(\\.dirty)?\n" : "";
@@ -74,6 +75,7 @@ class DistributionIT {
     }
 
     @Test
+    @Tag(Part.LONG)
     void theNamesOfPatroniAreAnsweredTo() throws Exception {
         assertEquals("patroni 4.1.4", Shell.run(temp, Map.of(), List.of(BUILT + "/bin/patroni", "--version")).output().strip());
         assertEquals("patronictl version 4.1.4", Shell.run(temp, Map.of(), List.of(BUILT + "/bin/patronictl", "version")).output().strip());
@@ -87,6 +89,7 @@ class DistributionIT {
 
     @Test
     @Needs(Program.POSTGRES)
+    @Tag(Part.LONG)
     void whatAgentsCouldNotUseInTheFirstDynamicConfigurationIsAnError() throws Exception {
         Path file = temp.resolve("sample.yml");
         assertEquals(0, Shell.run(temp, Map.of(), List.of(BUILT + "/bin/patroni", "--generate-sample-config", file.toString())).code());
@@ -139,6 +142,7 @@ class DistributionIT {
     }
 
     @Test
+    @Tag(Part.LONG)
     void fileUnpacksToARunnableProgram() throws Exception {
         Path file;
         try (Stream<Path> files = Files.list(BUILT.getParent())) {

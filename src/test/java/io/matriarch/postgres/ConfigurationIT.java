@@ -137,6 +137,7 @@ class ConfigurationIT {
     }
 
     @Test
+    @Tag(Part.LONG)
     void aReplicaWhoseLimitIsTooLowGoesOnWithTheNewOne() throws Exception {
         try (TestMember b = TestMember.of("b", directory)) {
             b.mustRun(new Operation.CloneFrom(a.asUpstream(), true));

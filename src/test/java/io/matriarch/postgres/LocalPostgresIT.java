@@ -83,6 +83,7 @@ class LocalPostgresIT extends TwoMembers {
     }
 
     @Test
+    @Tag(Part.LONG)
     void aRunningReplicaFollowsTheNewPrimary() throws Exception {
         pair();
         TestMember c = TestMember.of("c", directory);
@@ -144,6 +145,7 @@ class LocalPostgresIT extends TwoMembers {
     }
 
     @Test
+    @Tag(Part.LONG)
     void aCancelledCloneLeavesNothing() throws Exception {
         try (java.net.ServerSocket silent = new java.net.ServerSocket(0, 10, java.net.InetAddress.getLoopbackAddress())) {
             Upstream mute = new Upstream(new MemberName("mute"), "127.0.0.1", silent.getLocalPort(), Optional.empty(), 0);

@@ -9,7 +9,9 @@
     <matriarch.test.strict>false</matriarch.test.strict>
     <matriarch.test.outcomes>${project.build.directory}/test-outcomes</matriarch.test.outcomes>
     <matriarch.test.default.groups>default</matriarch.test.default.groups>
-    <matriarch.sim.seeds>50</matriarch.sim.seeds>
+    <matriarch.sim.seeds>12</matriarch.sim.seeds>
+    <!-- with its usual inlining, the C2 JIT compiler takes a third of the CPU time of a short simulation -->
+    <matriarch.sim.jit>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=5</matriarch.sim.jit>
     <matriarch.test.long>false</matriarch.test.long>
     <matriarch.test.release>false</matriarch.test.release>
     <matriarch.test.excluded>long,release</matriarch.test.excluded>
@@ -78,7 +80,10 @@
               <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine></configuration>
           </execution>
           <execution><id>simulation</id><phase>test</phase><goals><goal>test</goal></goals>
-            <configuration><groups>simulation</groups><argLine>-XX:+UseParallelGC -Djunit.jupiter.execution.parallel.enabled=true</argLine></configuration>
+            <configuration><groups>simulation</groups>
+              <argLine>-XX:+UseParallelGC ${matriarch.sim.jit} -Djunit.jupiter.execution.parallel.enabled=true
+                -Djunit.jupiter.execution.parallel.mode.default=concurrent
+                -Djunit.jupiter.execution.parallel.mode.classes.default=same_thread</argLine></configuration>
           </execution>
         </executions>
       </plugin>
@@ -145,6 +150,7 @@
       <properties>
         <matriarch.test.strict>true</matriarch.test.strict>
         <matriarch.sim.seeds>500</matriarch.sim.seeds>
+        <matriarch.sim.jit>-XX:TieredStopAtLevel=4</matriarch.sim.jit>
         <matriarch.test.long>true</matriarch.test.long>
         <matriarch.test.excluded>release</matriarch.test.excluded>
         <matriarch.beside>all</matriarch.beside>

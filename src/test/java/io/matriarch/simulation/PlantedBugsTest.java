@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.ha.SyncSettings;
+import io.matriarch.harness.Effort;
 import io.matriarch.harness.Part;
 import java.util.Arrays;
 import java.util.Map;
@@ -23,7 +24,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The simulation can fail: the invariant that each planted defect names finds it within a few seeds, and the seed is clean without it. */
+/**
+ * The simulation can fail: the invariant that each planted defect names finds it within a few seeds. The full run also
+ * checks that the seed is clean without the defect.
+ */
 @Tag(Part.SIMULATION)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PlantedBugsTest {
@@ -119,7 +123,10 @@ class PlantedBugsTest {
         Simulation.Result result = breached.get();
         String what = result.violation().orElseThrow();
         this.found.add(String.format("  %-40s seed %2d  %s", bug, result.seed(), what.substring(0, Math.min(100, what.length()))));
-        Simulation.Result sound = new Simulation(result.seed(), bug.soundOptions(result.seed()), Variation.NONE).run();
-        assertEquals(Optional.empty(), sound.violation(), sound::report);
+        if (Effort.isFull()) {
+            Options options = bug.soundOptions(result.seed());
+            Simulation.Result sound = new Simulation(result.seed(), options, Variation.NONE).run();
+            assertEquals(Optional.empty(), sound.violation(), sound::report);
+        }
     }
 }

@@ -41,7 +41,8 @@ class ChangedDataStoriesTest {
             assertReplaced(trial);
             moments = trial.moments().stream().dropWhile(moment -> !moment.contains("REVERTING")).toList();
         }
-        for (String moment : Effort.sample(moments, 3, mode.ordinal())) {
+        List<SyncSettings.Mode> modes = List.of(SyncSettings.Mode.values());
+        for (String moment : Effort.sample(moments, modes.size(), modes.indexOf(mode))) {
             try (UpgradeTrial trial = trial(mode, Layout.FOLLOWER_AND_HELD)) {
                 trial.at(moment, () -> trial.strike(Blow.POWER_CUT, trial.cast().get(0), 2));
                 assertReplaced(trial);

@@ -3,14 +3,16 @@ package io.matriarch.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.matriarch.ha.SyncSettings;
+import io.matriarch.harness.Effort;
 import io.matriarch.harness.Part;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Failovers in a cluster whose archive has WAL that no replica has received. */
 @Tag(Part.SIMULATION)
@@ -45,8 +47,12 @@ class ArchiveStoriesTest {
         }
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Effort.of(2, 10));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    @MethodSource("seeds")
     void theInvariantsHoldUnderRandomFaults(long seed) {
         Simulation simulation = new Simulation(seed, Options.of(seed), new SimulatedArchive(seed % 2 == 0));
         assertEquals(Optional.empty(), simulation.run().violation());

@@ -16,12 +16,12 @@ import io.matriarch.tools.cli.StoreKeys.Reply;
 import io.matriarch.tools.cli.StoreKeys.Status;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,7 +79,7 @@ public final class OperationGate implements AutoCloseable {
         RunningCommand me = entered.orElseGet(() -> ThisProcess.running(command, cluster.operator(), cluster.now()));
         boolean isFirst = entered.isEmpty();
         entered = Optional.of(me);
-        List<Long> unconfirmed = new ArrayList<>();
+        boolean isUnconfirmed = false;
         String trouble = "";
         int attempts = command == LongCommand.PROMOTE_CLUSTER ? 1 : ATTEMPTS; // nothing stops it, so it does not insist
         for (int attempt = 0; attempt <= attempts; attempt++) {
@@ -108,10 +108,10 @@ public final class OperationGate implements AutoCloseable {
                 return;
             }
             if (reply.status() == Status.UNKNOWN) {
-                unconfirmed.add(next);
-                keep(unconfirmed);
+                isUnconfirmed = true;
+                keep(Stream.concat(leases.stream(), Stream.of(next)).toList()); // an earlier write may still arrive
                 trouble = "it is unknown whether other long commands are kept out, because " + KeyWrites.text(reply);
-            } else if (unconfirmed.isEmpty()) {
+            } else if (!isUnconfirmed) {
                 trouble = "other long commands cannot be kept out, because " + KeyWrites.text(reply);
             }
         }

@@ -53,7 +53,7 @@ class ArchiveUseTest {
         }
 
         Archive archive() {
-            return new Archive(is("exists"), is("managed"), is("standbyCluster"), is("otherSite"));
+            return new Archive(is("exists"), is("standbyCluster"), is("otherSite"));
         }
 
         ArchiveAdvice advice() {
@@ -92,7 +92,7 @@ class ArchiveUseTest {
     @Test
     void whetherAPromotionReplays() throws IOException {
         check(REPLAYS, given -> new ArchiveUse(false, given.is("fed"), Optional.empty())
-                .replaysBeforePromotion(given.archive(), given.advice()));
+                .replaysBeforePromotion(given.archive(), given.is("managed"), given.advice()));
     }
 
     @Test

@@ -193,7 +193,7 @@ class RestoreStoriesTest {
                 return seen -> real.apply(new Observation(seen.now(), seen.wall(), seen.cluster().map(view -> new ClusterView(view.revision(), view.initialize(),
                         view.leader(), view.members(), view.config(), view.failover(), view.history(), view.status(), view.sync(), view.failsafe(), view.hold(),
                         view.backup(), new Versioned<>(view.operation().value().map(restore -> restore.with(bug)),
-                    view.operation().modified()), view.timelines(), view.operations())),
+                                view.operation().modified()), view.timelines(), view.operations())),
                         seen.lock(), seen.postgres(), seen.peers(), seen.task(), seen.intent(), seen.settings(), seen.memory(), seen.cuts(), seen.restore()));
             }
         };

@@ -19,11 +19,12 @@ import java.util.Map;
  * with WAL of the standby's own timeline. Simulated sources remove no WAL, and every copy comes with its WAL.
  */
 final class SimulatedArchive implements Variation {
-    private final Archive settings;
+    private final Archive settings = new Archive(true, false, false);
+    private final boolean managed;
     private final Map<Branch, Long> ends = new HashMap<>();
 
     SimulatedArchive(boolean managed) {
-        settings = new Archive(true, managed, false, false);
+        this.managed = managed;
     }
 
     @Override
@@ -69,7 +70,7 @@ final class SimulatedArchive implements Variation {
         }
 
         void beforePromotion() {
-            if (isStandby() && use.replaysBeforePromotion(settings, advice)) {
+            if (isStandby() && use.replaysBeforePromotion(settings, managed, advice)) {
                 replay();
             }
         }

@@ -30,10 +30,9 @@ public record ArchiveUse(boolean open, boolean fed, Optional<Tick> closedUntil) 
      * What the settings say about the archive.
      *
      * @param exists      there is a {@code restore_command}
-     * @param managed     it reads the managed repository
      * @param ofOtherSite it is only for the promotion of this standby cluster
      */
-    public record Archive(boolean exists, boolean managed, boolean standbyCluster, boolean ofOtherSite) {
+    public record Archive(boolean exists, boolean standbyCluster, boolean ofOtherSite) {
     }
 
     /** The facts about the local server. Some are costly or can fail, so each is asked only if it matters. */
@@ -71,9 +70,9 @@ public record ArchiveUse(boolean open, boolean fed, Optional<Tick> closedUntil) 
     }
 
     /** The managed repository costs a failover no time, unless the standby has just depended on it. */
-    public boolean replaysBeforePromotion(Archive archive, ArchiveAdvice advice) {
-        boolean readsOwnArchive = archive.standbyCluster() && !archive.managed();
-        boolean mayGainCommits = advice.mayHaveMore() && (fed || !archive.managed());
+    public boolean replaysBeforePromotion(Archive archive, boolean managed, ArchiveAdvice advice) {
+        boolean readsOwnArchive = archive.standbyCluster() && !managed;
+        boolean mayGainCommits = advice.mayHaveMore() && (fed || !managed);
         return archive.exists() && (advice.replacesLostSite() || readsOwnArchive || mayGainCommits);
     }
 

@@ -223,18 +223,18 @@ public final class ArchiveAccess implements AutoCloseable {
 
     private Archive archive(ServerSettings now) {
         Optional<String> command = now.restoreCommand();
-        boolean managed = command.isPresent() && PgBackRestConfig.asPrimary(now)
-                .map(config -> config.restoreCommand(parts.data.path())).equals(command);
         boolean ofOtherSite = command.isPresent() && now.hasOnlyArchiveOfOtherSite();
-        return new Archive(command.isPresent(), managed, now.standbyCluster().isPresent(), ofOtherSite);
+        return new Archive(command.isPresent(), now.standbyCluster().isPresent(), ofOtherSite);
     }
 
     private synchronized Optional<Passage> beforePromotion(ServerSettings now) throws IOException {
         Archive archive = archive(now);
-        if (archive.managed() && advice.replacesLostSite()) {
+        boolean managed = archive.exists() && PgBackRestConfig.asPrimary(now)
+                .map(config -> config.restoreCommand(parts.data.path())).equals(now.restoreCommand());
+        if (managed && advice.replacesLostSite()) {
             PgBackRestConfig.asPrimary(now).orElseThrow().write(); // a standby cluster has not used it yet
         }
-        boolean replays = use.replaysBeforePromotion(archive, advice);
+        boolean replays = use.replaysBeforePromotion(archive, managed, advice);
         return replays ? Optional.of(ofCluster(now).untilFirstMiss()) : Optional.empty();
     }
 

@@ -3,11 +3,9 @@ package io.matriarch.beside;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.matriarch.tools.InProcess;
 import io.matriarch.tools.drill.LocalAgent;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,19 +113,7 @@ final class Steps {
         LocalAgent node = words.get(0).equals("remove") ? picture.member("a") : site.cluster().agent(0);
         List<String> command = new ArrayList<>(List.of(site.product().program(program).toString(), "-c", node.site().configFile().toString()));
         command.addAll(words);
-        if (site.product() == Product.MATRIARCH) {
-            StringWriter said = new StringWriter();
-            int code = InProcess.likeAProcess(answers, said, said, command.stream().skip(1).toArray(String[]::new));
-            tell(command, said.toString(), code);
-            return code;
-        }
         return code(Map.of("LC_ALL", "C.UTF-8", "COLUMNS", "200"), command, answers);
-    }
-
-    private static void tell(List<String> command, String said, int code) {
-        if (Site.TALKS) {
-            System.out.println("    $ " + String.join(" ", command) + "\n" + said.indent(6) + "      = " + code);
-        }
     }
 
     private void psql(LocalAgent agent, String sql) throws Exception {
@@ -157,7 +143,9 @@ final class Steps {
                 in.write(input.getBytes(StandardCharsets.UTF_8));
             }
             assertTrue(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS), () -> String.join(" ", command) + " does not end");
-            tell(command, new String(Files.readAllBytes(said), StandardCharsets.UTF_8), process.exitValue());
+            if (Site.TALKS) {
+                System.out.println("    $ " + String.join(" ", command) + "\n" + Files.readString(said, StandardCharsets.UTF_8).indent(6) + "      = " + process.exitValue());
+            }
             return process.exitValue();
         } finally {
             Files.delete(said);

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.doctor.Check;
 import io.matriarch.harness.Part;
-import io.matriarch.tools.InProcess;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,7 +82,16 @@ class DoctorIT {
     }
 
     static Output matriarch(LocalAgent node, String... arguments) {
-        InProcess.Result result = InProcess.attempt(node.site().configFile(), arguments);
-        return new Output(result.code(), result.output());
+        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("matriarch.home"), "bin", "matriarch").toString(), "-c",
+                node.site().configFile().toString()));
+        command.addAll(List.of(arguments));
+        try {
+            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            process.getOutputStream().close();
+            String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return new Output(process.onExit().join().exitValue(), text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -145,7 +145,6 @@ class LocalPostgresIT extends TwoMembers {
     }
 
     @Test
-    @Tag(Part.LONG)
     void aCancelledCloneLeavesNothing() throws Exception {
         try (java.net.ServerSocket silent = new java.net.ServerSocket(0, 10, java.net.InetAddress.getLoopbackAddress())) {
             Upstream mute = new Upstream(new MemberName("mute"), "127.0.0.1", silent.getLocalPort(), Optional.empty(), 0);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A primary stops while its archive takes no WAL, and goes on as a replica. */
+@Tag(Part.CLUSTERS)
 @Tag(Part.NEWEST)
 class SlowArchiveIT {
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Whatever happens to disks, machines and messages, there are never two groups; the decision by majority is found out. */
 class FormationSimulationTest {
 
-    private static final int SEEDS = Integer.getInteger("matriarch.sim.seeds", 500) * 2;
+    private static final int SEEDS = Math.max(100, Integer.getInteger("matriarch.sim.seeds", 500) * 2);
     private static final int MOST_SEEDS = 60;
 
     private static FormationPlay play(long seed, FormationPlay.Rules rules) {

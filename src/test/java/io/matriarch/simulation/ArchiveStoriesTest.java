@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Failovers in a cluster whose archive has WAL that no replica has received. */
 @Tag(Part.SIMULATION)
-@Tag(Part.LONG)
 class ArchiveStoriesTest {
     @BeforeAll
     static void quiet() {

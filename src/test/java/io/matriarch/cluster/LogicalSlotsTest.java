@@ -38,6 +38,15 @@ public class LogicalSlotsTest {
     }
 
     @Test
+    void theGoldenFileOfAStandbySiteIsReadAndWritten() throws IOException {
+        String text = Files.readString(Path.of("src/test/resources/golden/logical-slots-standby-v1.txt")).strip();
+        LogicalSlots slots = new LogicalSlots(Map.of("feed",
+                new Slot(Optional.empty(), Optional.of(Loss.atStandbySite(Instant.EPOCH)), Optional.empty())));
+        assertEquals(Optional.of(slots), RecordJson.parse(text, LogicalSlots.class));
+        assertEquals(text, Versioned.text(slots));
+    }
+
+    @Test
     void theGoldenFileIsReadAndWritten() throws IOException {
         String text = Files.readString(Path.of("src/test/resources/golden/logical-slots-key-v1.txt")).strip();
         StoredKey key = new StoredKey("/service/main/logical-slots", text, new Revision(6), LeaseId.NONE);

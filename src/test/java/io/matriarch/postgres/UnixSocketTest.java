@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
+import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
@@ -88,5 +90,14 @@ class UnixSocketTest {
                 assertThrows(IOException.class, () -> client.getInputStream().read()));
         client.close();
         assertTrue(end.get(30, TimeUnit.SECONDS) != null);
+    }
+
+    /** The race of a close with the start of a wait, without a second thread. */
+    @Test
+    void aWaitThatBeginsAfterTheCloseFailsLikeAnyRead() throws Exception {
+        UnixSocket socket = new UnixSocket(directory.resolve("s"));
+        socket.create(true);
+        socket.close();
+        assertThrows(SocketException.class, () -> socket.await(SelectionKey.OP_READ, System.nanoTime()));
     }
 }

@@ -30,6 +30,7 @@ final class UnixSocket extends SocketImpl {
     private final Path path;
     private SocketChannel channel;
     private Selector selector;
+    private SelectionKey registration;
     private volatile int timeoutMillis;
 
     UnixSocket(Path path) {
@@ -46,7 +47,7 @@ final class UnixSocket extends SocketImpl {
         channel = SocketChannel.open(java.net.StandardProtocolFamily.UNIX);
         selector = Selector.open();
         channel.configureBlocking(false);
-        channel.register(selector, 0);
+        registration = channel.register(selector, 0);
     }
 
     /** Never waits: a server either has room in its queue or it does not. */
@@ -117,7 +118,7 @@ final class UnixSocket extends SocketImpl {
     }
 
     /** An interrupt is left for others to see, as by any other socket. */
-    private void await(int operation, long begun) throws IOException {
+    void await(int operation, long begun) throws IOException {
         int timeout = timeoutMillis;
         long left = timeout - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
         if (timeout > 0 && left <= 0) {
@@ -125,7 +126,7 @@ final class UnixSocket extends SocketImpl {
         }
         boolean interrupted = Thread.interrupted();
         try {
-            channel.keyFor(selector).interestOps(operation);
+            registration.interestOps(operation);
             selector.select(key -> { }, timeout > 0 ? left : 0);
         } catch (ClosedSelectorException | java.nio.channels.CancelledKeyException e) {
             throw new SocketException("Socket closed");

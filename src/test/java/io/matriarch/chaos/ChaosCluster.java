@@ -1,11 +1,14 @@
 package io.matriarch.chaos;
 
+import io.matriarch.harness.CheapLogins;
+import io.matriarch.harness.LongLease;
 import io.matriarch.tls.TlsException;
 import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.drill.Shell;
 import io.matriarch.users.Await;
 import io.matriarch.users.ClusterPlan;
+import io.matriarch.users.Login;
 import io.matriarch.users.MemberPlan;
 import io.matriarch.users.PlayedMember;
 import io.matriarch.users.Processes;
@@ -96,7 +99,7 @@ final class ChaosCluster implements AutoCloseable {
         Clients.background(this::supervise);
         await("its replicas", () -> isTrueOnPrimary("select count(distinct client_addr) = " + (layout.members() - 1)
                 + " from pg_stat_replication where state = 'streaming'"));
-        await("the schema", this::createSchema);
+        await("the schema", () -> createSchema(plan));
         standbyCluster.forEach(Node::heal);
         if (subscriber.isPresent()) {
             subscriber.get().start(dir);
@@ -108,8 +111,14 @@ final class ChaosCluster implements AutoCloseable {
         }
     }
 
-    private boolean createSchema() {
-        primary().flatMap(node -> node.sql().execute(String.join(";", Clients.SCHEMA)))
+    private boolean createSchema(ClusterPlan plan) {
+        List<String> statements = new ArrayList<>(Clients.SCHEMA);
+        if (options.lease().equals(LongLease.LENGTH)) {
+            for (Login login : List.of(plan.superuser, plan.replication, Clients.APP)) {
+                statements.add(CheapLogins.statement(login.user(), login.password()));
+            }
+        }
+        primary().flatMap(node -> node.sql().execute(String.join(";", statements)))
                 .ifPresent(error -> timeline.note("the schema was not created: " + error));
         return isTrueOnPrimary("select to_regproc('put') is not null");
     }

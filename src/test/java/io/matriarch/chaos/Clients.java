@@ -40,7 +40,7 @@ final class Clients implements AutoCloseable {
                     (pg_current_wal_insert_lsn() - '0/0')::bigint, current_setting('server_version_num')::int / 10000
             $$""");
 
-    private static final Login APP = new Login("app", "app");
+    static final Login APP = new Login("app", "app");
     /** A standby returns no row. An error would cost a new connection, and fill its log. */
     private static final String PUT =
             "select (result).* from (select put(?, ?) as result where not pg_is_in_recovery() offset 0) as once";

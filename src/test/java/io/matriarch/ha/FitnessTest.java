@@ -70,6 +70,14 @@ class FitnessTest {
     }
 
     @Test
+    void aCopyWhoseProofEndedWithARestartRanksBetweenNoneAndAProvenOne() {
+        Map<String, Boolean> unproven = Map.of("feed", false);
+        assertEquals(Rule.RACE_YIELDS, raceWithCopies(0, Map.of(), unproven).decision().rule());
+        assertEquals(Rule.ACQUIRE, raceWithCopies(0, unproven, Map.of()).publishing(A, NO_PROGRAM).decision().rule());
+        assertEquals(Rule.RACE_YIELDS, raceWithCopies(0, unproven, Map.of("feed", true)).decision().rule());
+    }
+
+    @Test
     void yieldsToAnEqualWithMoreSlotCopiesEvenIfThatCannotArchive() {
         Map<String, Boolean> feed = Map.of("feed", true);
         assertEquals(Rule.RACE_YIELDS, raceWithCopies(0, Map.of(), feed).decision().rule());

@@ -55,13 +55,20 @@ final class Fitness {
         if (rival.slotCopies().isEmpty() || f.standbyCluster().isPresent()) {
             return 0;
         }
-        return usable(f, rival.slotCopies().get()) - usable(f, f.postgres().handover().slotCopies());
+        Map<String, Boolean> theirs = rival.slotCopies().get();
+        Map<String, Boolean> own = f.postgres().handover().slotCopies();
+        int extraProven = countSlots(f, name -> theirs.getOrDefault(name, false))
+                - countSlots(f, name -> own.getOrDefault(name, false));
+        if (extraProven != 0) {
+            return extraProven;
+        }
+        // A restart ends the proof, but the copy may still be good.
+        return countSlots(f, theirs::containsKey) - countSlots(f, own::containsKey);
     }
 
     /** A replica may also have logical slots of its own, which no primary has recorded. */
-    private static int usable(Facts f, Map<String, Boolean> copies) {
-        return (int) LogicalSlots.in(f.view().orElseThrow()).slots().keySet().stream()
-                .filter(name -> copies.getOrDefault(name, false)).count();
+    private static int countSlots(Facts f, Predicate<String> hasCopy) {
+        return (int) LogicalSlots.in(f.view().orElseThrow()).slots().keySet().stream().filter(hasCopy).count();
     }
 
     private static boolean isEqual(Facts f, MemberName name, PeerReport report) {

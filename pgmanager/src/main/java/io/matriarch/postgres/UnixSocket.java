@@ -45,9 +45,14 @@ final class UnixSocket extends SocketImpl {
     @Override
     protected void create(boolean stream) throws IOException {
         channel = SocketChannel.open(java.net.StandardProtocolFamily.UNIX);
-        selector = Selector.open();
-        channel.configureBlocking(false);
-        registration = channel.register(selector, 0);
+        try {
+            selector = Selector.open();
+            channel.configureBlocking(false);
+            registration = channel.register(selector, 0);
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
     }
 
     /** Never waits: a server either has room in its queue or it does not. */
@@ -146,6 +151,8 @@ final class UnixSocket extends SocketImpl {
     protected void close() throws IOException {
         if (channel != null) {
             channel.close();
+        }
+        if (selector != null) {
             selector.close();
         }
     }

@@ -188,6 +188,19 @@ class OperationGateTest {
         assertEquals(List.of(), world.view().operations().open());
     }
 
+    @Test
+    void aWriteThatArrivesAfterASecondEntryIsReleasedToo() {
+        List<Command> delayed = new ArrayList<>();
+        confirmNoWrite(delayed::add);
+        try (OperationGate gate = new OperationGate(world.session(), LongCommand.PROMOTE_CLUSTER)) {
+            gate.enter();
+            gate.enter();
+            apply(delayed.get(0));
+            assertEquals(1, world.view().operations().open().size());
+        }
+        assertEquals(List.of(), world.view().operations().open());
+    }
+
     private void confirmNoWrite(Consumer<Command> network) {
         InvocationHandler unconfirmed = (proxy, method, arguments) -> {
             if (!(arguments[0] instanceof Command.Txn write)) {

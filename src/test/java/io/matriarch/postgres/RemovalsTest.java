@@ -145,6 +145,32 @@ class RemovalsTest {
     }
 
     @Test
+    void theEmptyClusterOfAnUpgradeThatWasOnlyCheckedIsRemoved() throws IOException {
+        UpgradeHome home = new UpgradeHome(live);
+        home.mark(Marker.of("u1", Phase.JOINED));
+        FakeData.write(home.newData(), 2, 1, "empty");
+
+        home.remove();
+
+        assertFalse(Files.exists(home.path()));
+        assertWhole(live.path());
+    }
+
+    @Test
+    void newDataStaysUnlessTheMarkerAndTheDataDirectoryShowThatNothingWasConverted() throws IOException {
+        UpgradeHome home = new UpgradeHome(live);
+        home.mark(Marker.of("u1", Phase.CONVERTED));
+        FakeData.write(home.newData(), 2, 1, "new");
+        assertThrows(IOException.class, home::remove);
+
+        home.mark(Marker.of("u1", Phase.JOINED));
+        Files.move(live.path(), live.sibling("elsewhere"));
+        assertThrows(IOException.class, home::remove);
+
+        assertWhole(home.newData());
+    }
+
+    @Test
     void aFailedScanDoesNotMeanThatNothingIsKept() throws IOException {
         FakeData.write(live.sibling("kept-r1"), 1, 1, "kept");
         makeUnreadable(Files.createDirectory(live.sibling("restore")).resolve("marker"));

@@ -114,6 +114,9 @@ public record UpgradeHome(DataDirectory live) {
 
     /** Removes everything, the marker last, so that a removal that is cut off is repeated. */
     public void remove() throws IOException {
+        if (isOnlyChecked()) {
+            removeEmptyCluster();
+        }
         for (Path data : List.of(oldData(), newData())) {
             Proof.require(Files.notExists(data), path() + " is not removed: " + data + " may be the only copy");
         }
@@ -121,5 +124,17 @@ public record UpgradeHome(DataDirectory live) {
             Removals.scratch(entry);
         }
         Removals.scratch(path());
+    }
+
+    private boolean isOnlyChecked() throws IOException {
+        return marker().filter(found -> found.phase() == Phase.JOINED).isPresent() && Files.notExists(oldData());
+    }
+
+    /** The primary's check leaves it for {@code pg_upgrade}. */
+    private void removeEmptyCluster() throws IOException {
+        String reason = "it is the empty cluster of an upgrade that has converted nothing";
+        Proof inPlace = OldData.replacedBy(live.realPath(), reason);
+        Removals.remove(newData(), Proof.ownCopy(reason, inPlace.mounts()).and(inPlace.premise())
+                .and(() -> Proof.require(isOnlyChecked(), "a conversion has begun")));
     }
 }

@@ -108,7 +108,10 @@ class BackupStorageIT {
         run("kill", "-CONT", Long.toString(server.pid()));
         cluster.await("the archive has caught up", () -> cluster.attempt("backup", "test").code() == 0);
         assertEquals("1001", cluster.onCopy(cluster.succeed("restore", "--to", "latest", "--beside"), ROWS));
-        assertFalse(cluster.logs().contains(secret) || cluster.logs().contains("mount"));
+        assertFalse(cluster.logs().contains(secret));
+        // The notice about a late mount concerns the volume of the test's own directories, not the repository.
+        assertEquals(List.of(), cluster.logs().lines()
+                .filter(line -> line.contains("mount") && !line.contains("INFO: a late mount of")).toList());
     }
 
     @Test

@@ -232,6 +232,7 @@ final class ChaosCluster implements AutoCloseable {
 
     /** Copies the timeline, the logs and the state of each member to a directory. */
     void keepEvidence(Path kept) throws IOException {
+        noteInterrupt();
         Files.createDirectories(kept);
         Files.write(kept.resolve("timeline.log"), timeline.lines());
         for (Node node : nodes) {
@@ -255,7 +256,15 @@ final class ChaosCluster implements AutoCloseable {
         }
     }
 
+    /** A test's timeout interrupts its thread, which could then wait for none of the programs that clean up. */
+    private void noteInterrupt() {
+        if (Thread.interrupted()) {
+            timeline.note("the test was interrupted");
+        }
+    }
+
     private synchronized void remove() {
+        noteInterrupt();
         closed = true;
         clients.close();
         try {

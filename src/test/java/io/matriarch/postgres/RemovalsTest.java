@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What keeps old data from being removed. {@link RemovalFaultsIT} has the faults that need mounts. */
 class RemovalsTest {
@@ -145,9 +146,20 @@ class RemovalsTest {
     }
 
     @Test
-    void theEmptyClusterOfAnUpgradeThatWasOnlyCheckedIsRemoved() throws IOException {
+    void aDamagedMarkerWithoutDataIsRemoved() throws IOException {
         UpgradeHome home = new UpgradeHome(live);
-        home.mark(Marker.of("u1", Phase.JOINED));
+        Files.writeString(Files.createDirectory(home.path()).resolve("marker"), "format = 'unknown'\n");
+
+        home.remove();
+
+        assertFalse(Files.exists(home.path()));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JOINED", "RETIRED"})
+    void theEmptyClusterOfAnUpgradeThatWasOnlyCheckedIsRemoved(Phase phase) throws IOException {
+        UpgradeHome home = new UpgradeHome(live);
+        home.mark(Marker.of("u1", phase));
         FakeData.write(home.newData(), 2, 1, "empty");
 
         home.remove();

@@ -114,7 +114,7 @@ public record UpgradeHome(DataDirectory live) {
 
     /** Removes everything, the marker last, so that a removal that is cut off is repeated. */
     public void remove() throws IOException {
-        if (isOnlyChecked()) {
+        if (Files.exists(newData()) && isOnlyChecked()) {
             removeEmptyCluster();
         }
         for (Path data : List.of(oldData(), newData())) {
@@ -126,8 +126,10 @@ public record UpgradeHome(DataDirectory live) {
         Removals.scratch(path());
     }
 
+    /** A member is retired with the files of its check if a later upgrade was committed in its absence. */
     private boolean isOnlyChecked() throws IOException {
-        return marker().filter(found -> found.phase() == Phase.JOINED).isPresent() && Files.notExists(oldData());
+        Phase phase = marker().map(Marker::phase).orElse(Phase.NONE);
+        return (phase == Phase.JOINED || phase == Phase.RETIRED) && Files.notExists(oldData());
     }
 
     /** The primary's check leaves it for {@code pg_upgrade}. */

@@ -168,14 +168,22 @@ class RemovalsTest {
         assertWhole(live.path());
     }
 
-    @Test
-    void newDataStaysUnlessTheMarkerAndTheDataDirectoryShowThatNothingWasConverted() throws IOException {
+    @ParameterizedTest
+    @EnumSource(names = {"JOINED", "RETIRED"})
+    void newDataStaysUnlessTheMarkerAndTheDirectoriesShowThatNothingWasConverted(Phase phase) throws IOException {
         UpgradeHome home = new UpgradeHome(live);
         home.mark(Marker.of("u1", Phase.CONVERTED));
         FakeData.write(home.newData(), 2, 1, "new");
         assertThrows(IOException.class, home::remove);
 
-        home.mark(Marker.of("u1", Phase.JOINED));
+        Files.writeString(home.path().resolve("marker"), "format = 'unknown'\n");
+        assertThrows(IOException.class, home::remove);
+
+        home.mark(Marker.of("u1", phase));
+        Files.createDirectory(home.oldData());
+        assertThrows(IOException.class, home::remove);
+
+        Files.delete(home.oldData());
         Files.move(live.path(), live.sibling("elsewhere"));
         assertThrows(IOException.class, home::remove);
 

@@ -51,7 +51,7 @@ class RestoreSettingsIT {
     private static void restartWith(BackedUpCluster cluster, Map<String, String> parameters) throws Exception {
         set(cluster, parameters);
         cluster.await("a restart is pending", () -> cluster.succeed("list").contains("Pending restart"));
-        cluster.succeed("restart", "demo", "--force");
+        cluster.restartServers();
     }
 
     @Test

@@ -59,7 +59,7 @@ class UnfitCandidateIT {
         assumeTrue(Files.exists(Program.POSTGRES.path().resolveSibling("pg_createsubscriber")), "needs PostgreSQL 17");
         try (BackedUpCluster cluster = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 2, "null", "")) {
             cluster.succeed("edit-config", "--force", "-p", "wal_level=logical");
-            cluster.succeed("restart", cluster.sql("SHOW cluster_name"), "--force");
+            cluster.restartServers();
             cluster.awaitReplicas(1);
             cluster.sql("SELECT pg_create_logical_replication_slot('cdc', 'pgoutput', failover => true)");
             String cure = "edit-config -p hot_standby_feedback=on -p sync_replication_slots=on";

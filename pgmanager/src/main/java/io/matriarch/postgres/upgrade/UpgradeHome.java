@@ -136,7 +136,7 @@ public record UpgradeHome(DataDirectory live) {
     private void removeEmptyCluster() throws IOException {
         String reason = "it is the empty cluster of an upgrade that has converted nothing";
         Proof inPlace = OldData.replacedBy(live.realPath(), reason);
-        Removals.remove(newData(), Proof.ownCopy(reason, inPlace.mounts()).and(inPlace.premise())
+        new OldData(live, newData()).remove(List.of(), Proof.ownCopy(reason, inPlace.mounts()).and(inPlace.premise())
                 .and(() -> Proof.require(isOnlyChecked(), "a conversion has begun")));
     }
 }

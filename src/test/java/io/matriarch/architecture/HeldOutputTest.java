@@ -56,8 +56,7 @@ class HeldOutputTest {
             System.setErr(err);
         }
         // Threads of earlier tests may still log.
-        return screen.toString(UTF_8).lines()
-                .filter(line -> line.matches("out|err|result|afterwards|.*: logged")).toList();
+        return screen.toString(UTF_8).lines().filter(line -> line.matches("\\w+|.*: logged")).toList();
     }
 
     private static TestIdentifier identifier(UniqueId id) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.harness.Needs;
+import io.matriarch.harness.OnDisk;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.harness.S3Server;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Repositories on storage servers, all of them on loopback. */
 @Needs({Program.POSTGRES, Program.PGBACKREST, Program.RCLONE})
 @Tag(Part.NEWEST)
+@OnDisk // on a volume of their own, the agents log a notice with the word "mount"
 class BackupStorageIT {
 
     private static final String ROWS = "SELECT count(*) FROM orders";
@@ -108,10 +110,7 @@ class BackupStorageIT {
         run("kill", "-CONT", Long.toString(server.pid()));
         cluster.await("the archive has caught up", () -> cluster.attempt("backup", "test").code() == 0);
         assertEquals("1001", cluster.onCopy(cluster.succeed("restore", "--to", "latest", "--beside"), ROWS));
-        assertFalse(cluster.logs().contains(secret));
-        // The notice about a late mount concerns the volume of the test's own directories, not the repository.
-        assertEquals(List.of(), cluster.logs().lines()
-                .filter(line -> line.contains("mount") && !line.contains("INFO: a late mount of")).toList());
+        assertFalse(cluster.logs().contains(secret) || cluster.logs().contains("mount"));
     }
 
     @Test

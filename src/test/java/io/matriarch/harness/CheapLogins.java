@@ -5,7 +5,7 @@ import org.postgresql.util.PasswordUtil;
 
 /**
  * SCRAM with one iteration instead of 4,096. Agents, commands and clients that log in again and again otherwise spend
- * much of a test's CPU time on the hash. Not for tests with production deadlines, in which a login's time counts.
+ * up to a tenth of their time on the hash. Not for tests with production deadlines, in which a login's time counts.
  */
 public final class CheapLogins {
 

@@ -144,6 +144,10 @@ class DirectoryRecoveryIT implements TlsProbe {
         assertPrinted("HAProxy");
         ClusterDirectory directory = new ClusterDirectory(path);
         assertEquals(2, Authority.MEMBERS.all(directory).size());
+        for (String file : List.of("ca.crt", "raft-ca.crt")) { // later versions read these files
+            assertEquals(ClusterDirectory.read(issued.resolve(file)),
+                    ClusterDirectory.read(path.resolve("former-" + file)));
+        }
 
         ClusterNode model = directory.nodes().get(0);
         ClusterNode added = model.peer(FakeDeployment.node("d"), Kind.VOTER);

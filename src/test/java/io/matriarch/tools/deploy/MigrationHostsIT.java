@@ -14,14 +14,19 @@ import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.migrate.Check;
 import io.matriarch.tools.migrate.Orders.Agent;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,6 +123,25 @@ class MigrationHostsIT {
         assertFalse(command().hasGroup());
         prepare();
         assertEquals(3, new ClusterDirectory(options.directory()).nodes().size());
+    }
+
+    /** A rollback may read this record with a later version. */
+    @Test
+    void theRecordOnAHostKeepsItsFormat() throws Exception {
+        prepare();
+        StringBuilder record = new StringBuilder();
+        try (Stream<Path> files = Files.list(machines.path(SECOND, "var/lib/matriarch-migration"))) {
+            for (Path file : files.sorted().toList()) {
+                record.append("== ").append(file.getFileName()).append('\n').append(Files.readString(file));
+            }
+        }
+        Path source = machines.path(SECOND, "patroni/1.yml");
+        String summed = "patroni " + Base64.getEncoder().encodeToString(Files.readAllBytes(source)) + " " + source
+                + "\nvariables UEFUUk9OSV9OQU1FPWRiMQA=\n";
+        byte[] sum = MessageDigest.getInstance("SHA-256").digest(summed.getBytes(StandardCharsets.UTF_8));
+        String golden = Files.readString(Path.of("src/test/resources/golden/migration-host-v1.txt"));
+        assertEquals(golden.replace("SHA256", HexFormat.of().formatHex(sum)).replace("\\0\n", "\0")
+                .replace("ROOT", machines.path(SECOND, "").toString()), record.toString());
     }
 
     @Test

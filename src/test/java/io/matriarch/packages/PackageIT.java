@@ -157,10 +157,12 @@ class PackageIT {
     @Test
     void everyUnitCanReadTheDirectoryThatTheManualMakesWithoutApt() throws Exception {
         try (CopyOfThisSystem system = CopyOfThisSystem.start(view, packages); Stream<Path> files = Files.list(Path.of("packaging/systemd"))) {
-            system.succeed("rm -rf /etc/matriarch; " + Files.readAllLines(Path.of("packaging/docs/install.md")).stream()
-                    .filter(line -> line.matches("install -d .*/etc/matriarch\\b.*")).findFirst().orElseThrow());
+            String create = Files.readAllLines(Path.of("packaging/docs/install.md")).stream().map(String::strip)
+                    .filter(line -> line.matches("install -d .*/etc/matriarch\\b.*")).findFirst().orElseThrow();
+            system.succeed("rm -rf /etc/matriarch; " + create);
+            system.succeed(create.replace("/etc/matriarch", "/etc/matriarch-%i")); // for the template units
             List<Path> units = files.filter(file -> file.toString().endsWith(".service")).toList();
-            assertEquals(4, units.size());
+            assertEquals(6, units.size());
             for (Path unit : units) {
                 List<String> lines = Files.readAllLines(unit);
                 String configuration = lines.stream().filter(line -> line.startsWith("ExecStart=")).findFirst().orElseThrow().replaceFirst(".* ", "");

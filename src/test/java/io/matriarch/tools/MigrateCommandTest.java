@@ -1,6 +1,8 @@
 package io.matriarch.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.raft.GroupStatus;
@@ -29,5 +31,15 @@ class MigrateCommandTest {
     void aPeerThatNeverAnswersIsNamed() {
         assertEquals(new Check(Check.Verdict.BAD, "new group", "these peers do not answer: [10.0.0.1:2380]. Start a waiting peer on every"
                 + " host (matriarch witness FILE)"), MigrateCommand.group(() -> withPeerThatIs(Role.UNREACHABLE)));
+    }
+
+    @Test
+    void rollbackHidesTheOptionsOfARunButStillReadsThem() {
+        FakeWorld world = new FakeWorld();
+        assertEquals(0, world.run("", "migrate", "rollback", "--help"));
+        assertTrue(world.out().contains("--from"), world::out);
+        assertFalse(world.out().contains("--witness"), world::out);
+        assertEquals(2, world.run("", "migrate", "rollback", "--from", "old.yml", "--witness", "w=127.0.0.1"));
+        assertTrue(world.err().contains("need --send"), world::err);
     }
 }

@@ -211,7 +211,7 @@ public final class MatriarchCommand implements Runnable {
         all.put("raft", RaftCommand::new);
         all.put("setup", SetupCommand::new);
         all.put("tls", TlsCommand::new);
-        all.put("migrate", MigrateCommand::new);
+        all.put("migrate", MigrateCommand::commandLine);
         all.put("demo", DemoCommand::new);
         all.put("gameday", GamedayCommand::new);
         all.put("bench", BenchCommand::new);

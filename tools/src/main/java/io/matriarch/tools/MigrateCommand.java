@@ -19,8 +19,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** {@code migrate}: from Patroni to the embedded group, and back. */
@@ -54,6 +57,18 @@ final class MigrateCommand extends CommandFamily {
 
     MigrateCommand(Invocation root) {
         super(root);
+    }
+
+    /** Returns the command. Its rollback accepts all options of a run, but its help omits those that it ignores. */
+    static CommandLine commandLine(Invocation root) {
+        CommandLine line = new CommandLine(new MigrateCommand(root));
+        CommandSpec rollback = line.getSubcommands().get("rollback").getCommandSpec();
+        for (String name : List.of("--dir", "--raft-port", "--witness", "--without-witness",
+                PostgresVersions.ALLOW_OPTION)) {
+            OptionSpec option = rollback.findOption(name);
+            rollback.remove(option).addOption(option.toBuilder().hidden(true).build());
+        }
+        return line;
     }
 
     /** What runs the cluster before the migration. */

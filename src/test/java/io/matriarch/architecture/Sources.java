@@ -100,10 +100,14 @@ final class Sources {
             return new String(code);
         }
 
-        /** Returns the packages of the product that the file imports. The marker {@code Internal} does not count: every package may use it. */
+        /**
+         * Returns the packages of the product that the file imports. Every package may use the marker {@code Internal}
+         * and the constants of {@code EventNames}, which have no behavior, so they do not count.
+         */
         Set<String> productImports() {
             Set<String> found = new TreeSet<>();
-            Matcher m = IMPORT.matcher(text.replace("import io.matriarch.config.Internal;", ""));
+            Matcher m = IMPORT.matcher(text.replace("import io.matriarch.config.Internal;", "")
+                    .replace("import io.matriarch.config.EventNames;", ""));
             while (m.find()) {
                 found.add(m.group(1).substring(0, m.group(1).length() - 1));
             }

@@ -19,7 +19,7 @@ final class Wording {
     /** Maps each misleading expression to the term to use instead. */
     private static final Map<Pattern, String> MISLEADING = Stream.of(
             Map.entry("(the|its) log(?![.-]\\w| (section|settings|messages|lines))", "WAL, the Raft log, the agent's log or the PostgreSQL log"),
-            Map.entry("found(s|ed|ing|er)", "bootstrap (PostgreSQL) or form (the Raft group)"),
+            Map.entry("(?<!`)found(s|ed|ing|er)", "bootstrap (PostgreSQL) or form (the Raft group)"),
             Map.entry("(is|are|was|were|be|been) ended|end(s|ed)? (it|its|them|PostgreSQL)", "stop, kill, terminate or cancel"),
             Map.entry("(certificate|lease|lock|key)s? (has |have )?end(s|ed)", "expires"),
             Map.entry("anew", "again, or reinitialized"),

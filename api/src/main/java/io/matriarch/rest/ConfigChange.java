@@ -1,6 +1,7 @@
 package io.matriarch.rest;
 
 import io.matriarch.cluster.DynamicConfig;
+import io.matriarch.config.EventNames;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -18,7 +19,10 @@ public record ConfigChange(String action, Map<String, Object> changes) {
     /** Compares a document with a patch of it or, with {@code whole}, with its replacement. */
     public static ConfigChange of(Map<String, Object> before, Map<String, Object> asked, boolean whole) {
         Map<String, Object> changes = changes(before, asked, whole);
-        return new ConfigChange(!changes.containsKey("pause") ? "config" : DynamicConfig.isOn(asked.get("pause")) ? "pause" : "resume", changes);
+        if (!changes.containsKey("pause")) {
+            return new ConfigChange(EventNames.CONFIG, changes);
+        }
+        return new ConfigChange(DynamicConfig.isOn(asked.get("pause")) ? EventNames.PAUSE : EventNames.RESUME, changes);
     }
 
     /** The sentence of the event. */

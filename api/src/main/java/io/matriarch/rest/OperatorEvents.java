@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.config.EventNames;
 import io.matriarch.loop.NodeStatus;
 import io.matriarch.site.SiteOrder;
 import java.time.Instant;
@@ -15,9 +16,16 @@ import java.util.Optional;
 /** Notes in the journal what operators did: who, from which address, and what became of it. */
 final class OperatorEvents {
 
-    private static final Map<String, String> ACTIONS = Map.of("POST switchover", "switchover", "POST failover", "failover",
-            "DELETE switchover", "cancel switchover", "POST restart", "restart", "DELETE restart", "cancel restart",
-            "POST reinitialize", "reinitialize", "PATCH config", "config", "PUT config", "config", "POST site", "site");
+    private static final Map<String, String> ACTIONS = Map.of(
+            "POST switchover", EventNames.SWITCHOVER,
+            "POST failover", EventNames.FAILOVER,
+            "DELETE switchover", EventNames.CANCEL_SWITCHOVER,
+            "POST restart", EventNames.RESTART,
+            "DELETE restart", EventNames.CANCEL_RESTART,
+            "POST reinitialize", EventNames.REINITIALIZE,
+            "PATCH config", EventNames.CONFIG,
+            "PUT config", EventNames.CONFIG,
+            "POST site", EventNames.SITE);
     /** What a switchover or a restart may be asked with. */
     private static final List<String> WISHES = List.of("leader", "candidate", "member", "site", "scheduled_at", "schedule", "role", "restart_pending", "force", "from_leader");
 
@@ -58,12 +66,12 @@ final class OperatorEvents {
         facts.put("from", request.clientAddress());
         facts.put("status", reply.status());
         Map<String, Object> asked = request.body().object();
-        if (action.equals("site") && SiteOrder.Action.CHECK.name().equals(asked.get("action"))) {
+        if (action.equals(EventNames.SITE) && SiteOrder.Action.CHECK.name().equals(asked.get("action"))) {
             return;
         }
         String name = action;
         String text;
-        if (action.equals("config")) {
+        if (action.equals(EventNames.CONFIG)) {
             ConfigChange change = ConfigChange.of(before, asked, request.method().equals("PUT"));
             if (change.changes().isEmpty()) {
                 return;

@@ -2,6 +2,7 @@ package io.matriarch.removal;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.matriarch.config.EventNames;
 import io.matriarch.config.Internal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -79,14 +80,14 @@ public final class Removals {
         } catch (IOException e) {
             String refusal = subject + " is not removed: " + (e.getClass() == IOException.class ? e.getMessage() : e);
             if (!refusal.equals(REFUSALS.put(subject, refusal))) {
-                DataEvents.record("REMOVAL_REFUSED", refusal, told);
+                DataEvents.record(EventNames.REMOVAL_REFUSED, refusal, told);
             }
             throw new IOException(refusal, e);
         }
         REFUSALS.remove(subject);
         String text = "removing " + subject + ": " + proof.reason();
         LOG.info("{}", text);
-        DataEvents.record("DATA_REMOVED", text, told);
+        DataEvents.record(EventNames.DATA_REMOVED, text, told);
         removal.delete();
     }
 

@@ -58,9 +58,7 @@ final class EtcdCommand {
             return 0;
         }
         if (Stream.of("-h", "--h", "-help", "--help").anyMatch(arguments::contains)) {
-            System.out.print("Usage:\n\n  etcd [flags]\n    Start a member.\n\n  etcd --version\n  etcd --help\n\n  etcd --config-file FILE\n    Read all"
-                    + " flags from a YAML file and ignore other flags.\n\nExample: matriarch etcd --data-dir /var/lib/matriarch/etcd\n"
-                    + FlagTable.load().usage());
+            System.out.print(usage());
             return 0;
         }
         try {
@@ -178,5 +176,11 @@ final class EtcdCommand {
             LOG.info("ready to serve client requests");
             systemd.ready();
         }
+    }
+
+    static String usage() {
+        return "Usage:\n\n  etcd [flags]\n    Start a member.\n\n  etcd --version\n  etcd --help\n\n"
+                + "  etcd --config-file FILE\n    Read all flags from a YAML file and ignore other flags.\n\n"
+                + "Example: matriarch etcd --data-dir /var/lib/matriarch/etcd\n" + FlagTable.load().usage();
     }
 }

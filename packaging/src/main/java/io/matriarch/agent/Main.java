@@ -28,20 +28,8 @@ public final class Main {
             // without the parser of the command line: a lock may have to be renewed before it would have looked at this
             System.exit(AgentCommand.run(Optional.of(Path.of(arguments[1]))));
         }
-        CommandLine line = MatriarchCommand.commandLine(arguments);
-        line.getCommandSpec().version(line.getCommandName().equals("patroni") ? "patroni " + Version.SURFACE
-                : "matriarch " + Version.PRODUCT);
         String verb = arguments.length == 0 ? "" : arguments[0];
-        boolean named = line.getSubcommands().containsKey(verb);
-        if (verb.equals("agent") || !named) {
-            line.addSubcommand("agent", new AgentCommand());
-        }
-        if (verb.equals("witness") || !named) {
-            line.addSubcommand("witness", new WitnessCommand());
-        }
-        if (verb.equals("router") || !named) {
-            line.addSubcommand("router", new RouterCommand());
-        }
+        CommandLine line = commandLine(verb, arguments);
         boolean forAnOperator = !verb.equals("router") && Stream.of(arguments).noneMatch(Set.of("agent", "witness")::contains);
         if (forAnOperator && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             PatroniLog.ofCommands(context, System.getenv());
@@ -52,5 +40,23 @@ public final class Main {
             Version.printCommit();
         }
         System.exit(code);
+    }
+
+    /** Returns the parser for the command {@code verb}, or for all commands if there is no such command. */
+    static CommandLine commandLine(String verb, String... arguments) {
+        CommandLine line = MatriarchCommand.commandLine(arguments);
+        line.getCommandSpec().version(line.getCommandName().equals("patroni") ? "patroni " + Version.SURFACE
+                : "matriarch " + Version.PRODUCT);
+        boolean named = line.getSubcommands().containsKey(verb);
+        if (verb.equals("agent") || !named) {
+            line.addSubcommand("agent", new AgentCommand());
+        }
+        if (verb.equals("witness") || !named) {
+            line.addSubcommand("witness", new WitnessCommand());
+        }
+        if (verb.equals("router") || !named) {
+            line.addSubcommand("router", new RouterCommand());
+        }
+        return line;
     }
 }

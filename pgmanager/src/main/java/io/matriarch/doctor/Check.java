@@ -3,23 +3,312 @@ package io.matriarch.doctor;
 import java.util.EnumSet;
 import java.util.Locale;
 
-/** What is looked for. The ids are part of the interface: scripts and alarms name them. */
+/**
+ * What is looked for. The ids are part of the interface: scripts and alarms name them. The comments below become
+ * checks.md, with a row for each severity and colon.
+ */
 public enum Check {
-    FAILOVER_NOBODY, FAILOVER_LAG, FAILOVER_REPLAY, FAILOVER_SITE,
-    QUORUM_EVEN, QUORUM_MARGIN, PEERS_DIFFER, NET_PARTIAL, REST_BLOCKED, RAFT_FSYNC, RAFT_SHARED_DISK, RAFT_SPACE,
-    CLOCK_OFFSET, STALL_LEASE, TTL_RULE,
-    SLOT_RETAINS, SLOT_UNBOUNDED, SLOT_RECREATED, DISK_DATA, ARCHIVE_FAILS, ARCHIVE_GAP, BACKUP_OLD, WAL_GONE,
-    SLOT_FORKED, SENDERS_FEW, STANDBY_PARAMS, REWIND_IMPOSSIBLE, HBA_MESH, PGPASS_SHARED, CHECKSUMS_DIFFER,
-    SYNC_MISSING, ASYNC_LOSS, COLLATION, XID_AGE, PAUSE_OLD, RESTART_PENDING,
-    POSTGRES_TWICE, AUTO_RESTART, REMOVE_IPC, MEMORY, HUGE_PAGES, CONNECTIONS,
-    LB_SLOW, LB_ABSENT, KEEPALIVE, REST_OPEN, SECRETS_READABLE, GUARD_OFF,
-    SLOTS_LOGICAL, CONFIG_IGNORED, BOOTSTRAP_DIFFERS, STANDBY_SOURCE,
-    REPLICA_DOWN, TIMELINE_BEHIND, VERSIONS_MIXED, DATA_UNUSABLE, POSTMASTER_SILENT, CERT_END, PG_BINARY_NEWER,
-    PG_VERSION_UNKNOWN, WAL_LINK,
-    PASSWORD_REJECTED, REPLAY_PAUSED, ROLL_UNFINISHED, TIMELINE_GRANTS, SYNC_COMMIT, PROMOTION_STUCK,
-    CONFIG_OVERRIDDEN, HOOK_FAILED, ROLE_HOOK_FAILED,
-    BACKUP_CONFIG, BACKUP_REPOSITORY, BACKUP_MISSING, BACKUP_GAP, BACKUP_DAMAGED, BACKUP_INHERITED, BACKUP_ENCRYPTION, RESTORE_TEST, AMCHECK, RESTORE_OPEN,
-    SERVICE_LIMITED, OPERATION_OPEN, UPGRADE_OPEN, UPGRADE_CHANGED_DATA, SPLIT_BRAIN, SITE_LINK,
+    /** Critical: No member could take over from the primary. Warning: The cluster has a single member. */
+    FAILOVER_NOBODY,
+    /** Warning: A candidate lags by more than {@code maximum_lag_on_failover}. */
+    FAILOVER_LAG,
+    /**
+     * Warning: A replica would replay WAL for over 10 s before promotion, or runs {@code restore_command} directly.
+     * Hint: It has {@code recovery_min_apply_delay}, or [other settings that it can wait
+     * for](failures.md#what-a-promotion-or-a-replicas-start-can-wait-for).
+     */
+    FAILOVER_REPLAY,
+    /**
+     * Hint, warning, critical: A standby site [could not be promoted](sites.md#test-the-standby-site), or a member
+     * lacks the key {@code site}. Or the [loss of a site](sites.md#one-cluster-across-zones) would cost the Raft
+     * majority, all successors or commits. Without that key, it reports that all candidates are at the primary's site,
+     * by the tag {@code site}, {@code datacenter}, {@code dc}, {@code zone}, {@code availability_zone} or
+     * {@code region}.
+     */
+    FAILOVER_SITE,
+    /** Warning: The number of Raft voters is even. */
+    QUORUM_EVEN,
+    /** Critical: A voter is down and another failure would lose the quorum, or the store does not respond. */
+    QUORUM_MARGIN,
+    /**
+     * Warning: A member's {@code raft.partner_addrs} names no other voter, or members list different peers before the
+     * group has formed.
+     */
+    PEERS_DIFFER,
+    /**
+     * Critical: A member cannot reach the REST API, Raft port or PostgreSQL of another that responds to the command or
+     * a third member.
+     */
+    NET_PARTIAL,
+    /** Critical: An agent runs, but no other member reaches its REST API, although they reach its other ports. */
+    REST_BLOCKED,
+    /**
+     * Warning: A small synced write on the Raft disk takes over 20 ms (median of five). Critical: It takes over 1 s.
+     */
+    RAFT_FSYNC,
+    /** Hint: The Raft disk is slow, and also holds the data directory. */
+    RAFT_SHARED_DISK,
+    /** Critical: Less than 64 MB is free for the Raft log. */
+    RAFT_SPACE,
+    /** Warning: Two clocks differ by more than 1 s. */
+    CLOCK_OFFSET,
+    /** Hint: A stall or the network has lengthened the leader lease. Warning: The lease is too short for either. */
+    STALL_LEASE,
+    /**
+     * Warning: {@code ttl} is less than {@code loop_wait + 2 * retry_timeout}. The agents then use shorter intervals.
+     */
+    TTL_RULE,
+    /**
+     * Warning: An inactive slot retains over 1 GB of WAL, or any slot over three quarters of
+     * {@code max_slot_wal_keep_size}. Or a member of a standby site has [a stale copy of a failover
+     * slot](sites.md#swap-the-roles). Critical: A slot of that size exceeds the free space, or the disk fills within a
+     * day.
+     */
+    SLOT_RETAINS,
+    /**
+     * Hint: [{@code max_slot_wal_keep_size}](slots.md#limit-the-retained-wal) is -1 or exceeds the WAL volume. Warning:
+     * It is -1, and a slot belongs to no member, present or absent.
+     */
+    SLOT_UNBOUNDED,
+    /**
+     * Critical: A logical slot [was created again](slots.md#a-logical-slot-was-created-again), and that is not
+     * acknowledged.
+     */
+    SLOT_RECREATED,
+    /**
+     * Warning: Less than 10% and less than 20 GB is free, or the disk fills within a day. A forecast needs growth in
+     * each third of the last 30 minutes. Critical: Less than 3% and less than 20 GB is free, less than 512 MB is free,
+     * or the disk fills within four hours.
+     */
+    DISK_DATA,
+    /**
+     * Critical: The archiver's last attempt failed, or WAL has waited for a minute in which nothing was archived, and
+     * {@code backup-repository} does not name the cause.
+     */
+    ARCHIVE_FAILS,
+    /**
+     * Critical: [WAL of an earlier primary](archive.md) is lost, cannot be archived, or has the name of another
+     * server's. Warning: The archive may have that WAL.
+     */
+    ARCHIVE_GAP,
+    /**
+     * Critical: pgBackRest or WAL-G has no backup from the last two days. Managed backups are not checked here.
+     * Warning: The backup tool fails. Hint: No backup tool is known, and not all members are on loopback.
+     */
+    BACKUP_OLD,
+    /**
+     * Critical: A replica or slot needs WAL that was removed. Warning: The replica's {@code restore_command} may find
+     * that WAL.
+     */
+    WAL_GONE,
+    /**
+     * Warning: A logical consumer [may be ahead](slots.md#a-consumer-may-be-ahead-after-a-failover) after a failover.
+     * Critical: It resumed beyond the fork, or the slot came back with an undo.
+     */
+    SLOT_FORKED,
+    /**
+     * Warning: {@code max_wal_senders} or {@code max_replication_slots} is too low for a base backup, or leaves no slot
+     * free for the [drain flag](pools.md#the-drain-flag).
+     */
+    SENDERS_FEW,
+    /** Critical: {@code max_connections} or a similar limit is lower on a replica than on the primary. */
+    STANDBY_PARAMS,
+    /** Warning: Data checksums and {@code wal_log_hints} are both off. */
+    REWIND_IMPOSSIBLE,
+    /**
+     * Critical: A member's replication or rewind user cannot log in to another member. Warning: {@code pg_hba.conf}
+     * differs from {@code postgresql.pg_hba}.
+     */
+    HBA_MESH,
+    /** Warning: Something else writes the agent's password file. */
+    PGPASS_SHARED,
+    /** Warning: A replica's data checksum setting is not the primary's. */
+    CHECKSUMS_DIFFER,
+    /**
+     * Warning: Synchronous mode has no synchronous standby. Critical: In addition, {@code synchronous_mode_strict} is
+     * on, or a statement older than 10 s waits for a standby.
+     */
+    SYNC_MISSING,
+    /** Hint: {@code synchronous_mode} is not set. */
+    ASYNC_LOSS,
+    /**
+     * Warning, critical: glibc or ICU versions differ between members. Critical: They differ from the version that
+     * built the indexes.
+     */
+    COLLATION,
+    /** Warning: The transaction ID age exceeds 500 million. Critical: It exceeds 1.5 billion, so wraparound is near. */
+    XID_AGE,
+    /** Warning: The cluster has been paused for over an hour. */
+    PAUSE_OLD,
+    /** Hint: Settings require a restart. */
+    RESTART_PENDING,
+    /** Critical: The system starts another server on the same data directory or port. */
+    POSTGRES_TWICE,
+    /** Warning: needrestart may restart the agents. */
+    AUTO_RESTART,
+    /** Critical: systemd removes the shared memory of the agent's user, which is not a system user. */
+    REMOVE_IPC,
+    /** Warning: {@code shared_buffers} plus one {@code work_mem} per connection exceeds RAM. */
+    MEMORY,
+    /** Hint: {@code shared_buffers} is 8 GB or more, and no huge pages are reserved. */
+    HUGE_PAGES,
+    /** Warning: 90% of the connections are in use. */
+    CONNECTIONS,
+    /** Warning: The fastest load balancer checks less often than every 2.5 s. */
+    LB_SLOW,
+    /** Hint: No load balancer has checked for ten minutes, despite ten remote sessions. */
+    LB_ABSENT,
+    /** Hint: There are remote sessions, and {@code tcp_keepalives_idle} exceeds 30 minutes. */
+    KEEPALIVE,
+    /** Critical: Any client may restart PostgreSQL and change settings. */
+    REST_OPEN,
+    /** Warning: The configuration or a key is world-readable. */
+    SECRETS_READABLE,
+    /** Warning: PostgreSQL runs without a guard, or the watchdog is unusable. */
+    GUARD_OFF,
+    /**
+     * Warning: A failover would lose a logical slot. Either it is not listed under {@code slots}, or it has
+     * {@code failover = true} while a candidate has {@code sync_replication_slots} or {@code hot_standby_feedback} off,
+     * or [no complete copy](slots.md#permanent-failover-slots). Warning: From PostgreSQL 17 on, consumers are [not held
+     * back](slots.md#hold-back-logical-consumers) in a synchronous mode, or an entry of {@code slots} with
+     * {@code failover: true} is not a failover slot. Hint: From PostgreSQL 17 on, another entry of {@code slots} is not
+     * a failover slot.
+     */
+    SLOTS_LOGICAL,
+    /**
+     * Warning: The agent would report a problem in its file at startup, or the dynamic configuration has ignored
+     * settings.
+     */
+    CONFIG_IGNORED,
+    /**
+     * Hint: {@code bootstrap.dcs} was edited and reloaded, and differs from the dynamic configuration. An edit while
+     * the agent is stopped cannot be distinguished from a later {@code edit-config}, and is not reported.
+     */
+    BOOTSTRAP_DIFFERS,
+    /** Hint: A standby cluster follows a single address. */
+    STANDBY_SOURCE,
+    /**
+     * Warning: A member does not respond, or its PostgreSQL is down or receives no WAL. Critical: That member is the
+     * primary.
+     */
+    REPLICA_DOWN,
+    /** Warning: A replica is on an older timeline. */
+    TIMELINE_BEHIND,
+    /** Hint: Members run different versions of Matriarch or PostgreSQL. */
+    VERSIONS_MIXED,
+    /**
+     * Critical: The data directory is not writable, a [volume is not mounted](volumes.md), or a tablespace lacks its
+     * files.
+     */
+    DATA_UNUSABLE,
+    /** Critical: PostgreSQL runs but accepts no new session. A query timeout is listed as not examined. */
+    POSTMASTER_SILENT,
+    /** Warning: A certificate expires within 30 days. Critical: It expires within 7 days. */
+    CERT_END,
+    /** Warning: The installed binaries and the running server differ in version. */
+    PG_BINARY_NEWER,
+    /**
+     * Warning: The agent does not know this [major version](support.md#postgresql). The finding lists the missing
+     * guarantees.
+     */
+    PG_VERSION_UNKNOWN,
+    /**
+     * Warning: A clone could not keep the [link {@code pg_wal}](volumes.md#wal-on-another-volume). Hint: The next clone
+     * cannot keep it.
+     */
+    WAL_LINK,
+    /** Critical: PostgreSQL rejects a member's configured replication or rewind password. */
+    PASSWORD_REJECTED,
+    /** Warning: WAL replay is paused on a replica. */
+    REPLAY_PAUSED,
+    /** Warning: A {@code matriarch roll} was interrupted and not resumed. */
+    ROLL_UNFINISHED,
+    /**
+     * Warning: [Timeline numbers](concepts.md#timelines) can repeat, because a member runs Patroni or an [older
+     * version](older-versions.md). Or a member was promoted by hand, or the backup repository has a timeline more than
+     * 100 ahead.
+     */
+    TIMELINE_GRANTS,
+    /**
+     * Warning: In a synchronous mode, the server, a database or a role has {@code synchronous_commit} set to
+     * {@code off}, {@code local} or {@code remote_write}.
+     */
+    SYNC_COMMIT,
+    /** Critical: {@code pre_promote} has failed and there is no primary, or a promotion has run for over 10 s. */
+    PROMOTION_STUCK,
+    /** Warning, hint: A configured setting is [overridden](operations.md#overridden-settings) with another value. */
+    CONFIG_OVERRIDDEN,
+    /** Warning: The last run of {@code pre_promote}, {@code before_stop} or {@code on_reload} failed. */
+    HOOK_FAILED,
+    /**
+     * Warning: The last run of the [callback](diagnosis.md#failed-callbacks-and-hooks) {@code on_start},
+     * {@code on_stop}, {@code on_restart} or {@code on_role_change} failed. Critical: It was {@code on_start} or
+     * {@code on_role_change} on the leader.
+     */
+    ROLE_HOOK_FAILED,
+    /**
+     * Warning: pgBackRest ignores one of {@code backup.options}. Critical: The section {@code backup} is invalid, so no
+     * backups are taken.
+     */
+    BACKUP_CONFIG,
+    /**
+     * Warning: A member cannot use the repository. Critical: That stops the archiver. Or the member is the primary, and
+     * the cause is not an unreachable repository, {@code archive_mode} or your own {@code archive_command}. After 30
+     * minutes of measurements, the finding says when the disk will be full.
+     */
+    BACKUP_REPOSITORY,
+    /** Warning: The last backup failed, or one is an hour overdue. Critical: There is no backup. */
+    BACKUP_MISSING,
+    /** Warning: A gap in the archive cuts off older backups. Critical: The gap follows the newest backup. */
+    BACKUP_GAP,
+    /**
+     * Hint: An older backup has found pages with a wrong checksum. Critical: The newest backup has found such pages.
+     */
+    BACKUP_DAMAGED,
+    /**
+     * Hint: [Inherited backups](backup.md#choose-how-long-backups-stay) keep all WAL from expiring. Warning: That
+     * exceeds the default retention period.
+     */
+    BACKUP_INHERITED,
+    /** Hint: The repository is not encrypted. */
+    BACKUP_ENCRYPTION,
+    /** Warning: The last restore test failed, or one is an hour overdue. */
+    RESTORE_TEST,
+    /**
+     * Hint: The restore test could not run {@code pg_amcheck}. Warning: It could not check a relation. Critical: It
+     * [has found damage](backup.md#find-and-repair-damage).
+     */
+    AMCHECK,
+    /** Hint: A restore is being prepared. Warning: It waits for an operator. Critical: It stops writes. */
+    RESTORE_OPEN,
+    /**
+     * Hint: The kernel refuses real-time priority to the guard (cgroup v1 without a real-time budget), or systemd is
+     * older than 244 and leaves the kernel's log readable. Expect both on RHEL 8.
+     */
+    SERVICE_LIMITED,
+    /**
+     * Hint: A [long command](operations.md#one-long-command-at-a-time) is running. Warning: A migration or an operation
+     * of a later version is open. Critical: That operation lets no member become primary, or its key cannot be read.
+     * This check also reports an unfinished [site switchover](sites.md#swap-the-roles).
+     */
+    OPERATION_OPEN,
+    /**
+     * Hint: A major upgrade is being planned. Warning: It waits for {@code upgrade finish}. Critical: It stops writes.
+     */
+    UPGRADE_OPEN,
+    /**
+     * Critical: The cluster runs on [data that was changed while {@code pg_upgrade}
+     * ran](upgrade.md#if-data-is-changed-during-the-upgrade).
+     */
+    UPGRADE_CHANGED_DATA,
+    /** Critical: This cluster and [the other site](sites.md#if-the-primary-site-is-lost) both accept writes. */
+    SPLIT_BRAIN,
+    /**
+     * Warning, critical: The [standby site](sites.md#two-clusters) does not stream. Critical: The other site has
+     * another system identifier, or a demoted cluster has seen no promotion of the other.
+     */
+    SITE_LINK,
+    /** Warning: The Raft port listens beyond loopback without [TLS](security.md#enable-tls). */
     RAFT_OPEN;
 
     /** Returns the number of checks that are run, which depends on whether the cluster has managed backups. */

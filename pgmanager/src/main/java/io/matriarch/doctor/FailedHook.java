@@ -1,6 +1,7 @@
 package io.matriarch.doctor;
 
 import io.matriarch.cluster.JournalEvent;
+import io.matriarch.config.EventNames;
 import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.util.List;
@@ -18,8 +19,8 @@ import java.util.TreeMap;
 @Internal
 public record FailedHook(String hook, String error, String output) {
 
-    public static final String FAILED = "HOOK_FAILED";
-    public static final String SUCCEEDED = "HOOK_SUCCEEDED";
+    public static final String FAILED = EventNames.HOOK_FAILED;
+    public static final String SUCCEEDED = EventNames.HOOK_SUCCEEDED;
     public static final String HOOK_FACT = "hook";
 
     /** On the leader, these typically route the clients to it. */

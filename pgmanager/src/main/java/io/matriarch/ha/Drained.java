@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.config.EventNames;
 import java.util.Map;
 
 /**
@@ -11,7 +12,7 @@ import java.util.Map;
 public record Drained(Tick at, String text, int aborted) {
 
     /** Its name in the journal. */
-    public static final String EVENT = "DRAINED";
+    public static final String EVENT = EventNames.DRAINED;
     /** The fact that the event has only if transactions were still open. */
     public static final String ABORTED = "aborted_transactions";
 

@@ -10,6 +10,7 @@ import io.matriarch.cluster.LogicalSlots.Slot;
 import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.SlotFork;
 import io.matriarch.cluster.TimelineGrants;
+import io.matriarch.config.EventNames;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -139,7 +140,7 @@ final class SlotLedger {
         Slot judged = Slot.NEW;
         if (isReplaced || known.loss().isPresent()) {
             Recreation latest = new Recreation(known.loss().orElse(new Loss(now, false)), now, f.me());
-            events.add(new JournalEvent(f.seen().wall(), f.me(), "SLOT_RECREATED",
+            events.add(new JournalEvent(f.seen().wall(), f.me(), EventNames.SLOT_RECREATED,
                     "the " + latest.describe(state.name()), Map.of("slot", state.name())));
             recreated = Optional.of(recreated.isPresent() ? recreated.get().followedBy(latest) : latest);
         } else if (slots.containsKey(state.name())) {
@@ -152,7 +153,8 @@ final class SlotLedger {
             if (forked.isEmpty() || (fork.isCritical() && !forked.get().isCritical())) {
                 forked = judged.forked();
             }
-            events.add(new JournalEvent(f.seen().wall(), f.me(), "SLOT_FORKED", "the " + fork.describe(state.name()),
+            events.add(new JournalEvent(f.seen().wall(), f.me(), EventNames.SLOT_FORKED,
+                    "the " + fork.describe(state.name()),
                     Map.of("slot", state.name(), "fork", fork.position().toString())));
         }
         slots.put(state.name(), new Slot(identity, Optional.empty(), recreated, forked, judged.watched()));

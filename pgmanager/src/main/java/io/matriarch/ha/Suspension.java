@@ -1,6 +1,7 @@
 package io.matriarch.ha;
 
 import io.matriarch.cluster.JournalEvent;
+import io.matriarch.config.EventNames;
 import io.matriarch.config.Internal;
 import io.matriarch.cluster.PostgresRole;
 import java.time.Duration;
@@ -18,7 +19,7 @@ public final class Suspension {
     /** For how long after the last successful renewal was sent a suspended server is kept. */
     public static final Duration LIMIT = Duration.ofSeconds(15);
     /** The event of a server that goes on. */
-    public static final String ENDED = "SUSPENSION_ENDED";
+    public static final String ENDED = EventNames.SUSPENSION_ENDED;
     /** The fact of the event {@code SUSPENDED} that has the time from that event to the limit. */
     static final String LIMIT_FACT = "limit_ms";
     /** The time of a kill is that of the guard's log line, by a coarse clock. */

@@ -3,6 +3,7 @@ package io.matriarch.lost;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RecordJson;
+import io.matriarch.config.EventNames;
 import io.matriarch.config.Internal;
 import io.matriarch.lost.KeptWal.Manifest;
 import java.time.Duration;
@@ -27,7 +28,7 @@ public record LostCommits(Manifest wal, String directory, long transactions, int
         Optional<Instant> firstCommit, Optional<Instant> lastCommit, List<String> tables, int tableCount,
         boolean newTables, boolean otherTables) {
 
-    public static final String EVENT = "LOST_COMMITS";
+    public static final String EVENT = EventNames.LOST_COMMITS;
     private static final Duration KEPT_FOR = Duration.ofDays(7);
 
     /** A report, and the member that has its WAL. */

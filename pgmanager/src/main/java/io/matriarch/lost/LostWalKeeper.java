@@ -2,6 +2,7 @@ package io.matriarch.lost;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.RecordJson;
+import io.matriarch.config.EventNames;
 import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
 import io.matriarch.lost.KeptWal.Gap;
@@ -199,7 +200,7 @@ public final class LostWalKeeper implements AutoCloseable {
             if (clock.instant().isAfter(LostCommits.expiryOf(keptAt))) {
                 Removals.scratch(directory);
                 unnamed.remove(directory);
-                DataEvents.record("LOST_WAL_EXPIRED", "removed the WAL that was kept since " + keptAt,
+                DataEvents.record(EventNames.LOST_WAL_EXPIRED, "removed the WAL that was kept since " + keptAt,
                         Map.of("path", directory.toString()));
             }
         }
@@ -219,7 +220,8 @@ public final class LostWalKeeper implements AutoCloseable {
         }
         for (Path directory : ready) {
             if (Files.isDirectory(directory) && reported.add(directory)) {
-                DataEvents.record("LOST_WAL_NOT_KEPT", "a copy of the WAL after a fork has no readable manifest, so its"
+                DataEvents.record(EventNames.LOST_WAL_NOT_KEPT,
+                        "a copy of the WAL after a fork has no readable manifest, so its"
                         + " commits are unknown", Map.of("path", directory.toString()));
             }
         }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.EventNames;
 import io.matriarch.removal.DataEvents;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -105,7 +106,7 @@ final class AbandonedDirectories {
             String text = places + " belonged to a data directory that no longer exists; renamed with the suffix of "
                     + aside;
             LOG.warn("{}", text);
-            DataEvents.record("DATA_SET_ASIDE", text, Map.of("path", aside.toString()));
+            DataEvents.record(EventNames.DATA_SET_ASIDE, text, Map.of("path", aside.toString()));
         }
     }
 

@@ -4,6 +4,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.AtomicFile;
+import io.matriarch.config.EventNames;
 import io.matriarch.removal.DataEvents;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,7 +61,8 @@ final class AbandonedWal {
                 truncate(new Timeline(fork.timeline()), fork.switchpoint());
             }
         }
-        DataEvents.record("WAL_DISCARDED", "discarded WAL after the fork, which had not changed the data files",
+        DataEvents.record(EventNames.WAL_DISCARDED,
+                "discarded WAL after the fork, which had not changed the data files",
                 Map.of("path", segments.wal().toString(),
                         "proof", "it is not in the history of timeline " + source.timeline()));
     }

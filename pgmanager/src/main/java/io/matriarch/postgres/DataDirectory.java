@@ -4,6 +4,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.AtomicFile;
+import io.matriarch.config.EventNames;
 import io.matriarch.config.Internal;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.removal.DataEvents;
@@ -355,7 +356,8 @@ public final class DataDirectory {
         AtomicFile.sync(aside.getParent());
         outer.follow(aside);
         unmarkRewind();
-        DataEvents.record("DATA_SET_ASIDE", "renamed the data directory to " + aside, Map.of("path", aside.toString()));
+        DataEvents.record(EventNames.DATA_SET_ASIDE,
+                "renamed the data directory to " + aside, Map.of("path", aside.toString()));
         return aside;
     }
 

@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.EventNames;
 import io.matriarch.lost.KeptWal;
 import io.matriarch.lost.KeptWal.Gap;
 import io.matriarch.lost.KeptWal.Manifest;
@@ -98,7 +99,7 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
         LOG.error("{}: {}", text, cause.toString());
         if (!control.data().checkpoint().equals(failedAt)) {
             failedAt = control.data().checkpoint();
-            DataEvents.record("LOST_WAL_NOT_KEPT", text + "; see the agent's log", Map.of());
+            DataEvents.record(EventNames.LOST_WAL_NOT_KEPT, text + "; see the agent's log", Map.of());
         }
     }
 

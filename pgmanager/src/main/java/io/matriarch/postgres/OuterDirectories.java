@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
+import io.matriarch.config.EventNames;
 import io.matriarch.config.Internal;
 import io.matriarch.removal.DataEvents;
 import io.matriarch.removal.MountTable;
@@ -190,7 +191,7 @@ public final class OuterDirectories {
             } else {
                 String text = place + " is not emptied: a volume may have been mounted there since the copy began";
                 LOG.warn("{}", text);
-                DataEvents.record("REMOVAL_REFUSED", text,
+                DataEvents.record(EventNames.REMOVAL_REFUSED, text,
                         Map.of("path", place.toString(), "proof", Proof.Kind.OWN_COPY.word()));
             }
         }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.EventNames;
 import io.matriarch.config.Internal;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.TaskProgress;
@@ -176,7 +177,8 @@ public final class Rewind {
                 throw new OperationFailedException("pg_rewind from " + upstream
                         + (result.ok() ? " left the diverged data as it was" : " failed: " + result.complaint()));
             }
-            DataEvents.record("DATA_REWOUND", "rewound the data directory to the history of " + upstream.name(),
+            DataEvents.record(EventNames.DATA_REWOUND,
+                    "rewound the data directory to the history of " + upstream.name(),
                     Map.of("path", dataDirectory.path().toString(), "wal_end", walEnd,
                             "proof", "the data has diverged from " + upstream.name()));
             new ReadyWal(dataDirectory.path(), files, programs).dropCopiedMarks();

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.EventNames;
 import io.matriarch.ha.SlotState;
 import io.matriarch.removal.DataEvents;
 import java.util.List;
@@ -16,7 +17,7 @@ final class SlotInvalidations {
         Set<String> invalid = slots.stream().filter(SlotState::lost).map(SlotState::name).collect(Collectors.toSet());
         for (String name : invalid) {
             if (!reported.contains(name)) {
-                DataEvents.record("SLOT_INVALIDATED", "PostgreSQL has invalidated the replication slot " + name
+                DataEvents.record(EventNames.SLOT_INVALIDATED, "PostgreSQL has invalidated the replication slot " + name
                         + "; the usual cause is max_slot_wal_keep_size", Map.of("slot", name));
             }
         }

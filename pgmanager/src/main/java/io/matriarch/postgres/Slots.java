@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.EventNames;
 import io.matriarch.config.OwnThread;
 import io.matriarch.ha.LogicalSlot;
 import io.matriarch.ha.SlotStep;
@@ -85,7 +86,8 @@ final class Slots implements AutoCloseable {
             } else if (step instanceof SlotStep.Drop s) {
                 call(connection, "SELECT pg_drop_replication_slot(?)", s.name());
                 LOG.info(s.unknown() ? "Dropped unknown replication slot '{}'" : "dropped replication slot '{}', to be recreated", s.name());
-                DataEvents.record("SLOT_DROPPED", "dropped the replication slot " + s.name() + ": " + s.reason().text(),
+                DataEvents.record(EventNames.SLOT_DROPPED,
+                        "dropped the replication slot " + s.name() + ": " + s.reason().text(),
                         Map.of("slot", s.name(), "reason", s.reason().name().toLowerCase(Locale.ROOT)));
             } else if (step instanceof SlotStep.Advance s) {
                 advance(connection, s);

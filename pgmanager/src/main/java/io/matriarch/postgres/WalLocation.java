@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.AtomicFile;
+import io.matriarch.config.EventNames;
 import io.matriarch.config.Internal;
 import io.matriarch.doctor.DiskFacts;
 import io.matriarch.ha.Operation;
@@ -118,7 +119,7 @@ public final class WalLocation {
             if (Files.exists(data.sibling(NOTED))) {
                 DurableFiles.move(data.sibling(NOTED), data.sibling(DISPLACED));
             }
-            DataEvents.record("WAL_LINK_LOST", "pg_wal is now in the data directory, because " + place.get()
+            DataEvents.record(EventNames.WAL_LINK_LOST, "pg_wal is now in the data directory, because " + place.get()
                     + " cannot be used (" + e + "); see matriarch doctor", Map.of("path", place.get().toString()));
             return;
         }

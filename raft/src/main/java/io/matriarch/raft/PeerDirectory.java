@@ -1,6 +1,7 @@
 package io.matriarch.raft;
 
 import io.matriarch.config.AtomicFile;
+import io.matriarch.config.EventNames;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.removal.DataEvents;
 import io.matriarch.removal.Proof;
@@ -132,7 +133,7 @@ final class PeerDirectory implements AutoCloseable {
                     Files.move(root.resolve(name), target.resolve(name), StandardCopyOption.ATOMIC_MOVE);
                 }
             }
-            DataEvents.record("DATA_SET_ASIDE", "moved the damaged Raft log to " + target,
+            DataEvents.record(EventNames.DATA_SET_ASIDE, "moved the damaged Raft log to " + target,
                     Map.of("path", target.toString()));
             forgetOldest(aside, target);
             AtomicFile.sync(root);

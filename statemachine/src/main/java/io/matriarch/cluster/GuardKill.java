@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.config.EventNames;
 import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,7 +16,7 @@ import java.util.Map;
 public record GuardKill(Instant at, long epoch, long incarnation) {
 
     /** The name of the event in the journal. */
-    public static final String EVENT = "GUARD_KILLED";
+    public static final String EVENT = EventNames.GUARD_KILLED;
 
     public JournalEvent event(MemberName member) {
         return new JournalEvent(at, member, EVENT, "the guard killed PostgreSQL because the agent did not renew the leader lock in time",

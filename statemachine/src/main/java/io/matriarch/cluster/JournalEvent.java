@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.config.EventNames;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -29,8 +30,8 @@ public record JournalEvent(Instant at, MemberName member, String name, String te
     /** The fact that has the milliseconds since the member saw the epoch begin. */
     public static final String EPOCH_AGE = "epoch_age_ms";
     /** The events of an ordered reinitialization: it has copied the data, or has ended before that. */
-    public static final String REINIT_COPIED = "REINIT_COPIED";
-    public static final String REINIT_FAILED = "REINIT_FAILED";
+    public static final String REINIT_COPIED = EventNames.REINIT_COPIED;
+    public static final String REINIT_FAILED = EventNames.REINIT_FAILED;
 
     private static final int LONGEST_TEXT = 500;
     private static final int LARGEST_FACTS = 2048;

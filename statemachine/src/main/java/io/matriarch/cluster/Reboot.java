@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.config.EventNames;
 import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +19,7 @@ import java.util.Optional;
 public record Reboot(Instant at, Instant booted) {
 
     /** The name of the event in the journal. */
-    public static final String EVENT = "STARTED_AFTER_REBOOT";
+    public static final String EVENT = EventNames.STARTED_AFTER_REBOOT;
 
     /** Returns the reboot if the member has a journal and all its events precede the start of the host. */
     public static Optional<Reboot> after(List<JournalEvent> journal, Instant now, Duration uptime) {

@@ -3,6 +3,7 @@ package io.matriarch.tools;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.Member;
+import io.matriarch.config.EventNames;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.Invocation;
@@ -102,6 +103,7 @@ final class FlushCommand extends PatroniCommand implements Runnable {
             throw new CtlError("the scheduled switchover was changed concurrently, or the store did not answer");
         }
         session.result().put("outcome", OrderOutcome.DONE);
-        session.note("cancel switchover", "cancel switchover: removed from the store, since no member answered", Map.of());
+        session.note(EventNames.CANCEL_SWITCHOVER,
+                "cancel switchover: removed from the store, since no member answered", Map.of());
     }
 }

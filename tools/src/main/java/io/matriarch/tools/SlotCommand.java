@@ -3,6 +3,7 @@ package io.matriarch.tools;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.Revision;
+import io.matriarch.config.EventNames;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.tools.cli.ClusterArgument;
 import io.matriarch.tools.cli.CommandFamily;
@@ -49,7 +50,7 @@ final class SlotCommand extends CommandFamily {
             }
             write(session, slots.acknowledging(name), view.logicalSlots().modified());
             session.result().put("changed", true);
-            session.note("slot", "acknowledged the findings about the slot " + name, Map.of("slot", name));
+            session.note(EventNames.SLOT, "acknowledged the findings about the slot " + name, Map.of("slot", name));
             slot.recreated().ifPresent(loss -> session.terminal().line("Acknowledged that the " + loss.describe(name)));
             slot.forked().ifPresent(fork -> session.terminal().line("Acknowledged that the " + fork.describe(name)));
             return 0;

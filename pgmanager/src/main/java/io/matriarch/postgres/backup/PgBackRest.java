@@ -8,6 +8,7 @@ import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.Jackson;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.config.EventNames;
 import io.matriarch.postgres.Backups.Failure;
 import io.matriarch.postgres.ConfigurationFiles;
 import io.matriarch.postgres.Connections;
@@ -255,7 +256,7 @@ final class PgBackRest implements Repository {
         for (BackupSet set : sets) {
             call(List.of("--set=" + set.full(), "expire"), DESPITE_DAMAGE, Programs.UNLIMITED);
             LOG.info("expired backups: {}", String.join(", ", set.labels()));
-            DataEvents.record("BACKUPS_EXPIRED", "the retention has expired the backups of " + set.full(),
+            DataEvents.record(EventNames.BACKUPS_EXPIRED, "the retention has expired the backups of " + set.full(),
                     Map.of("backups", set.labels(), "proof", Proof.Kind.SUPERSEDED.word()));
         }
         long fulls = wal ? labels().orElse(List.of()).stream().filter(label -> label.endsWith("F")).count() : 0;

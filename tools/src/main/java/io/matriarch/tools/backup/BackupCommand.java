@@ -4,6 +4,7 @@ import io.matriarch.cluster.AmcheckState;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupState.Kind;
 import io.matriarch.cluster.BackupState.Outcome;
+import io.matriarch.config.EventNames;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
 import io.matriarch.rest.ClusterMode;
@@ -132,7 +133,7 @@ public final class BackupCommand implements Runnable {
     private static Outcome request(CtlSession session, BackupStore store, Kind kind, String what) {
         session.terminal().line("Requesting " + what);
         String id = store.send(kind);
-        session.note("backup", what + " was requested", Map.of("kind", kind.name().toLowerCase(Locale.ROOT)));
+        session.note(EventNames.BACKUP, what + " was requested", Map.of("kind", kind.name().toLowerCase(Locale.ROOT)));
         Outcome outcome = store.outcome(id, kind);
         if (outcome.error().isPresent()) {
             throw new CtlError(what + " failed on " + outcome.member() + ": " + outcome.error().get());

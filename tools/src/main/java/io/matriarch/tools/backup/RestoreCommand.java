@@ -11,6 +11,7 @@ import io.matriarch.cluster.RestoreOperation.Step;
 import io.matriarch.cluster.RestoreOperation.Target;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.config.EventNames;
 import io.matriarch.config.Internal;
 import io.matriarch.rest.Plan;
 import io.matriarch.tools.cli.ClusterArgument;
@@ -234,7 +235,9 @@ public final class RestoreCommand implements Callable<Integer> {
             }
             return RestoreOperation.begin(id, session.operator().user() + " on " + session.operator().host(), now, order, cluster.restore());
         });
-        session.note("restore", "restore " + id + " started: " + resolved.plan().summary(), Map.of("id", id, "target", RestoreTargets.describe(order.target()),
+        session.note(EventNames.RESTORE,
+                "restore " + id + " started: " + resolved.plan().summary(),
+                Map.of("id", id, "target", RestoreTargets.describe(order.target()),
                 "backup", order.backup(), "member", order.member().value(), "beside", order.beside(), "force", order.force()));
         session.terminal().line("Restore " + id + " has started. It continues after Ctrl-C; 'matriarch restore show --watch' attaches again.");
         return new RestoreWatch(session, id).follow(order.force() ? RestoreWatch.AtReady.CONFIRM : RestoreWatch.AtReady.ASK);

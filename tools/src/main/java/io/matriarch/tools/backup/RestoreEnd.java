@@ -4,6 +4,7 @@ import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Order;
 import io.matriarch.cluster.RestoreOperation.Step;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
+import io.matriarch.config.EventNames;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
@@ -34,7 +35,7 @@ final class RestoreEnd {
             }
             return restore.with(next -> next.step = Step.ABORTED);
         });
-        session.note("restore", "restore " + seen.id() + (seen.order().beside() ? " ended" : " aborted"),
+        session.note(EventNames.RESTORE, "restore " + seen.id() + (seen.order().beside() ? " ended" : " aborted"),
                 Map.of("id", seen.id()));
         Order order = seen.order();
         session.terminal().line("Success: " + (order.beside() ? "" : "the restore is aborted, and the cluster keeps its data. ") + order.member()
@@ -68,7 +69,7 @@ final class RestoreEnd {
                 next.kept = Optional.empty();
             });
         });
-        session.note("restore", "restore " + seen.id() + " finished", Map.of("id", seen.id()));
+        session.note(EventNames.RESTORE, "restore " + seen.id() + " finished", Map.of("id", seen.id()));
         session.terminal().line("Success: the restore is finished." + seen.kept().map(kept -> " " + kept.member() + " gives up the previous data.").orElse(""));
     }
 

@@ -5,6 +5,7 @@ import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Step;
+import io.matriarch.config.EventNames;
 import io.matriarch.doctor.ServerFacts;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
@@ -112,7 +113,7 @@ final class RestoreWatch {
             return restore.with(next -> next.confirmed = true);
         });
         if (written.get()) {
-            session.note("restore", "restore " + id + " confirmed", Map.of("id", id));
+            session.note(EventNames.RESTORE, "restore " + id + " confirmed", Map.of("id", id));
         }
         return follow(AtReady.REPORT);
     }

@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.OperationHeader;
 import io.matriarch.cluster.Operations.Entry;
 import io.matriarch.cluster.Operations.Source;
+import io.matriarch.config.EventNames;
 import io.matriarch.config.Internal;
 import io.matriarch.doctor.OpenOperation;
 import io.matriarch.site.SiteOrders;
@@ -89,7 +90,7 @@ public final class OperationCommand implements Runnable {
                 throw new CtlError(KeyWrites.text(reply) + ". See what is open: matriarch list");
             }
             session.result().put("changed", true);
-            session.note("operation", "discarded: " + meaning, Map.of("key", entry.stored().key()));
+            session.note(EventNames.OPERATION, "discarded: " + meaning, Map.of("key", entry.stored().key()));
             terminal.line(dropFloor ? "Success: its floor was dropped" : "Success: it was discarded");
             OperationGate.lines(session.store().read()).forEach(terminal::line);
             return 0;
@@ -113,7 +114,8 @@ public final class OperationCommand implements Runnable {
             throw new CtlError(KeyWrites.text(reply) + ". Run the command again");
         }
         session.result().put("changed", true);
-        session.note("operation", "dropped the floor: " + drill.meaning(), Map.of("key", session.keys().timeline()));
+        session.note(EventNames.OPERATION,
+                "dropped the floor: " + drill.meaning(), Map.of("key", session.keys().timeline()));
         terminal.line("Success: the floor was dropped. If no member takes over: matriarch failover --candidate NAME");
         return 0;
     }

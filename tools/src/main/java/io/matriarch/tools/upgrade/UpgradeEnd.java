@@ -5,6 +5,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.cluster.UpgradeOperation.Order;
 import io.matriarch.cluster.UpgradeOperation.Step;
+import io.matriarch.config.EventNames;
 import io.matriarch.doctor.CloneRoom;
 import io.matriarch.doctor.DiskFacts;
 import io.matriarch.doctor.MemberFacts;
@@ -46,7 +47,7 @@ final class UpgradeEnd {
         boolean isUndo = seen.get().returnsTo().isPresent();
         store.change(view -> aborted(UpgradeStore.own(view, id), isUndo, leavesPrimary));
         String what = isUndo ? "the undo of upgrade " : "upgrade ";
-        session.note("upgrade", what + id + " aborted", Map.of("id", id));
+        session.note(EventNames.UPGRADE, what + id + " aborted", Map.of("id", id));
         ClusterView view = session.store().read().isPaused() ? session.store().read()
                 : new UpgradeWatch(session, id).awaitPrimary();
         Order order = seen.get().order();
@@ -91,7 +92,7 @@ final class UpgradeEnd {
             UpgradeOperation upgrade = UpgradeStore.own(view, id);
             return upgrade.returnsTo().isPresent() ? upgrade : upgrade.undoing(UpgradePlan.wayBack(view));
         });
-        session.note("upgrade", "undo of upgrade " + id + " confirmed: " + plan.summary(), Map.of("id", id));
+        session.note(EventNames.UPGRADE, "undo of upgrade " + id + " confirmed: " + plan.summary(), Map.of("id", id));
         new UpgradeWatch(session, id).follow(true);
     }
 
@@ -116,7 +117,7 @@ final class UpgradeEnd {
             UpgradePlan.mayFinish(view, upgrade);
             return upgrade.with(next -> next.step = Step.FINISHED);
         });
-        session.note("upgrade", "upgrade " + id + " finished", Map.of("id", id));
+        session.note(EventNames.UPGRADE, "upgrade " + id + " finished", Map.of("id", id));
         order.held().ifPresent(name -> store.await("The upgrade is finished. See: matriarch explain " + name,
                 view -> UpgradeWatch.joins(view, name)));
         terminal.line("Success: the upgrade is finished. No member needs PostgreSQL " + order.from() + " any more,"
@@ -135,7 +136,7 @@ final class UpgradeEnd {
         }
         String id = last.get().id();
         store.change(view -> UpgradeStore.own(view, id).with(next -> next.suspect = Optional.empty()));
-        session.note("upgrade", "the finding upgrade-changed-data is closed", Map.of("id", id));
+        session.note(EventNames.UPGRADE, "the finding upgrade-changed-data is closed", Map.of("id", id));
         terminal.line("Success: the finding upgrade-changed-data is closed. This command has not checked the data.");
     }
 }

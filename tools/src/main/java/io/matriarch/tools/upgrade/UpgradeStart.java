@@ -7,6 +7,7 @@ import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.cluster.UpgradeOperation.Order;
 import io.matriarch.cluster.UpgradeOperation.Step;
 import io.matriarch.config.BackupSettings;
+import io.matriarch.config.EventNames;
 import io.matriarch.doctor.UpgradeStatus;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.raft.RemoteStore;
@@ -76,7 +77,7 @@ final class UpgradeStart {
             }
             backUp();
             confirm();
-            session.note("upgrade", "upgrade " + id + " confirmed: " + plan.summary(),
+            session.note(EventNames.UPGRADE, "upgrade " + id + " confirmed: " + plan.summary(),
                     Map.of("id", id, "to", wish.to()));
         } finally {
             end();

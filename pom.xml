@@ -36,6 +36,7 @@
     <logback.version>1.6.10</logback.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <json-schema.version>2.0.8</json-schema.version> <!-- 3.x needs Jackson 3 -->
     <errorprone.version>2.42.0</errorprone.version> <!-- the last one that runs on Java 17 -->
     <junit.version>6.1.3</junit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
@@ -65,6 +66,10 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>${hikaricp.version}</version></dependency>
       <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>${jetcd.version}</version></dependency>
+      <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId>
+        <version>${json-schema.version}</version>
+        <exclusions><exclusion><groupId>com.fasterxml.jackson.dataformat</groupId>
+          <artifactId>jackson-dataformat-yaml</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>${junit.version}</version></dependency>
       <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><version>${junit.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version>
@@ -107,6 +112,7 @@
       <dependencies>
         <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
         <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></dependency>
+        <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
         <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
         <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId></dependency>

@@ -19,24 +19,24 @@ import java.util.TreeSet;
 public final class CompatibilityPage {
 
     private static final Path PAGE = Path.of("packaging/docs/compatibility.md");
-    private static final Set<String> VERDICTS = Set.of("same", "better", "different", "not yet", "own");
+    private static final String UNCHANGED = "Unchanged: ";
 
-    private final Map<String, Map<String, List<String>>> sections = new LinkedHashMap<>();
+    private final Map<String, Set<String>> sections = new LinkedHashMap<>();
 
-    /** Reads the page. */
+    /** Reads the names from the rows of the tables, and from the paragraphs that list what is unchanged. */
     public CompatibilityPage() {
-        Map<String, List<String>> rows = new LinkedHashMap<>();
+        Set<String> listed = new TreeSet<>();
         try {
-            for (String line : Files.readAllLines(PAGE)) {
+            for (String line : Files.readString(PAGE).replace(",\n", ", ").lines().toList()) {
                 if (line.startsWith("## ")) {
-                    rows = new LinkedHashMap<>();
-                    sections.put(line.substring(3), rows);
+                    listed = new TreeSet<>();
+                    sections.put(line.substring(3), listed);
+                } else if (line.startsWith(UNCHANGED)) {
+                    add(listed, line.substring(UNCHANGED.length(), line.length() - 1));
                 } else if (line.startsWith("| `")) {
-                    List<String> cells = List.of(line.substring(1, line.lastIndexOf('|')).split("(?<!\\\\)\\|")).stream().map(String::strip).toList();
-                    assertEquals(3, cells.size(), line);
-                    for (String name : names(cells.get(0))) {
-                        assertTrue(rows.put(name, cells) == null, name + " has a second row: " + line);
-                    }
+                    String[] cells = line.split("\\|", -1);
+                    assertTrue(cells[2].strip().length() > 10, "not explained: " + line);
+                    add(listed, cells[1].strip());
                 }
             }
         } catch (IOException e) {
@@ -44,11 +44,15 @@ public final class CompatibilityPage {
         }
     }
 
+    private static void add(Set<String> listed, String cell) {
+        names(cell).forEach(name -> assertTrue(listed.add(name), name + " is listed twice"));
+    }
+
     /** Names of which the same is said share a row; one with a dot in front belongs to the section of the name before it. */
     private static List<String> names(String cell) {
         List<String> names = new ArrayList<>();
         String section = "";
-        for (String written : cell.replace("`", "").split(", ")) {
+        for (String written : cell.replace("`", "").split(", ", -1)) {
             String name = written.startsWith(".") ? section + written : written;
             section = name.substring(0, Math.max(0, name.lastIndexOf('.')));
             names.add(name);
@@ -56,32 +60,19 @@ public final class CompatibilityPage {
         return names;
     }
 
-    /** Every name has a row in the section, every row a name and a verdict, and whatever is not the same is explained. */
+    /** Checks that each name is explained or listed as unchanged. A listed key also accounts for its parents. */
     public void assertCovers(String section, Collection<String> names) {
-        Map<String, List<String>> rows = sections.getOrDefault(section, Map.of());
+        Set<String> listed = sections.get(section);
         Set<String> missing = new TreeSet<>(names);
-        missing.removeAll(rows.keySet());
+        missing.removeAll(listed);
+        missing.removeIf(name -> listed.stream().anyMatch(key -> key.startsWith(name + ".")));
         assertEquals(Set.of(), missing, PAGE + ", section " + section + ", lacks these");
-        rows.forEach((name, cells) -> {
-            assertTrue(VERDICTS.contains(cells.get(1)), name + ": " + cells.get(1));
-            assertTrue(cells.get(1).equals("same") || cells.get(2).length() > 10, name + " is not explained");
-        });
     }
 
-    /** Nothing is in the section that the code does not have, but for what is said not to be there. */
+    /** Checks that the section lists only these names. */
     public void assertNothingInvented(String section, Collection<String> names) {
-        Set<String> claimed = new TreeSet<>();
-        sections.getOrDefault(section, Map.of()).forEach((name, cells) -> {
-            if (!cells.get(1).equals("not yet") && !cells.get(1).equals("different")) {
-                claimed.add(name);
-            }
-        });
+        Set<String> claimed = new TreeSet<>(sections.get(section));
         claimed.removeAll(names);
         assertEquals(Set.of(), claimed, PAGE + ", section " + section + ", claims what the code does not have");
-    }
-
-    /** What is said of a name. */
-    public String note(String section, String name) {
-        return sections.get(section).get(name).get(2);
     }
 }

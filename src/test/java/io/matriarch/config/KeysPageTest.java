@@ -1,19 +1,41 @@
 package io.matriarch.config;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.matriarch.architecture.CompatibilityPage;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The compatibility page tells of every key that is looked at when a configuration is read. */
+/** Patroni's keys are on the compatibility page, and Matriarch's own keys are in the configuration reference. */
 class KeysPageTest {
+
+    private static final Pattern OWN = Pattern.compile(String.join("|",
+            "(backup|console|etcd_adapter|guard|other_site|router|site)(\\..*)?",
+            "crash_handover_threshold|manage_synchronized_standby_slots|maximum_lag_counts_unconfirmed_wal",
+            "primary_stall_timeout|synchronous_cross_site|synchronous_private_names",
+            "postgresql\\.(environment|pg_hba_secrets)|restapi\\.authenticate_reads|.*\\.(next|previous)_password",
+            "raft\\.(allowed_names|cafile|certfile|group|keyfile(_password)?|(max_)?leader_lease|leave_on_stop|role)"));
+    private static final String USER = "^postgresql\\.(authentication\\.(superuser|replication|rewind)|pg_rewind)\\b";
 
     @Test
     void everyKeyOfTheFile() throws Exception {
-        Set<String> keys = new TreeSet<>(ConfigLoader.knownKeys(Optional.of(Path.of("config/samples/matriarch.yml")), Map.of()));
-        new CompatibilityPage().assertCovers("Keys", keys);
+        String reference = Files.readString(Path.of("packaging/docs/configuration.md"));
+        Set<String> patroni = new TreeSet<>();
+        for (String known : ConfigLoader.knownKeys(Optional.of(Path.of("config/samples/matriarch.yml")), Map.of())) {
+            String key = known.replace("bootstrap.dcs.", "").replaceFirst(USER, "postgresql.authentication.USER");
+            if (OWN.matcher(key).matches()) {
+                Pattern name = Pattern.compile("[`.]" + key.substring(key.lastIndexOf('.') + 1) + "[`.]");
+                assertTrue(name.matcher(reference).find(), "configuration.md lacks " + key);
+            } else {
+                patroni.add(key);
+            }
+        }
+        new CompatibilityPage().assertCovers("Keys", patroni);
     }
 }

@@ -53,7 +53,7 @@ class TidyTest {
             Map.entry("etcdapi", Set.of("tls", "dcs", "store", "cluster", "config")),
             Map.entry("tools", Set.of("removal", "site", "platform", "backup", "tls", "tools.drill", "tools.bench", "tools.migrate", "tools.roll", "tools.setup", "explain", "doctor", "postgres",
                     "tools.cli", "tools.gate", "tools.backup", "tools.upgrade", "tools.deploy", "tools.diagnose", "tools.site",
-                    "rest.console", "rest", "raft", "etcd", "dcs",
+                    "tools.report", "rest.console", "rest", "raft", "etcd", "dcs",
                     "store", "cluster", "config")),
             Map.entry("tools.cli", Set.of("tools.setup", "cluster", "config", "dcs", "doctor", "raft", "rest", "store", "tls")),
             Map.entry("tools.gate", Set.of("site", "tools.cli", "doctor", "dcs", "store", "cluster", "config")),
@@ -65,6 +65,7 @@ class TidyTest {
                     "tools.migrate",
                     "cluster", "config", "dcs", "doctor", "platform", "postgres", "postgres.backup",
                     "raft", "rest", "tls")),
+            Map.entry("tools.report", Set.of("tools.cli", "tools.deploy", "cluster", "config", "platform")),
             Map.entry("tools.diagnose", Set.of("tools.cli", "tools.roll", "cluster", "config", "dcs", "doctor", "explain", "rest")),
             Map.entry("tools.bench", Set.of("platform", "tools.drill", "config")),
             Map.entry("tools.roll", Set.of("tools.cli", "doctor", "rest", "raft", "dcs", "store", "cluster", "config")),
@@ -105,7 +106,8 @@ class TidyTest {
             "org\\.apache\\.ratis\\.thirdparty\\.io\\.netty", Set.of("raft", "router", "etcdapi", "agent"),
             "io\\.javalin", Set.of("rest"),
             "org\\.yaml\\.snakeyaml", Set.of("config", "tools.cli", "tools.deploy", "tools.drill"),
-            "picocli", Set.of("tools", "tools.cli", "tools.gate", "tools.backup", "tools.upgrade", "tools.site", "tools.deploy", "tools.diagnose", "tools.drill", "agent"));
+            "picocli", Set.of("tools", "tools.cli", "tools.gate", "tools.backup", "tools.upgrade", "tools.site", "tools.deploy", "tools.diagnose",
+                    "tools.report", "tools.drill", "agent"));
 
     private static final Pattern VAGUE = Pattern.compile(
             "\\b(?:class|interface|record|enum)\\s+((?:Abstract|Default)\\w+|\\w*(?:Manager|Service|Handler|Processor|Helper|Utils?|Impl|Common))\\b");

@@ -9,7 +9,8 @@ import picocli.CommandLine;
 class CommandsPageTest {
 
     /** Verbs that Patroni does not have; other pages tell of them. */
-    private static final Set<String> OWN = Set.of("explain", "events", "doctor", "raft", "setup", "tls", "demo", "gameday", "bench", "migrate", "roll", "top",
+    private static final Set<String> OWN = Set.of("explain", "events", "doctor", "report",
+            "raft", "setup", "tls", "demo", "gameday", "bench", "migrate", "roll", "top",
             "node", "rotate", "backup", "restore", "operation", "slot", "upgrade", "site-switchover");
 
     @Test

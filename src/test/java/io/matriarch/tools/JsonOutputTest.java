@@ -42,6 +42,7 @@ class JsonOutputTest {
             events | 0 |  | []
             explain | 0 | /leader | "a"
             doctor | 3 | /cluster | "batman"
+            report -o MISSING | 1 | /ok | false
             show-config | 0 | /ttl | 30
             dsn | 0 | /port | 5432
             query -c select -m nobody | 0 | /0/1 | "No connection to member nobody is available"

@@ -110,6 +110,25 @@ public final class ConfigDocument {
         return lines(root, "");
     }
 
+    /** Returns maps, lists and scalars. A scalar that Java would spell differently, such as 0123, stays text. */
+    public Map<String, Object> values() {
+        Map<String, Object> values = new LinkedHashMap<>();
+        root.entries().forEach((key, value) -> values.put(key, plain(value)));
+        return values;
+    }
+
+    private static Object plain(Setting value) {
+        if (value instanceof Setting.Block block) {
+            return new ConfigDocument(block).values();
+        }
+        if (value instanceof Setting.Items items) {
+            return items.values().stream().map(ConfigDocument::plain).toList();
+        }
+        Setting.Scalar scalar = (Setting.Scalar) value;
+        boolean keepsSpelling = scalar.value() == null || scalar.value().toString().equals(scalar.text());
+        return keepsSpelling ? scalar.value() : scalar.text();
+    }
+
     private static Setting.Block block(Map<String, Setting> entries) {
         return new Setting.Block(entries, Origin.DEFAULT);
     }

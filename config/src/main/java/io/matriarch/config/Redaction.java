@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Replaces secrets in values that are going to be shown. */
-final class Redaction {
+@Internal
+public final class Redaction {
 
     static final String MASK = "***";
 
@@ -21,7 +22,7 @@ final class Redaction {
     private Redaction() {
     }
 
-    static boolean isSecretKey(String key) {
+    public static boolean isSecretKey(String key) {
         String k = key.toLowerCase(Locale.ROOT);
         boolean password = SECRET_WORDS.stream().anyMatch(k::contains);
         return password && !k.equals("password_encryption") && !k.equals("server_tokens");

@@ -14,7 +14,8 @@ final class CommandGroups {
     }
 
     private static final List<Group> GROUPS = List.of(
-            new Group("Inspect a cluster", List.of("list", "top", "explain", "doctor", "events", "topology", "history", "version")),
+            new Group("Inspect a cluster", List.of("list", "top", "explain", "doctor", "events", "report",
+                    "topology", "history", "version")),
             new Group("Change the primary", List.of("switchover", "failover", "site-switchover", "demote-cluster", "promote-cluster")),
             new Group("Maintain a cluster", List.of("restart", "roll", "upgrade", "reinit", "flush", "pause", "resume", "node", "rotate",
                     "operation", "slot", "raft", "remove")),

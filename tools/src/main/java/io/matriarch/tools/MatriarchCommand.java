@@ -16,6 +16,7 @@ import io.matriarch.tools.deploy.RotateCommand;
 import io.matriarch.tools.deploy.SetupCommand;
 import io.matriarch.tools.diagnose.Diagnostics;
 import io.matriarch.tools.gate.OperationCommand;
+import io.matriarch.tools.report.ReportCommand;
 import io.matriarch.tools.site.SiteSwitchoverCommand;
 import io.matriarch.tools.upgrade.UpgradeCommand;
 import java.util.LinkedHashMap;
@@ -181,6 +182,7 @@ public final class MatriarchCommand implements Runnable {
         Map<String, Function<Invocation, Object>> all = new LinkedHashMap<>();
         all.put("list", ListCommand::new);
         Diagnostics.addTo(all);
+        all.put("report", root -> new ReportCommand(root, MatriarchCommand::commandLine));
         all.put("topology", TopologyCommand::new);
         all.put("switchover", SwitchoverCommand::new);
         all.put("failover", FailoverCommand::new);

@@ -26,11 +26,16 @@ public final class CommandTimeout {
     private static final Duration USUAL = Duration.ofSeconds(30);
     private static final Duration LONGEST = Duration.ofDays(1);
 
-    private final Consumer<String> progress;
+    private volatile Consumer<String> progress;
     private volatile Optional<Duration> given = Optional.empty();
 
     public CommandTimeout(Consumer<String> progress) {
         this.progress = progress;
+    }
+
+    /** Moves progress messages to the debug level, for a command that waits for many answers concurrently. */
+    public void hideProgress() {
+        progress = LOG::debug;
     }
 
     /** Adds the option to the root, and to each command that has no option of this name. */

@@ -135,17 +135,22 @@ record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hos
         if (SetupSteps.isHere(node.host())) {
             return local(script, input);
         }
-        Result session = execute(node.name(), List.of("ssh", "-T", "-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR",
+        return remote(node.name(), node.host(), script, input, "the command can print the steps; see --help.");
+    }
+
+    /** Runs a script as root through ssh, and returns its output. */
+    String remote(String name, String host, String script, String input, String alternative) {
+        Result session = execute(name, List.of("ssh", "-T", "-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR",
                 "-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=6",
-                login.at(node.host()), login.asRoot(RemoteScript.command(script))), input);
+                login.at(host), login.asRoot(RemoteScript.command(script))), input);
         Optional<Result> result = RemoteScript.result(session.output());
         if (result.isEmpty()) {
-            throw new CtlError(node.name() + ": cannot run a command as root through ssh " + login.at(node.host()) + "\n"
+            throw new CtlError(name + ": cannot run a command as root through ssh " + login.at(host) + "\n"
                     + session.errors().strip().indent(2) + login.advice(session.code())
-                    + "\nWithout ssh, the command can print the steps; see --help.");
+                    + "\nWithout ssh, " + alternative);
         }
-        String output = result.get().outputOrThrow(node.name());
-        session.outputOrThrow(node.name()); // after a failure of the session, the output may be incomplete
+        String output = result.get().outputOrThrow(name);
+        session.outputOrThrow(name); // after a failure of the session, the output may be incomplete
         return output;
     }
 

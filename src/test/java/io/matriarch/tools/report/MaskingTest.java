@@ -1,0 +1,80 @@
+package io.matriarch.tools.report;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.config.ConfigDocument;
+import io.matriarch.config.ConfigException;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MaskingTest {
+
+    private final Report report = new Report(false);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"password: planted", "pasword: planted", "a: {next_password: planted}",
+        "backup: {s3: {key: planted}}", "options: {repo1-cipher-pass: planted}", "environment: {ANY: planted}",
+        "pg_hba_secrets: {directory: planted}", "http_extra_headers: {X-Auth: planted}",
+        "primary_conninfo: host=a password='planted' port=1", "url: https://u:planted@host/",
+        "pg_hba: ['host all all all ldap ldapbindpasswd=\"planted\"']", "a: ldapbindpw=planted",
+        "archive_command: AWS_SECRET_ACCESS_KEY=planted wal-g %p", "basebackup: [{password: planted}]"})
+    void aConfiguredSecretIsMaskedInEveryFile(String yaml) throws ConfigException {
+        report.addText("log", "before planted after");
+        report.miss("part", "planted");
+        configure(yaml);
+        assertClean();
+        assertEquals("before *** after", report.contents().get("log"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"password='a planted b'", "{\"password\": \"planted\"}", "PGPASSWORD=planted psql",
+        "postgres://u:a@planted/b@host", "https://planted@host", "https://host/?sv=1&sig=planted",
+        "x --repo1-s3-key planted", "ALTER ROLE a PASSWORD 'planted'", "Authorization: Basic planted",
+        "-----BEGIN PRIVATE KEY-----\nplanted\n-----END PRIVATE KEY-----", "planted\n-----END EC PRIVATE KEY-----",
+        "-----BEGIN PRIVATE KEY-----\nplanted", "SCRAM-SHA-256$4096:planted", "archive command was: x planted",
+        "parameter \"archive_command\" changed to \"x planted\"", "line 3, column 4:\n  a: [planted\n     ^",
+        "{\"postgresql.callbacks.on_start\":\"x planted\"}", "{\"wal_g.command\":\"x planted\"}",
+        "pre_promote: x planted",
+        "start failed: [7] ERROR:  key (planted)", "FEHLER:  planted", "failed: \tvalues (planted); LOG:  x"})
+    void anUnknownSecretIsMaskedByItsSurroundings(String text) {
+        report.addText("log", text);
+        assertClean();
+    }
+
+    @Test
+    void commentsAndCommandLinesAreLeftOut() throws ConfigException {
+        configure("# planted\nttl: 30 # planted\ncallbacks: {on_start: sshpass -p planted ssh}\na: {password:planted}");
+        report.addText("log", "cannot run [sshpass, -p, planted, ssh]");
+        assertClean();
+        assertTrue(report.contents().get("config").contains("ttl: 30"));
+    }
+
+    @Test
+    void aSecretIsFoundInOtherSpellingsAndDoesNotHideAnother() throws ConfigException {
+        configure("password: a\"b c\ntoken: 0123\nsecret: password");
+        report.addText("log", "a\\\"b c, a%22b%20c, 0123, 01234, password=planted");
+        assertEquals("***, ***, ***, 01234, ***=***", report.contents().get("log"));
+    }
+
+    @Test
+    void ordinaryLinesStay() {
+        report.masking().learn(Map.of("SUDO_COMMAND", "matriarch report --ssh db1.example",
+                "ssl_passphrase_command_supports_reload", "on"));
+        String text = "ERROR: password authentication failed on http://db1.example:8008/\n\tat a.B.c(B.java:1)\n"
+                + "Latest checkpoint's NextXID:          0:735\n";
+        report.addText("log", text);
+        assertEquals(text, report.contents().get("log"));
+    }
+
+    private void configure(String yaml) throws ConfigException {
+        report.addDocument("config", ConfigDocument.of(Map.of("file", yaml)).values());
+    }
+
+    private void assertClean() {
+        report.contents().values().forEach(text -> assertFalse(text.contains("planted"), text));
+    }
+}

@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Test;
 class FigureTableTest {
 
     @Test
-    void aDrillWithTheValuesToReach() {
+    void aDrillShowsItsTimesWithoutJudgingThem() {
         assertEquals("""
-                                                                measured       target          rows acknowledged  primary after
-                  cold start: writable, all replicas streaming     6.8 s     <= 8.0 s      ok                     node2
-                  planned switchover: write outage                412 ms    <= 700 ms      ok                812  node1
-                  node killed: write outage                     3,100 ms  <= 3,000 ms  MISSED               2345  node3
+                                                                measured  rows acknowledged  primary after
+                  cold start: writable, all replicas streaming     6.8 s                     node2
+                  planned switchover: write outage                412 ms                812  node1
+                  node killed: write outage                     3,100 ms               2345  node3
                 """, FigureTable.drill(List.of(
                 new Measurement(Figure.COLD_START, 6.8, 0, "node2"),
                 new Measurement(Figure.SWITCHOVER, 0.412, 812, "node1"),

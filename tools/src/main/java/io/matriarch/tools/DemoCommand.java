@@ -4,6 +4,7 @@ import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberTable;
 import io.matriarch.tools.cli.OutputFormat;
 import io.matriarch.tools.drill.Drill;
+import io.matriarch.tools.drill.DrillException;
 import io.matriarch.tools.drill.FigureTable;
 import io.matriarch.tools.drill.GapMeter;
 import io.matriarch.tools.drill.LocalAgent;
@@ -81,8 +82,11 @@ final class DemoCommand implements Callable<Integer> {
         narrator.chapter("Result");
         narrator.text(FigureTable.drill(measured));
         narrator.say("  rows acknowledged " + measured.get(measured.size() - 1).acknowledged() + ", lost rows " + lost);
+        if (lost > 0) {
+            throw new DrillException("the primary lacks " + lost + " of the acknowledged rows");
+        }
         clients.ifPresent(files -> playground(cluster, files, narrator));
-        return lost == 0 ? 0 : 1;
+        return 0;
     }
 
     private static void doors(LocalCluster cluster, Narrator narrator) {

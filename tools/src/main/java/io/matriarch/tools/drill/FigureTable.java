@@ -12,12 +12,12 @@ public final class FigureTable {
     private FigureTable() {
     }
 
-    /** One line for each measurement of one drill, with the value to reach beside it. */
+    /** One line for each measurement of one drill. It has no targets, which hold only for fast machines. */
     public static String drill(List<Measurement> measurements) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("", "measured", "target", "", "rows acknowledged", "primary after"));
+        rows.add(List.of("", "measured", "rows acknowledged", "primary after"));
         for (Measurement m : measurements) {
-            rows.add(List.of(m.figure().label(), m.figure().text(m.value()), m.figure().goalText(), verdict(m.isReached()),
+            rows.add(List.of(m.figure().label(), m.figure().text(m.value()),
                     m.acknowledged() == 0 ? "" : String.valueOf(m.acknowledged()), m.primary()));
         }
         return aligned(rows);

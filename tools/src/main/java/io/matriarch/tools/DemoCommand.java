@@ -13,6 +13,8 @@ import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Measurement;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.SteadyWriter;
+import io.matriarch.tools.drill.TutorialCluster;
+import io.matriarch.tools.setup.ShellWord;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +40,10 @@ final class DemoCommand implements Callable<Integer> {
     @Option(names = "--keep", description = "Leave the cluster up after the drill, until Ctrl-C.")
     private boolean keep;
 
+    @Option(names = "--tutorial", description = "Skip the drill. Run a cluster in quorum mode until Ctrl-C, and write"
+            + " a file that points a shell's matriarch and psql at it.")
+    private boolean tutorial;
+
     @Option(names = "--dir", paramLabel = "DIR", description = "Directory for the files of the run; kept afterwards. Default: a temporary directory.")
     private Optional<Path> dir = Optional.empty();
 
@@ -51,8 +57,24 @@ final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Narrator narrator = new Narrator(root.context().terminal());
+        if (tutorial) {
+            return DrillGround.use(narrator, dir, binDir, ground -> runTutorial(ground, narrator));
+        }
         narrator.say("Matriarch demo: three agents with embedded Raft, three PostgreSQL servers, one drill.");
         return DrillGround.use(narrator, dir, binDir, ground -> run(ground, narrator));
+    }
+
+    private static int runTutorial(DrillGround ground, Narrator narrator) {
+        LocalCluster cluster = ground.cluster(AGENTS, LocalNetwork.loopback(), Replication.QUORUM);
+        narrator.step("starting three agents");
+        TutorialCluster.start(cluster);
+        narrator.text(members(cluster));
+        Path environment = TutorialCluster.writeEnvironment(cluster, ground.binDir(), ground.place());
+        narrator.chapter("Console: " + cluster.agent(0).site().restUrl() + "/console");
+        narrator.say("In another terminal, run: . " + ShellWord.of(environment.toString()));
+        narrator.say("The cluster stays up; Ctrl-C stops it");
+        TutorialCluster.serve(cluster, narrator::step);
+        return 0;
     }
 
     private int run(DrillGround ground, Narrator narrator) {

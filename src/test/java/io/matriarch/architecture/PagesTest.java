@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Readers get where a link promises, and the README leads to every page. */
+/** Readers get where a link promises, and the index leads to every page. */
 class PagesTest {
 
     private static final Path README = Path.of("README.md");
@@ -23,10 +23,12 @@ class PagesTest {
     }
 
     @Test
-    void theReadmeLeadsToEveryPage() throws IOException {
-        String readme = Files.readString(README);
-        try (Stream<Path> pages = Files.list(PAGES)) {
-            pages.forEach(page -> assertTrue(readme.contains("| [" + page.getFileName() + "](" + page + ") |"), page + " is not in the table"));
+    void theIndexLeadsToEveryPage() throws IOException {
+        assertTrue(Files.readString(README).contains("](packaging/docs/index.md)"));
+        String index = Files.readString(PAGES.resolve("index.md"));
+        try (Stream<Path> files = Files.list(PAGES)) {
+            assertEquals(List.of("index.md"), files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".md") && !index.contains("](" + name + ") |")).toList());
         }
     }
 

@@ -23,6 +23,8 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- The time of the entries inside jars. packaging/archives/file-time gives that of the shipped files. -->
+    <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <ratis.version>3.3.0</ratis.version>
     <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
     <javalin.version>7.3.0</javalin.version>

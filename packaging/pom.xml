@@ -34,13 +34,12 @@
       <!-- The directory the launcher runs from, then the same as a file to carry away, then the recorded classes. -->
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
-        <configuration><appendAssemblyId>false</appendAssemblyId><attach>false</attach><tarLongFileMode>posix</tarLongFileMode></configuration>
+        <configuration><appendAssemblyId>false</appendAssemblyId><attach>false</attach>
+          <!-- One character disables the fixed time, which would hide a changed jar from the class archives. -->
+          <outputTimestamp>-</outputTimestamp></configuration>
         <executions>
           <execution><id>directory</id><phase>package</phase><goals><goal>single</goal></goals>
             <configuration><finalName>matriarch</finalName><descriptors><descriptor>src/main/assembly/directory.xml</descriptor></descriptors></configuration>
-          </execution>
-          <execution><id>file</id><phase>package</phase><goals><goal>single</goal></goals>
-            <configuration><finalName>matriarch-${project.version}</finalName><descriptors><descriptor>src/main/assembly/file.xml</descriptor></descriptors></configuration>
           </execution>
         </executions>
       </plugin>
@@ -60,6 +59,12 @@
           <execution><id>readme</id><phase>prepare-package</phase><goals><goal>exec</goal></goals>
             <configuration><executable>sed</executable><outputFile>${project.build.directory}/README.md</outputFile>
               <arguments><argument>s#](packaging/docs/#](docs/#g</argument><argument>${project.basedir}/../README.md</argument></arguments></configuration>
+          </execution>
+          <execution><id>file</id><phase>package</phase><goals><goal>exec</goal></goals>
+            <configuration><executable>${project.basedir}/archives/pack</executable>
+              <arguments><argument>${project.build.directory}/matriarch-${project.version}.tar.gz</argument>
+                <argument>matriarch-${project.version}</argument>
+                <argument>${project.build.directory}/matriarch</argument></arguments></configuration>
           </execution>
           <execution><id>record-classes</id><phase>package</phase><goals><goal>exec</goal></goals>
             <configuration><executable>${project.build.directory}/matriarch/bin/record-classes</executable>
@@ -104,6 +109,7 @@
                   <packageName>matriarch</packageName><version>${rpm.version}</version><forceRelease>true</forceRelease>
                   <summary>High availability for PostgreSQL without etcd</summary><license>Apache-2.0</license>
                   <targetDir>${packages.directory}</targetDir><attach>false</attach><evalHostname>false</evalHostname><skipSigning>true</skipSigning>
+                  <outputTimestamp>${rpm.time}</outputTimestamp>
                   <!-- Not PostgreSQL: dnf would choose its version, and would remove it even if this package refuses its own removal. -->
                   <requires>
                     <require><name>glibc</name><version>${rpm.glibc}</version><greaterOrEqual/></require>

@@ -65,6 +65,20 @@ class DistributionIT {
 
     @Test
     @Tag(Part.LONG)
+    void anOlderJarNeedsNewClassArchives() throws Exception {
+        String script = """
+                cp -a "$0" copy && sed -i "s#$0#$(pwd -P)/copy#" $(find copy/cds -name path -o -name jars)
+                copy/bin/record-classes
+                touch -d 2020-01-01 copy/lib/matriarch.jar
+                copy/bin/record-classes
+                """;
+        Map<String, String> cannotRecord = Map.of("TMPDIR", temp.resolve("missing").toString());
+        String output = Shell.run(temp, cannotRecord, List.of("sh", "-c", script, BUILT.toString())).output();
+        assertTrue(output.matches("(?s).*already has the class archives.*cannot create a temporary.*"), output);
+    }
+
+    @Test
+    @Tag(Part.LONG)
     void theVersionIsThatOfThePomAndTheCommitStaysOutOfStandardOutput() throws Exception {
         String version = "matriarch " + Files.readString(Path.of("pom.xml")).split("</?version>", 3)[1] + "\n";
         String commit = Files.exists(Path.of(".git")) ? "commit [0-9a-f]{8,}(\\.dirty)?\n" : "";

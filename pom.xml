@@ -103,6 +103,9 @@
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>properties-maven-plugin</artifactId><version>1.3.1</version></plugin>
         <plugin><groupId>de.dentrassi.maven</groupId><artifactId>rpm</artifactId><version>1.13.0</version></plugin>
+        <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version></plugin>
+        <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
       </plugins>
     </pluginManagement>
   </build>
@@ -118,6 +121,15 @@
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
         <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
         <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId></dependency>
+      </dependencies>
+    </profile>
+    <!-- ReleaseBuildIT asks for these jars: the CycloneDX schema and its validator -->
+    <profile>
+      <id>sbom-schema</id>
+      <dependencies>
+        <dependency><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-core-java</artifactId>
+          <version>9.0.5</version></dependency>
+        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
       </dependencies>
     </profile>
   </profiles>

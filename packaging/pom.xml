@@ -160,6 +160,30 @@
               </execution>
             </executions>
           </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution><id>sbom</id><phase>package</phase><goals><goal>makeBom</goal></goals>
+                <configuration><projectType>application</projectType><schemaVersion>1.6</schemaVersion>
+                  <outputFormat>json</outputFormat><outputDirectory>${packages.directory}/sbom</outputDirectory>
+                  <includeProvidedScope>false</includeProvidedScope><skipAttach>true</skipAttach></configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Not the exec plugin: Maven runs all its executions of a phase together, before the RPM exists. -->
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution><id>describe-packages</id><phase>package</phase><goals><goal>run</goal></goals>
+                <configuration><target>
+                  <exec executable="${project.basedir}/release/describe-packages" failonerror="true">
+                    <arg value="${java.home}"/><arg value="${packages.directory}"/>
+                    <arg value="lit-html@${lit-html.version}"/><arg value="uplot@${uplot.version}"/>
+                  </exec>
+                </target></configuration>
+              </execution>
+            </executions>
+          </plugin>
         </plugins>
       </build>
     </profile>

@@ -29,6 +29,19 @@ are_ready() { # all nodes
     says "$*" members
 }
 
+fetched_wal() { # all nodes
+    local node
+    for node; do on "$node" 'find /var/lib/postgresql -name "*.fetched" -printf "%f %s\n"' || true; done
+}
+
+# A clone first fetches all WAL that the slot retains, so this waits for as long as that advances.
+await_ready() { # all nodes
+    local before
+    until before=$(fetched_wal "$@") && soon are_ready "$@"; do
+        if [ "$(fetched_wal "$@")" = "$before" ]; then return 1; fi
+    done
+}
+
 # What an administrator does on the application's machine after the nodes have changed.
 update_proxies() {
     on node1 "cd $cluster_files && scp -q haproxy.cfg 10.0.0.10:/etc/haproxy/ &&
@@ -173,7 +186,7 @@ adopt() {
     check 'the server was not touched' says "$started" as_postgres node1 'select pg_postmaster_start_time()'
     adopt_server() { interrupt 'Restart PostgreSQL' "$adoption --force"; types node1 "$adoption"; }
     task 'adoption' 10 adopt_server
-    check 'three members run, with the logical slot' soon are_ready node1 node2 node3
+    check 'three members run, with the logical slot' await_ready node1 node2 node3
     check 'settings are kept on a replica' says '7MB|EUR|on' as_postgres node2 "select current_setting('work_mem'), current_setting('shop.currency'), current_setting('archive_mode')"
     check 'the unlogged table has its rows' says 1234 as_postgres node1 'select count(*) from carts'
     check 'archive_command has its environment variable' archives node1 /srv/archive
@@ -210,7 +223,7 @@ add() {
     install_on node4 pgbackrest
     add_node() { interrupt 'Wait until node4' "$command"; types node1 "$command"; }
     task 'node add' 3 add_node
-    check 'four members run' soon are_ready node1 node2 node3 node4
+    check 'four members run' await_ready node1 node2 node3 node4
     update_proxies
     task 'a switchover to the new node' 10 switch_to node4
     check 'the new node archives as the primary' archives node4 /mnt/backup/main
@@ -228,7 +241,7 @@ replace() {
         types node1 'matriarch node replace node3 node5=10.0.0.15'
     }
     task 'node replace, with the loss of a possibly synchronous standby' 30 replace_node
-    check 'the new member runs' soon are_ready node1 node2 node4 node5
+    check 'the new member runs' await_ready node1 node2 node4 node5
     update_proxies
     application_logs_in node1 node2 node4 node5
 }

@@ -60,7 +60,7 @@ go_back() {
     upgraded=$(primary)
     task 'the undo' 30 types node1 'matriarch upgrade undo'
     check 'the primary runs the old version' runs_version '15.'
-    check 'three members run' soon are_ready "${nodes[@]}"
+    check 'three members run' await_ready "${nodes[@]}"
     check 'the data of the new version is kept' says 'PostgreSQL 18' on "$upgraded" 'cd /var/lib/postgresql &&
         runuser -u postgres -- sh -ec "/usr/lib/postgresql/18/bin/pg_ctl -D 15/main.aside-1 -l aside.log start \
             -o \"-c listen_addresses= -k \$PWD -p 5555 -c archive_mode=off -c synchronous_standby_names=\"
@@ -87,10 +87,10 @@ convert_again() {
 finish() {
     local node
     types node1 'matriarch upgrade finish'
-    check 'three members run' soon are_ready "${nodes[@]}"
+    check 'three members run' await_ready "${nodes[@]}"
     for node in "${nodes[@]}"; do
         on "$node" 'rm -r /usr/lib/postgresql/15 && systemctl restart matriarch'
-        check "$node runs without the old binaries" soon are_ready "${nodes[@]}"
+        check "$node runs without the old binaries" await_ready "${nodes[@]}"
     done
     check 'the configuration is still valid' on node2 'matriarch agent --validate-config /etc/matriarch/matriarch.yml'
     check 'no acknowledged row is lost' has_every_row
@@ -100,5 +100,5 @@ grow() {
     power_on node4
     install_version node4 18
     types node1 'matriarch node add node4=10.0.0.14 --listener'
-    check 'a new node joins with the new version' soon are_ready "${nodes[@]}" node4
+    check 'a new node joins with the new version' await_ready "${nodes[@]}" node4
 }

@@ -103,12 +103,18 @@ final class ServerLog {
 
     private List<String> lines(long from) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            long start = Math.max(from > channel.size() ? 0 : from, channel.size() - TAIL_BYTES);
+            long wanted = from > channel.size() ? 0 : from;
+            long start = Math.max(wanted, channel.size() - TAIL_BYTES);
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(0, channel.size() - start));
             while (bytes.hasRemaining() && channel.read(bytes, start + bytes.position()) >= 0) {
                 continue;
             }
-            return List.of(new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8).strip().split("\n"));
+            String text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8);
+            if (start > wanted) {
+                // A cut line has lost the severity by which a bug report recognizes user data.
+                text = text.replaceFirst("[^\n]*(?:\n\t[^\n]*)*+", "");
+            }
+            return List.of(text.strip().split("\n"));
         }
     }
 }

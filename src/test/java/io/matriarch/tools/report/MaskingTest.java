@@ -46,6 +46,12 @@ class MaskingTest {
     }
 
     @Test
+    void patronisOtherCredentialsAreMasked() throws ConfigException {
+        configure("restapi: {auth: 'admin:planted'}\nzookeeper: {auth_data: {digest: 'user:planted'}}");
+        assertClean();
+    }
+
+    @Test
     void commentsAndCommandLinesAreLeftOut() throws ConfigException {
         configure("# planted\nttl: 30 # planted\ncallbacks: {on_start: sshpass -p planted ssh}\na: {password:planted}");
         report.addText("log", "cannot run [sshpass, -p, planted, ssh]");

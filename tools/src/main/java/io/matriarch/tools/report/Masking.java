@@ -24,7 +24,7 @@ final class Masking {
     private static final int DISTINCTIVE = 6;
     private static final String SECRET_NAME = "(?:pas+wo?r?d|passphrase|(?<!pg|by)pass|pwd|bindpw|secret|token"
             + "|credential|authorization|(?:[_-]|api|account)key|\\bsig)s?(?:[_-](?:id|key|base64))?";
-    private static final Pattern SECRET_KEY = Pattern.compile("(?i)(?:^key|" + SECRET_NAME + ")$");
+    private static final Pattern SECRET_KEY = Pattern.compile("(?i)(?:^key|^auth|^auth_data|" + SECRET_NAME + ")$");
     private static final Set<String> HARMLESS =
             Set.of("PWD", "OLDPWD", "SUDO_COMMAND", "server_tokens", "ssl_passphrase_command_supports_reload");
     private static final Pattern OPAQUE_KEY = Pattern.compile("environment|https?_extra_headers");

@@ -65,7 +65,8 @@ final class NodeParts {
         if (logDirectory.isPresent()) {
             add("agent.log", TAIL + logDirectory.get() + "/patroni.log");
         } else if (unit.isEmpty()) {
-            report.miss(node + "/agent.log", "log.dir is not set, and no packaged unit uses " + configFile);
+            report.miss(node + "/agent.log", "log.dir is not set, and no packaged unit uses " + configFile
+                    + ". If that is not the agent's file, name that with -c");
         }
         Optional<String> data = path("postgresql", "data_dir");
         if (data.isPresent()) {

@@ -24,8 +24,8 @@ def on_config(config: Config) -> None:
 
 
 def on_files(files: Files, config: Config) -> None:
-    """Adds the files that lie outside the directory of the pages."""
-    for path in sorted(PACKAGING.glob('pictures/*')) + [PACKAGING / 'site/tables.css']:
+    """Adds the pictures, which lie outside the directory of the pages."""
+    for path in sorted(PACKAGING.glob('pictures/*')):
         files.append(File(str(path.relative_to(PACKAGING)), str(PACKAGING), config['site_dir'], False))
 
 

@@ -29,7 +29,7 @@ public enum Program {
     GCC_AARCH64("aarch64-linux-gnu-gcc", "gcc-aarch64-linux-gnu libc6-dev-arm64-cross"),
     HAPROXY("haproxy", "haproxy"),
     IP("ip", "iproute2"),
-    MKDOCS("mkdocs", "mkdocs python3-pymdownx"),
+    MKDOCS("mkdocs", "mkdocs mkdocs-material"),
     MMDEBSTRAP("mmdebstrap", "mmdebstrap"),
     NFT("nft", "nftables"),
     NPM("npm", "nodejs npm"),

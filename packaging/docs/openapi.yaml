@@ -611,7 +611,9 @@ paths:
       parameters:
         - name: known
           in: query
-          description: Waits up to 2 s for a report with a tag other than this one.
+          description: >-
+            Waits up to 2 s for a report with a tag other than this one. Beyond 512 waiting requests, the oldest one of
+            the busiest address is answered early.
           schema: {type: string}
         - name: from
           in: query

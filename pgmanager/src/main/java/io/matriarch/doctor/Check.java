@@ -19,11 +19,11 @@ public enum Check {
      */
     FAILOVER_REPLAY,
     /**
-     * Hint, warning, critical: A standby site [could not be promoted](sites.md#test-the-standby-site), or a member
-     * lacks the key {@code site}. Or the [loss of a site](sites.md#one-cluster-across-zones) would cost the Raft
-     * majority, all successors or commits. Without that key, it reports that all candidates are at the primary's site,
-     * by the tag {@code site}, {@code datacenter}, {@code dc}, {@code zone}, {@code availability_zone} or
-     * {@code region}.
+     * Critical: A standby site [could not be promoted](sites.md#test-the-standby-site). Warning: A member lacks the
+     * key {@code site}, or the [loss of a site](sites.md#one-cluster-across-zones) would cost the Raft majority, all
+     * successors or commits. Hint: No member has a site, or the settings do not promise those commits. Without that
+     * key, it warns if all candidates are at the primary's site, by the tag {@code site}, {@code datacenter},
+     * {@code dc}, {@code zone}, {@code availability_zone} or {@code region}.
      */
     FAILOVER_SITE,
     /** Warning: The number of Raft voters is even. */
@@ -117,7 +117,7 @@ public enum Check {
     REWIND_IMPOSSIBLE,
     /**
      * Critical: A member's replication or rewind user cannot log in to another member. Warning: {@code pg_hba.conf}
-     * differs from {@code postgresql.pg_hba}.
+     * differs from {@code postgresql.pg_hba} without blocking them.
      */
     HBA_MESH,
     /** Warning: Something else writes the agent's password file. */
@@ -132,8 +132,8 @@ public enum Check {
     /** Hint: {@code synchronous_mode} is not set. */
     ASYNC_LOSS,
     /**
-     * Warning, critical: glibc or ICU versions differ between members. Critical: They differ from the version that
-     * built the indexes.
+     * Warning: glibc or ICU versions differ between members. Critical: A database uses that library, or the version
+     * differs from the one that built the indexes.
      */
     COLLATION,
     /** Warning: The transaction ID age exceeds 500 million. Critical: It exceeds 1.5 billion, so wraparound is near. */
@@ -198,7 +198,7 @@ public enum Check {
     VERSIONS_MIXED,
     /**
      * Critical: The data directory is not writable, a [volume is not mounted](volumes.md), or a tablespace lacks its
-     * files.
+     * files. A hanging volume counts as not writable.
      */
     DATA_UNUSABLE,
     /** Critical: PostgreSQL runs but accepts no new session. A query timeout is listed as not examined. */
@@ -236,7 +236,10 @@ public enum Check {
     SYNC_COMMIT,
     /** Critical: {@code pre_promote} has failed and there is no primary, or a promotion has run for over 10 s. */
     PROMOTION_STUCK,
-    /** Warning, hint: A configured setting is [overridden](operations.md#overridden-settings) with another value. */
+    /**
+     * Warning: {@code ALTER SYSTEM} or the command line [overrides](operations.md#overridden-settings) a configured
+     * setting. Hint: Another source does.
+     */
     CONFIG_OVERRIDDEN,
     /** Warning: The last run of {@code pre_promote}, {@code before_stop} or {@code on_reload} failed. */
     HOOK_FAILED,
@@ -279,7 +282,10 @@ public enum Check {
      * [has found damage](backup.md#find-and-repair-damage).
      */
     AMCHECK,
-    /** Hint: A restore is being prepared. Warning: It waits for an operator. Critical: It stops writes. */
+    /**
+     * Hint: A restore is being prepared. Warning: It waits for an operator, or the preparing member is gone. Critical:
+     * It stops writes.
+     */
     RESTORE_OPEN,
     /**
      * Hint: The kernel refuses real-time priority to the guard (cgroup v1 without a real-time budget), or systemd is
@@ -304,8 +310,8 @@ public enum Check {
     /** Critical: This cluster and [the other site](sites.md#if-the-primary-site-is-lost) both accept writes. */
     SPLIT_BRAIN,
     /**
-     * Warning, critical: The [standby site](sites.md#two-clusters) does not stream. Critical: The other site has
-     * another system identifier, or a demoted cluster has seen no promotion of the other.
+     * Warning: The [standby site](sites.md#two-clusters) does not stream. Critical: It reads no archive either, the
+     * other site has another system identifier, or a demoted cluster has seen no promotion of the other.
      */
     SITE_LINK,
     /** Warning: The Raft port listens beyond loopback without [TLS](security.md#enable-tls). */

@@ -335,7 +335,8 @@ class BackupRepositoryIT {
 
         Path unseen = Files.createFile(Path.of(blocked + ".unseen"));
         Files.writeString(blocked, "hangs");
-        assertSays(cluster.succeed("edit-config", "--force", "-s", "backup.kep=30d"), "did you mean keep?");
+        assertSays(cluster.succeed("edit-config", "--force", "-s", "backup.keep=30d", "-s", "backup.kep=30d"),
+                "did you mean keep?");
         cluster.await("the comparison hangs", () -> !Files.exists(unseen));
         cluster.succeed("failover", "--force", "--candidate", cluster.replicas().get(0).name());
         assertEquals("1001", cluster.sql("INSERT INTO orders VALUES (0)", ROWS));

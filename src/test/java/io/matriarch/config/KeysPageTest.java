@@ -31,11 +31,17 @@ class KeysPageTest {
             String key = known.replace("bootstrap.dcs.", "").replaceFirst(USER, "postgresql.authentication.USER");
             if (OWN.matcher(key).matches()) {
                 Pattern name = Pattern.compile("[`.]" + key.substring(key.lastIndexOf('.') + 1) + "[`.]");
-                assertTrue(name.matcher(reference).find(), "configuration.md lacks " + key);
+                assertTrue(name.matcher(sectionsFor(key, reference)).find(), "configuration.md lacks " + key);
             } else {
                 patroni.add(key);
             }
         }
         new CompatibilityPage().assertCovers("Keys", patroni);
+    }
+
+    /** Several sections have keys of the same name, such as {@code cafile}. */
+    private static String sectionsFor(String key, String reference) {
+        String own = "`" + key.split("\\.", -1)[0] + "`";
+        return reference.replaceAll("(?ms)^### (?!" + own + ")`.*?(?=^###? )", "");
     }
 }

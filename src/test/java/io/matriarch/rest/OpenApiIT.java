@@ -42,7 +42,7 @@ import org.yaml.snakeyaml.Yaml;
 class OpenApiIT {
 
     private static final Path ANSWERS = Path.of("target/rest-answers.json");
-    private static final Duration TIMEOUT = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String FUTURE = "2999-01-01T02:00:00+00:00";
 
     private final ObjectMapper mapper = new ObjectMapper();

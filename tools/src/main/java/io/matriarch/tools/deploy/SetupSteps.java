@@ -137,8 +137,8 @@ final class SetupSteps {
                         + " target_session_attrs=read-write connect_timeout=3";
         return "\n" + console() + "\n\nTo create an application's user and database, run on the primary (see "
                 + instance.command() + " list):\n\n"
-                + "  runuser -u postgres -- createuser" + option + " --pwprompt app\n"
-                + "  runuser -u postgres -- createdb" + option + " --owner app app\n\n"
+                + "  runuser -u postgres -- env -C / createuser" + option + " --pwprompt app\n"
+                + "  runuser -u postgres -- env -C / createdb" + option + " --owner app app\n\n"
                 + "Then connect, with a copy of ca.crt:\n\n  psql 'host=" + hosts + " user=app sslmode=verify-full sslrootcert=ca.crt'\n";
     }
 

@@ -63,7 +63,7 @@ final class ClusterParts {
     private static void add(Report report, State state) {
         report.addDocument("cluster/config.yml", state.known().view().config().document());
         if (!state.known().current()) {
-            report.miss("cluster", "the store has no majority, so its last known state is used");
+            report.miss("the current state", "the store has no majority, so its last known state is used");
         }
         for (MemberName member : state.known().view().members().keySet()) {
             String name = "cluster/status-" + member.value() + ".yml";

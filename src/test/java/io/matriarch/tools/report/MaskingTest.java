@@ -70,8 +70,11 @@ class MaskingTest {
     void ordinaryLinesStay() {
         report.masking().learn(Map.of("SUDO_COMMAND", "matriarch report --ssh db1.example",
                 "ssl_passphrase_command_supports_reload", "on"));
-        String text = "ERROR: password authentication failed on http://db1.example:8008/\n\tat a.B.c(B.java:1)\n"
-                + "Latest checkpoint's NextXID:          0:735\n";
+        String text = """
+                ERROR: password authentication failed on http://db1.example:8008/
+                \tat a.B.c(B.java:1)
+                Latest checkpoint's NextXID:          0:735
+                """;
         report.addText("log", text);
         assertEquals(text, report.contents().get("log"));
     }

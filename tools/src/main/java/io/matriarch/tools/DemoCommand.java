@@ -65,7 +65,8 @@ final class DemoCommand implements Callable<Integer> {
     }
 
     private static int runTutorial(DrillGround ground, Narrator narrator) {
-        LocalCluster cluster = ground.cluster(AGENTS, LocalNetwork.loopback(), Replication.QUORUM);
+        LocalCluster cluster =
+                ground.cluster(AGENTS, LocalNetwork.loopback(), Replication.QUORUM, TutorialCluster::create);
         narrator.step("starting three agents");
         TutorialCluster.start(cluster);
         narrator.text(members(cluster));

@@ -2,14 +2,20 @@ package io.matriarch.tools.drill;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * The configuration files of a cluster: Patroni's YAML with the section {@code raft} and everyday settings. Pure.
  *
  * @param scope   name of the PostgreSQL cluster
  * @param extra   lines added at the end, at the top level
+ * @param lease   the leader lease in seconds, unless it is the default
  */
-record AgentYaml(String scope, Path binDir, Logins logins, Replication replication, String extra) {
+record AgentYaml(String scope, Path binDir, Logins logins, Replication replication, String extra, OptionalInt lease) {
+
+    AgentYaml(String scope, Path binDir, Logins logins, Replication replication, String extra) {
+        this(scope, binDir, logins, replication, extra, OptionalInt.empty());
+    }
 
     /** The passwords of one cluster. */
     record Logins(String superuser, String replication, String rewind, String rest) {
@@ -40,9 +46,10 @@ record AgentYaml(String scope, Path binDir, Logins logins, Replication replicati
         return out.append(extra).toString();
     }
 
-    private static void raft(StringBuilder out, AgentSite site, List<AgentSite> all) {
+    private void raft(StringBuilder out, AgentSite site, List<AgentSite> all) {
         out.append("raft:\n  data_dir: ").append(site.dir().resolve("raft")).append('\n');
         out.append("  self_addr: ").append(site.host()).append(':').append(site.raftPort()).append('\n');
+        lease.ifPresent(seconds -> out.append("  leader_lease: ").append(seconds).append('\n'));
         out.append("  partner_addrs:\n");
         all.stream().filter(other -> !other.equals(site)).forEach(other ->
                 out.append("  - ").append(other.host()).append(':').append(other.raftPort()).append('\n'));

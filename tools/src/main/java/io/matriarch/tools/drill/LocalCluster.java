@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -65,7 +66,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private LocalCluster(Plan plan) throws IOException {
+    private LocalCluster(Plan plan, OptionalInt leaseSeconds) throws IOException {
         this.network = plan.network();
         this.replication = plan.replication();
         this.logins = new AgentYaml.Logins(secret(), secret(), secret(), secret());
@@ -73,7 +74,7 @@ public final class LocalCluster implements AutoCloseable {
         secretFile(pgpass, "*:*:*:" + AgentYaml.SUPERUSER + ":" + logins.superuser() + "\n", plan.account());
         plan.account().give(plan.dir());
         List<AgentSite> sites = sites(plan);
-        AgentYaml yaml = new AgentYaml(SCOPE, plan.binDir(), logins, plan.replication(), plan.extra());
+        AgentYaml yaml = new AgentYaml(SCOPE, plan.binDir(), logins, plan.replication(), plan.extra(), leaseSeconds);
         HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(Duration.ofSeconds(1)).build();
         List<String> agentPrefix = plan.account().agentPrefix();
@@ -94,8 +95,12 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Writes the configuration files; starts nothing. @throws DrillException when that cannot be done */
     public static LocalCluster create(Plan plan) {
+        return create(plan, OptionalInt.empty());
+    }
+
+    static LocalCluster create(Plan plan, OptionalInt leaseSeconds) {
         try {
-            return new LocalCluster(plan);
+            return new LocalCluster(plan, leaseSeconds);
         } catch (IOException e) {
             throw new DrillException("cannot write to " + plan.dir() + ": " + e.getMessage(), e);
         }

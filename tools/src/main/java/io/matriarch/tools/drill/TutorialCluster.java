@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -41,17 +42,13 @@ public final class TutorialCluster {
     private TutorialCluster() {
     }
 
-    /** Starts the agents with a long lease, and waits until any replica can take over. */
+    /** Writes the configuration files, with a long lease. */
+    public static LocalCluster create(LocalCluster.Plan plan) {
+        return LocalCluster.create(plan, OptionalInt.of(LEASE_SECONDS));
+    }
+
+    /** Starts the agents, and waits until any replica can take over. */
     public static void start(LocalCluster cluster) {
-        for (LocalAgent agent : cluster.agents()) {
-            Path file = agent.site().configFile();
-            try {
-                Files.writeString(file, Files.readString(file)
-                        .replace("\nraft:\n", "\nraft:\n  leader_lease: " + LEASE_SECONDS + "\n"));
-            } catch (IOException e) {
-                throw new DrillException("cannot write " + file + ": " + e.getMessage(), e);
-            }
-        }
         int members = cluster.agents().size();
         cluster.startAll();
         cluster.awaitStreaming(members - 1, START_TIMEOUT);

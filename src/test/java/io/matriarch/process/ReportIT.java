@@ -14,6 +14,7 @@ import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -61,6 +62,7 @@ class ReportIT {
             List<LocalAgent> others = running.cluster().agents().stream().filter(one -> !one.equals(agent)).toList();
             others.get(0).killNode();
             others.get(1).freeze();
+            assertInterruptionLeavesNoFile(agent, dir.resolve("interrupted.zip"));
             Map<String, String> minority = report(agent, dir.resolve("minority.zip"), "--format=json");
             assertTrue(minority.get("missing.txt").contains("no majority"), minority.get("missing.txt"));
             assertFalse(minority.containsKey("local/postgres.log"));
@@ -69,6 +71,19 @@ class ReportIT {
             agent.killNode();
             report(agent, dir.resolve("stopped.zip"), "--format=pretty");
         }
+    }
+
+    /** The frozen member keeps the command waiting. */
+    private static void assertInterruptionLeavesNoFile(LocalAgent agent, Path archive) throws IOException {
+        Process command = new ProcessBuilder(System.getProperty("matriarch.home") + "/bin/matriarch",
+                "-c", agent.site().configFile().toString(), "report", "-o", archive.toString())
+                .redirectErrorStream(true).start();
+        try (BufferedReader output = command.inputReader(StandardCharsets.UTF_8)) {
+            assertTrue(output.lines().anyMatch(line -> line.startsWith("Collecting")));
+        } finally {
+            command.destroyForcibly().onExit().join();
+        }
+        assertFalse(Files.exists(archive));
     }
 
     private static Map<String, String> report(LocalAgent agent, Path archive, String option) throws IOException {

@@ -86,13 +86,13 @@ public final class ReportCommand implements Runnable {
         Path file = output.orElse(Path.of(FILE_NAME.format(LocalDateTime.now(root.context().clock()))));
         Report report = new Report(postgresLogs);
         Map<String, String> contents;
-        try (ZipOutputStream zip = new ZipOutputStream(create(file))) {
+        try {
+            // A bad path fails at once, and an interrupted collection leaves no empty archive.
+            create(file).close();
+            Files.delete(file);
             collect(report, shells);
             contents = report.contents();
-            for (Map.Entry<String, String> entry : contents.entrySet()) {
-                zip.putNextEntry(new ZipEntry("matriarch-report/" + entry.getKey()));
-                zip.write(entry.getValue().getBytes(StandardCharsets.UTF_8));
-            }
+            write(file, contents);
         } catch (FileAlreadyExistsException e) {
             throw new CtlError(file + " already exists. Name another file with --output");
         } catch (IOException e) {
@@ -102,6 +102,15 @@ public final class ReportCommand implements Runnable {
         terminal.line("Wrote " + file + " with " + contents.size() + " files. Read them before you share it.");
         terminal.result().put("archive", file.toAbsolutePath()).put("files", contents.keySet())
                 .put("missing", report.missing());
+    }
+
+    private static void write(Path file, Map<String, String> contents) throws IOException {
+        try (ZipOutputStream zip = new ZipOutputStream(create(file))) {
+            for (Map.Entry<String, String> entry : contents.entrySet()) {
+                zip.putNextEntry(new ZipEntry("matriarch-report/" + entry.getKey()));
+                zip.write(entry.getValue().getBytes(StandardCharsets.UTF_8));
+            }
+        }
     }
 
     private static OutputStream create(Path file) throws IOException {

@@ -135,7 +135,7 @@ public final class UpgradeCommand implements Callable<Integer> {
         }
     }
 
-    @Command(name = "abort", description = {"Cancel an upgrade or its undo before the commit.", "No commit is lost."},
+    @Command(name = "abort", description = {"Cancel an upgrade or its undo before the cutover.", "No commit is lost."},
             sortOptions = false, footer = EXAMPLE)
     int abort(@Option(names = "--force", description = "If the primary does not return to the old version, let a"
             + " replica take over.") boolean leavesPrimary, @Mixin ClusterArgument cluster) {

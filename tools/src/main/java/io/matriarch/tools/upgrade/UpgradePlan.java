@@ -89,7 +89,7 @@ final class UpgradePlan {
             steps.add("take a backup");
         }
         steps.add("stop " + order.primary() + ", and run pg_upgrade --link there; the rehearsal has passed");
-        steps.add("commit, and start " + order.primary() + " with the new version; until then 'upgrade abort' is free");
+        steps.add("cutover: start " + order.primary() + " with the new version; until then 'upgrade abort' is free");
         order.follower().ifPresent(name -> steps.add(name + " links its tables to the new catalogs, and streams;"
                 + " commits wait for that if it is a synchronous standby"));
         order.held().ifPresent(name -> steps.add(name + " stops, and keeps the old version until 'upgrade finish'"));
@@ -110,7 +110,7 @@ final class UpgradePlan {
                     + (clonesAnother ? "its base backup is complete." : "'upgrade finish'."));
         }
         if (order.held().isEmpty()) {
-            remarks.add("Given up: the way back. After the commit, only a backup has the old version."
+            remarks.add("Given up: the way back. After the cutover, only a backup has the old version."
                     + order.follower().filter(name -> !clonesAnother)
                     .map(name -> " With --way-back " + name + ", you would give up the failover instead.").orElse(""));
         }
@@ -181,7 +181,7 @@ final class UpgradePlan {
         boolean isStrict = UpgradeLayout.of(view, member).isStrict();
         Optional<Duration> outage = isStrict ? Optional.empty() : Optional.of(UNDO);
         String since = UpgradeText.time(commit.at());
-        List<String> steps = List.of("stop the primary", "commit, and promote " + member + " with the old version",
+        List<String> steps = List.of("stop the primary", "cutover: promote " + member + " with the old version",
                 "on the other members, rename the data of the new version to *.aside-N, and take a base backup");
         List<String> remarks = new ArrayList<>(keeping(view, member, rooms));
         remarks.addAll(List.of("Given up: every commit made on PostgreSQL " + upgrade.order().to()

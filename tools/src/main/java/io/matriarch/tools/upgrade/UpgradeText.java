@@ -50,7 +50,7 @@ final class UpgradeText {
         Optional<UpgradeStatus> open = UpgradeStatus.of(view);
         List<String> lines = new ArrayList<>(List.of(open.map(UpgradeStatus::meaning).orElseGet(() -> ended(upgrade)),
                 "  Upgrade " + upgrade.id() + ", started at " + time(upgrade.begun()) + " by " + upgrade.by()));
-        upgrade.commit().ifPresent(commit -> lines.add("  Committed at " + time(commit.at())));
+        upgrade.commit().ifPresent(commit -> lines.add("  Cutover at " + time(commit.at())));
         outage(upgrade).ifPresent(outage -> lines.add("  " + outage));
         upgrade.error().ifPresent(error -> lines.add("  Error: " + error));
         aftercare(upgrade).ifPresent(failures -> lines.add("  " + failures));

@@ -1,6 +1,7 @@
 package io.matriarch.packages;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -113,6 +114,26 @@ class PackageIT {
             system.succeed("! test -e /usr/lib/matriarch");
             system.succeed("dpkg --purge matriarch");
             system.succeed("test -s /etc/matriarch/matriarch.yml && test -d /var/lib/matriarch/raft && test -s /var/lib/postgresql/matriarch/main/PG_VERSION");
+        }
+    }
+
+    @Test
+    void autoremoveKeepsAServerThatNoPackageDependsOn() throws Exception {
+        try (CopyOfThisSystem system = CopyOfThisSystem.start(view, packages)) {
+            buildTwoVersions();
+            system.succeed("""
+                    set -e
+                    mkdir -p /tmp/server/DEBIAN
+                    printf '%s: %s\\n' Package postgresql-99 Version 1 Architecture all Maintainer none \\
+                        Description server >/tmp/server/DEBIAN/control
+                    dpkg-deb --build /tmp/server
+                    dpkg -i /tmp/server.deb
+                    apt-mark auto postgresql-99
+                    """);
+            String autoremove = "apt-get --simulate autoremove";
+            assertTrue(system.succeed(autoremove).contains("Remv postgresql-99"));
+            system.succeed(INSTALL);
+            assertFalse(system.succeed(autoremove).contains("Remv postgresql-99"));
         }
     }
 

@@ -31,8 +31,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 
 /** Two clusters of three with a slow link between them, one backup repository, and clients that write to all nodes. */
@@ -51,6 +53,12 @@ class TwoSitesIT {
     private ChaosCluster cluster;
     /** The site that is to be primary. */
     private int active;
+    private Path evidence;
+
+    @BeforeEach
+    void chooseEvidenceDirectory(TestInfo test) {
+        evidence = Path.of("target/chaos/two-sites", test.getTestMethod().orElseThrow().getName());
+    }
 
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
@@ -101,7 +109,7 @@ class TwoSitesIT {
     private void play(Sequence sequence) throws Exception {
         assumeTrue(ServerAccount.isRoot(), "needs root for network namespaces");
         Options options = new Options(List.of(), List.of(), 1, 1, PATIENCE, LongLease.LENGTH, List.of(), List.of(),
-                Program.POSTGRES.path().getParent(), Path.of("target/chaos/two-sites"));
+                Program.POSTGRES.path().getParent(), evidence);
         try (ChaosCluster started = new ChaosCluster(Mode.QUORUM, options, Layout.TWO_CLUSTERS)) {
             cluster = started;
             try {
@@ -133,8 +141,9 @@ class TwoSitesIT {
 
     private void failOver(int site) {
         Node lost = leader(site);
-        await("synchronous standbys", () -> lost.sql().value("select count(*) from pg_stat_replication"
-                + " where sync_state = 'quorum'").equals(Optional.of("2")));
+        // PostgreSQL waits for them earlier, but only those that the store names may succeed the primary.
+        await("synchronous standbys", () -> Collections.frequency(
+                lost.rest().get("/cluster").json().findValuesAsText("role"), "quorum_standby") == 2);
         lost.keepDown();
         lost.powerOff();
         await("successor", () -> cluster.site(site).stream().filter(node -> node != lost)

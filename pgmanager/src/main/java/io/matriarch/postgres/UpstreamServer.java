@@ -36,6 +36,8 @@ public final class UpstreamServer {
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamServer.class);
     /** Short: the loop waits for the operation that asks, and a host that drops packets never refuses. */
     private static final Duration QUESTION = Duration.ofSeconds(1);
+    /** When libpq goes on to the next of several hosts. TCP alone tries a silent one for over two minutes. */
+    private static final Duration HOST_TIMEOUT = Duration.ofSeconds(15);
 
     /** The size of the header of an XLogData message. */
     private static final int WAL_DATA_HEADER = 25;
@@ -345,7 +347,10 @@ public final class UpstreamServer {
         Map<String, String> values = conninfo(authentication().replication());
         values.put("passfile", pgpass.file().toString());
         values.put("application_name", upstream.remote() ? PrivateName.abroad(settings.scope(), settings.me()) : upstream.nameFor(settings.me()));
-        if (upstream.remote() && upstream.slot().isPresent() && upstream.host().indexOf(',') >= 0) {
+        if (hasSeveralHosts()) { // the WAL receiver ignores connect_timeout
+            values.put("tcp_user_timeout", Long.toString(HOST_TIMEOUT.toMillis()));
+        }
+        if (upstream.remote() && upstream.slot().isPresent() && hasSeveralHosts()) {
             values.put("target_session_attrs", "read-write"); // the slot is on the primary
             values.put("options", SessionOptions.WRITABLE);
         }
@@ -400,12 +405,19 @@ public final class UpstreamServer {
         values.put("sslmode", "prefer");
         values.put("gssencmode", "prefer");
         values.put("channel_binding", "prefer");
+        if (hasSeveralHosts()) {
+            values.put("connect_timeout", Long.toString(HOST_TIMEOUT.toSeconds()));
+        }
         values.putAll(login.options());
         if (ServiceFile.isNeeded(login)) {
             values.remove("sslpassword");
             values.put("service", login.equals(authentication().replication()) ? REPLICATION : REWIND);
         }
         return values;
+    }
+
+    private boolean hasSeveralHosts() {
+        return upstream.host().indexOf(',') >= 0;
     }
 
     private Credentials rewindLogin() {

@@ -8,6 +8,7 @@ import io.matriarch.config.Internal;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.ha.PrivateName;
 import io.matriarch.ha.SlotName;
+import io.matriarch.ha.StandbyCluster;
 import io.matriarch.ha.Upstream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +37,7 @@ public final class UpstreamServer {
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamServer.class);
     /** Short: the loop waits for the operation that asks, and a host that drops packets never refuses. */
     private static final Duration QUESTION = Duration.ofSeconds(1);
-    /** When libpq goes on to the next of several hosts. TCP alone tries a silent one for over two minutes. */
+    /** When libpq gives up connecting to a host. TCP alone tries a silent one for over two minutes. */
     private static final Duration HOST_TIMEOUT = Duration.ofSeconds(15);
 
     /** The size of the header of an XLogData message. */
@@ -347,7 +348,9 @@ public final class UpstreamServer {
         Map<String, String> values = conninfo(authentication().replication());
         values.put("passfile", pgpass.file().toString());
         values.put("application_name", upstream.remote() ? PrivateName.abroad(settings.scope(), settings.me()) : upstream.nameFor(settings.me()));
-        if (hasSeveralHosts()) { // the WAL receiver ignores connect_timeout
+        // The WAL receiver ignores connect_timeout. This limit also ends a stream, which PostgreSQL reopens only
+        // when it has replayed what it has, so a delayed standby is better off without it.
+        if (hasSeveralHosts() && !isDelayed()) {
             values.put("tcp_user_timeout", Long.toString(HOST_TIMEOUT.toMillis()));
         }
         if (upstream.remote() && upstream.slot().isPresent() && hasSeveralHosts()) {
@@ -383,17 +386,30 @@ public final class UpstreamServer {
 
     /** The connection string of pg_basebackup. */
     String backupConninfo() {
-        Map<String, String> values = conninfo(authentication().replication());
+        Map<String, String> values = copyConninfo(authentication().replication());
         values.remove("dbname");
         return Conninfo.format(values);
     }
 
     /** The connection string of pg_rewind. */
     String rewindConninfo() {
-        Map<String, String> values = conninfo(rewindLogin());
+        Map<String, String> values = copyConninfo(rewindLogin());
         values.put("target_session_attrs", "read-write");
         values.put("options", SessionOptions.PLAIN + " -c statement_timeout=0");
         return Conninfo.format(values);
+    }
+
+    /**
+     * By default, a copy would wait up to two hours for a source that has lost power. These settings make that two
+     * minutes. Less would abort copies in a passing outage, and they cannot be resumed.
+     */
+    private Map<String, String> copyConninfo(Credentials login) {
+        Map<String, String> values = conninfo(login);
+        values.put("keepalives_idle", "30");
+        values.put("keepalives_interval", "10");
+        values.put("tcp_user_timeout", "120000");
+        values.put("connect_timeout", Long.toString(HOST_TIMEOUT.toSeconds()));
+        return values;
     }
 
     private Map<String, String> conninfo(Credentials login) {
@@ -405,15 +421,18 @@ public final class UpstreamServer {
         values.put("sslmode", "prefer");
         values.put("gssencmode", "prefer");
         values.put("channel_binding", "prefer");
-        if (hasSeveralHosts()) {
-            values.put("connect_timeout", Long.toString(HOST_TIMEOUT.toSeconds()));
-        }
         values.putAll(login.options());
         if (ServiceFile.isNeeded(login)) {
             values.remove("sslpassword");
             values.put("service", login.equals(authentication().replication()) ? REPLICATION : REWIND);
         }
         return values;
+    }
+
+    private boolean isDelayed() {
+        String delay = settings.standbyCluster().flatMap(StandbyCluster::delay)
+                .orElse(settings.recoveryConf().getOrDefault("recovery_min_apply_delay", "0"));
+        return delay.matches(".*[1-9].*"); // zero has any unit
     }
 
     private boolean hasSeveralHosts() {

@@ -72,6 +72,9 @@
         <version>${json-schema.version}</version>
         <exclusions><exclusion><groupId>com.fasterxml.jackson.dataformat</groupId>
           <artifactId>jackson-dataformat-yaml</artifactId></exclusion></exclusions></dependency>
+      <!-- only for the schemas in its jar; the version is that of cyclonedx-maven-plugin's own dependency -->
+      <dependency><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-core-java</artifactId><version>9.0.5</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>${junit.version}</version></dependency>
       <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><version>${junit.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version>
@@ -121,15 +124,6 @@
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
         <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
         <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId></dependency>
-      </dependencies>
-    </profile>
-    <!-- ReleaseBuildIT asks for these jars: the CycloneDX schema and its validator -->
-    <profile>
-      <id>sbom-schema</id>
-      <dependencies>
-        <dependency><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-core-java</artifactId>
-          <version>9.0.5</version></dependency>
-        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -8,14 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -113,28 +114,14 @@ class ReleaseBuildIT {
         assertFalse(names.contains("netty-handler-proxy"), "Ratis declares it, but leaves it out");
     }
 
-    /** The validator has its own class loader, because it needs other versions of the product's libraries. */
     @Test
-    void theSbomFollowsTheSchema() throws Exception {
-        run(temp.resolve("first"), "mvn -q -B -N -Psbom-schema dependency:build-classpath -Dmdep.outputFile=../jars");
-        List<URL> jars = new ArrayList<>();
-        for (String jar : Files.readString(temp.resolve("jars")).split(":", -1)) {
-            jars.add(Path.of(jar).toUri().toURL());
-        }
-        try (var loader = new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            Object parser = loader.loadClass("org.cyclonedx.parsers.JsonParser").getConstructor().newInstance();
-            Object version = loader.loadClass("org.cyclonedx.Version").getField("VERSION_16").get(null);
-            var validate = parser.getClass().getMethod("validate", String.class, version.getClass());
-            Thread thread = Thread.currentThread();
-            ClassLoader previous = thread.getContextClassLoader();
-            thread.setContextClassLoader(loader); // for the schemas in its jar
-            try {
-                assertEquals(List.of(), validate.invoke(parser, sbom.toString(), version));
-                assertNotEquals(List.of(), validate.invoke(parser, sbom.toString().replace("purl", "url"), version));
-            } finally {
-                thread.setContextClassLoader(previous);
-            }
-        }
+    void theSbomFollowsTheSchema() {
+        String origin = "http://cyclonedx.org/schema/";
+        Schema schema = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_7,
+                registry -> registry.schemaIdResolvers(ids -> ids.mapPrefix(origin, "classpath:")))
+                .getSchema(SchemaLocation.of(origin + "bom-1.6.schema.json"));
+        assertEquals(List.of(), schema.validate(sbom));
+        assertNotEquals(List.of(), schema.validate(sbom.toString().replace("purl", "url"), InputFormat.JSON));
     }
 
     private static void assertContains(String artifact, String entry, String text) throws Exception {

@@ -63,6 +63,8 @@ class SilentRemoteHostIT {
                     () -> true));
             // pg_basebackup opens two connections, each of which tries the silent host first.
             assertTrue(Await.until(() -> !b.postgres.task().orElseThrow().isRunning(), Duration.ofMinutes(2)));
+            var outcome = b.postgres.task().orElseThrow().outcome().orElseThrow();
+            assertTrue(outcome.success(), outcome.message());
             awaitRemoteStream(a);
         }
     }

@@ -80,6 +80,17 @@ class RestoreWrapperTest {
         assertEquals(byStore, delivers(name));
     }
 
+    @ParameterizedTest
+    @CsvSource({"printf abcd >%p, abcd", "printf bad >%p, ab00", "printf wrong >%p, ab00",
+        "printf fail >%p; false, ab00", "true, ab00", "ln pg_wal/%f copy; printf abcd >%p, ab00"})
+    void onlyAWholeSegmentCompletesTheFileThatAWalSenderHasOpen(String command, String sent) throws Exception {
+        gate.set(Optional.of(Passage.SEGMENTS));
+        try (var sender = Files.newBufferedReader(Files.writeString(destination.resolveSibling(SEGMENT), "ab00"))) {
+            call(command, SEGMENT).waitFor();
+            assertEquals(sent, sender.readLine());
+        }
+    }
+
     @Test
     void theFirstMissClosesTheGateOfAPromotion() throws Exception {
         gate.set(Optional.of(Passage.EVERYTHING.untilFirstMiss()));

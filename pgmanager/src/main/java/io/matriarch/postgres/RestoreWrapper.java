@@ -38,6 +38,15 @@ final class RestoreWrapper {
                 return 1
             }
 
+            # PostgreSQL replaces its partly received file of a segment. A WAL sender that has that file open, and
+            # next runs after a promotion, still reads from it, and would send its unwritten part to a replica.
+            # A file with another link may be somebody's copy.
+            complete_old_file() {
+                [ -f "pg_wal/$name" ] || return 0
+                [ "$(stat -c '%h %s' "pg_wal/$name")" = "1 $(wc -c <"$to")" ] && cat "$to" 1<>"pg_wal/$name"
+                return 0
+            }
+
             # A recovery to a target is not the agent's, and would take a refusal for the end of the archive.
             if [ -e recovery.signal ] && [ ! -e standby.signal ]; then
                 to=$2
@@ -52,7 +61,7 @@ final class RestoreWrapper {
             if ! passes; then
                 result=1
             elif fetch; then
-                passes && mv -f "$to" "$2"
+                passes && complete_old_file && mv -f "$to" "$2"
                 result=$?
             else
                 result=1

@@ -119,6 +119,12 @@ public final class Operations {
     }
 
     private String promote(Work work, Timeline granted) throws OperationFailedException {
+        Optional<Lsn> damage = settings.get().isSynchronous() ? damagedWal() : Optional.empty();
+        if (damage.isPresent()) {
+            work.conclude(Outcome.Kind.PRE_PROMOTE_FAILED); // as after the hook, another member may be elected
+            throw new OperationFailedException("the WAL record at " + damage.get() + " is damaged, so a promotion"
+                    + " would lose the commits after it; if no other member takes over, force a failover to one");
+        }
         boolean allowed;
         try {
             allowed = parts.hooks.allowPromotion(work);
@@ -252,12 +258,22 @@ public final class Operations {
         if (streamsFrom(work, source.get())) {
             return "following " + upstream.name();
         }
+        Optional<Lsn> damage = settings.get().isPaused() ? Optional.empty() : damagedWal();
+        if (damage.isPresent()) {
+            LOG.warn("the WAL record at {} is damaged; restarting PostgreSQL to fetch it again", damage.get());
+            halt(work, StopMode.FAST, patience());
+            return startReplica(work, source, patience());
+        }
         upstream.ensureSlot();
         if (NextLog.isRemovedFrom(upstream, parts.sql, parts.dataDirectory.path())) {
             work.conclude(Outcome.Kind.WAL_REMOVED);
             return Operation.Follow.LOG_REMOVED + upstream.name();
         }
         return "following " + upstream.name();
+    }
+
+    private Optional<Lsn> damagedWal() {
+        return new DamagedWal(parts.sql, parts.dataDirectory.path()).find();
     }
 
     /** WAL that arrives from the former source after the comparison might lie beyond the fork. */

@@ -118,6 +118,10 @@ public record ServerSettings(PostgresqlConfig local, String scope, MemberName me
         return mode != null && (isTrue(mode) || mode.toString().equalsIgnoreCase("quorum"));
     }
 
+    boolean isPaused() {
+        return isTrue(dynamic.getOrDefault("pause", false));
+    }
+
     /** Lines of {@code pg_hba.conf}; empty to leave the file alone. */
     List<String> hba(PostgresRole role) {
         return lines("pg_hba", role, local.pgHba()).stream().map(local.privateSettings()::withSecrets).toList();

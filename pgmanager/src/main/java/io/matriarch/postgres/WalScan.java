@@ -104,6 +104,25 @@ public final class WalScan implements AutoCloseable {
         return fromPage(position.value() / PAGE * PAGE, Long.MAX_VALUE);
     }
 
+    /** Moves to the end of a valid record. Returns false if this timeline lacks its page, or the format is unknown. */
+    boolean seek(Lsn endOfRecord) throws IOException {
+        at = (endOfRecord.value() - 1) / PAGE * PAGE;
+        boolean hasPage = nextPage();
+        at = endOfRecord.value();
+        return hasPage;
+    }
+
+    /**
+     * After {@link #seek}, checks whether the next record is wrong within the received WAL, and not merely incomplete.
+     * False beyond the current segment, where the WAL may be on another timeline.
+     */
+    boolean isNextDamaged(Lsn received) throws IOException {
+        long limit = Math.min(received.value(), roundUp(at, segments.bytes()));
+        boolean hasPage = at % PAGE != 0 || nextPage();
+        Result result = hasPage ? record(0) : Result.INCOMPLETE;
+        return result != Result.VALID && result != Result.OVERWRITTEN && at < limit;
+    }
+
     private Optional<WalOnDisk.End> fromPage(long address, long limit) throws IOException {
         at = address;
         if (!skipContinuation()) {

@@ -26,7 +26,7 @@
  * <li>Following (and being cut off from a former leader): {@link FollowedSource}, {@link UpstreamServer}, {@link ReceiverEnd},
  * {@link Cut}, {@link CutFile}, {@link CommitRule}
  * <li>The log of the server (in {@code pg_wal}): {@link WalOnDisk}, {@link WalFormat},
- * {@link WalScan}, {@link WalSegments}, {@link NextLog}
+ * {@link WalScan}, {@link WalSegments}, {@link NextLog}, {@link DamagedWal}
  * <li>Timelines (their numbers, and WAL that the data has not reached): {@link TimelineFiles}, {@link HistoryFiles}, {@link AbandonedWal},
  * {@link OwnTimelineFile}
  * <li>The hand-over after a crash: {@link CrashProbe}, {@link WalTailSender}, {@link WalTailFile}, {@link WalTailAppender}

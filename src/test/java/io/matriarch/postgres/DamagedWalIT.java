@@ -1,0 +1,125 @@
+package io.matriarch.postgres;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.ha.Operation;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.sql.SQLException;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A replica must get the WAL that its source has, and recover if it has got other bytes. */
+class DamagedWalIT extends ArchivingMembers {
+
+    private static final int SEGMENT = 16 << 20;
+
+    @Test
+    void aCascadingReplicaGetsTheWalThatAPromotionHasRestored() throws Exception {
+        pair();
+        try (TestMember c = TestMember.of("c", directory)) {
+            c.mustRun(new Operation.CloneFrom(a.asUpstream(), true));
+            follow(c, b);
+            c.awaitStreamingFrom(b);
+            a.sql("INSERT INTO t VALUES (1)");
+            awaitRow(c, 1);
+            disconnect(b);
+            archiveRow(a, 2);
+
+            // The WAL sender has the half-filled segment open, and next runs when the promotion is over.
+            long sender = Long.parseLong(b.ask("SELECT pid FROM pg_stat_replication WHERE application_name = 'c'"));
+            TestMember.signal("STOP", sender);
+            try {
+                configure(Map.of("standby_cluster", Map.of("restore_command", restoreCommand())), b);
+                b.mustRun(new Operation.Promote());
+            } finally {
+                TestMember.signal("CONT", sender);
+            }
+
+            b.sql("INSERT INTO t VALUES (3)");
+            awaitRow(c, 2);
+            awaitRow(c, 3);
+        }
+    }
+
+    @Test
+    void aReplicaWithDamagedWalFetchesItAgainAfterThePause() throws Exception {
+        stopAtDamagedWal();
+        long postmaster = b.postmasterPid();
+        configure(Map.of("pause", true), b);
+        follow(b, a);
+        assertEquals(postmaster, b.postmasterPid());
+
+        configure(Map.of(), b);
+        follow(b, a);
+        awaitRow(b, 1);
+    }
+
+    @Test
+    void aSynchronousModeDoesNotPromoteAtDamagedWal() throws Exception {
+        stopAtDamagedWal();
+        configure(Map.of("synchronous_mode", "quorum"), b);
+        String outcome = b.run(new Operation.Promote(), () -> true).message();
+        assertTrue(outcome.contains("is damaged"), outcome);
+        assertEquals("t", b.ask("SELECT pg_is_in_recovery()"));
+    }
+
+    @Test
+    void aRecordThatWasReceivedInPartIsNotDamaged() throws Exception {
+        a.mustRun(new Operation.Bootstrap());
+        String message = "SELECT pg_logical_emit_message(false, 'test', repeat('x', 30000))";
+        a.sql("SELECT pg_switch_wal()");
+        String[] ends = a.ask("SELECT concat_ws(' ', (" + message + "), (" + message + "))").split(" ", -1);
+        stop(a);
+        Lsn start = Lsn.parse(ends[0]);
+        Lsn end = Lsn.parse(ends[1]);
+        WalSegments segments = new WalSegments(a.config.dataDir(), SEGMENT);
+        for (long received = end.value() - 100; received > start.value(); received = (received - 1) / 4096 * 4096) {
+            erase(a, received, (int) (end.value() - received));
+            assertFalse(DamagedWal.isDamagedAt(segments, start, new Lsn(received)));
+            assertTrue(DamagedWal.isDamagedAt(segments, start, new Lsn(end.value() + 100)));
+        }
+    }
+
+    @Test
+    void aDelayedReplicaThatDoesNotStreamIsNotRestarted() throws Exception {
+        configure(Map.of("postgresql", Map.of("recovery_conf", Map.of("recovery_min_apply_delay", "1h"))), b);
+        pair();
+        receive("INSERT INTO t VALUES (1)");
+        TestMember.signal("TERM", Long.parseLong(b.ask("SELECT pid FROM pg_stat_wal_receiver")));
+        b.awaitStatus("no receiver", status -> status.receiver().isEmpty());
+        long postmaster = b.postmasterPid();
+        follow(b, a);
+        assertEquals(postmaster, b.postmasterPid());
+    }
+
+    private void stopAtDamagedWal() throws Exception {
+        pair();
+        b.sql("SELECT pg_wal_replay_pause()");
+        receive("INSERT INTO t SELECT generate_series(1000, 20000)"); // more than the replay reads ahead
+        Lsn damage = Lsn.parse(a.ask("SELECT pg_current_wal_lsn()"));
+        receive("INSERT INTO t VALUES (1)");
+        erase(b, damage.value(), 32);
+        b.sql("SELECT pg_wal_replay_resume()");
+        b.awaitStatus("the receiver is ended", status -> status.receiver().isEmpty());
+        assertFalse(hasRow(b, 1));
+    }
+
+    private static void erase(TestMember member, long position, int length) throws IOException {
+        String name = new WalSegments(member.config.dataDir(), SEGMENT).nameAt(new Timeline(1), new Lsn(position));
+        try (RandomAccessFile segment = new RandomAccessFile(wal(member, name).toFile(), "rw")) {
+            segment.seek(position % SEGMENT);
+            segment.write(new byte[length]);
+        }
+    }
+
+    private void receive(String statement) throws SQLException {
+        a.sql(statement);
+        String hasAll = "SELECT pg_last_wal_receive_lsn() >= '" + a.ask("SELECT pg_current_wal_lsn()") + "'";
+        TestMember.await("the WAL on b", () -> "t".equals(b.quietly(hasAll)));
+    }
+}

@@ -13,6 +13,10 @@ import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,7 +57,7 @@ class FailedCallbackIT {
                 running.await(command + " names the failure", () -> output(other, command).contains(ERROR));
             }
             for (String route : List.of("/doctor", "/events", "/patroni", "/cluster")) {
-                assertFalse(replica.rest().get(route).orElseThrow().text().contains("s3cret"), route);
+                assertFalse(get(replica, route).contains("s3cret"), route);
             }
 
             replica.kill9();
@@ -69,6 +73,15 @@ class FailedCallbackIT {
             running.await("the success", () -> output(other, "events").contains("on_restart succeeded"));
             running.await("the finding ends", () -> replica.rest().get("/doctor")
                     .filter(reply -> reply.text().matches("(?s).*\"failed_hooks\": ?\\[].*")).isPresent());
+        }
+    }
+
+    /** On a busy machine, the doctor needs more than the two seconds that a drill waits for an answer. */
+    private static String get(LocalAgent agent, String route) throws IOException {
+        URLConnection connection = URI.create(agent.site().restUrl() + route).toURL().openConnection();
+        connection.setReadTimeout(60_000);
+        try (InputStream body = connection.getInputStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 

@@ -6,17 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.ha.LongTaskStatus.Outcome;
 import io.matriarch.ha.Operation;
+import io.matriarch.ha.PostgresStatus;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.sql.SQLException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /** A replica must get the WAL that its source has, and recover if it has got other bytes. */
 class DamagedWalIT extends ArchivingMembers {
 
     private static final int SEGMENT = 16 << 20;
+    private static final Map<String, Object> QUORUM = Map.of("synchronous_mode", "quorum");
 
     @Test
     void aCascadingReplicaGetsTheWalThatAPromotionHasRestored() throws Exception {
@@ -62,10 +66,64 @@ class DamagedWalIT extends ArchivingMembers {
     @Test
     void aSynchronousModeDoesNotPromoteAtDamagedWal() throws Exception {
         stopAtDamagedWal();
-        configure(Map.of("synchronous_mode", "quorum"), b);
-        String outcome = b.run(new Operation.Promote(), () -> true).message();
-        assertTrue(outcome.contains("is damaged"), outcome);
-        assertEquals("t", b.ask("SELECT pg_is_in_recovery()"));
+        configure(QUORUM, b);
+        assertPromotionIsRefused();
+    }
+
+    @Test
+    void aPausedReplayDoesNotHideTheDamage() throws Exception {
+        stopAtDamagedWal();
+        stop(a);
+        b.sql("SELECT pg_wal_replay_pause()");
+        configure(QUORUM, b);
+        assertPromotionIsRefused();
+    }
+
+    @Test
+    void theDamageIsNotForgottenWhileTheSourceIsDown() throws Exception {
+        stopAtDamagedWal();
+        stop(a);
+        follow(b, a);
+        configure(QUORUM, b);
+        assertPromotionIsRefused();
+    }
+
+    @Test
+    void theRestartWaitsUntilAStandbySourceHasCaughtUp() throws Exception {
+        pair();
+        try (TestMember c = TestMember.of("c", directory)) {
+            c.mustRun(new Operation.CloneFrom(a.asUpstream(), true));
+            disconnect(c);
+            damageWal();
+            configure(Map.of("standby_cluster", Map.of("host", a.asUpstream().host(),
+                    "port", a.asUpstream().port())), b);
+            long postmaster = b.postmasterPid();
+            assertEquals(Outcome.Kind.ORDINARY, follow(b, c));
+            assertEquals(postmaster, b.postmasterPid());
+
+            a.sql("INSERT INTO t VALUES (2)");
+            follow(c, a);
+            awaitRow(c, 2);
+            follow(b, c);
+            awaitRow(b, 1);
+        }
+    }
+
+    @Test
+    void aQueryThatHangsDoesNotHideTheDamage() throws Throwable {
+        stopAtDamagedWal();
+        configure(QUORUM, b);
+        withFrozenHeartbeat(this::assertPromotionIsRefused);
+    }
+
+    @Test
+    void aQueryThatHangsDoesNotPreventThePromotionOfAnIntactReplica() throws Throwable {
+        pair();
+        b.sql("SELECT pg_wal_replay_pause()");
+        receive("INSERT INTO t VALUES (1)");
+        configure(QUORUM, b);
+        withFrozenHeartbeat(() -> b.mustRun(new Operation.Promote()));
+        assertTrue(hasRow(b, 1));
     }
 
     @Test
@@ -97,8 +155,30 @@ class DamagedWalIT extends ArchivingMembers {
         assertEquals(postmaster, b.postmasterPid());
     }
 
+    private void assertPromotionIsRefused() throws SQLException {
+        String outcome = b.run(new Operation.Promote(), () -> true).message();
+        assertTrue(outcome.contains("is damaged"), outcome);
+        assertEquals("t", b.ask("SELECT pg_is_in_recovery()"));
+    }
+
+    private void withFrozenHeartbeat(Executable test) throws Throwable {
+        b.awaitStatus("an answer, as before an election", PostgresStatus::isRunningReplica);
+        long backend = Long.parseLong(b.ask("SELECT pid FROM pg_stat_activity"
+                + " WHERE application_name = 'Patroni heartbeat' ORDER BY backend_start DESC"));
+        TestMember.signal("STOP", backend);
+        try {
+            test.execute();
+        } finally {
+            TestMember.signal("CONT", backend);
+        }
+    }
+
     private void stopAtDamagedWal() throws Exception {
         pair();
+        damageWal();
+    }
+
+    private void damageWal() throws Exception {
         b.sql("SELECT pg_wal_replay_pause()");
         receive("INSERT INTO t SELECT generate_series(1000, 20000)"); // more than the replay reads ahead
         Lsn damage = Lsn.parse(a.ask("SELECT pg_current_wal_lsn()"));

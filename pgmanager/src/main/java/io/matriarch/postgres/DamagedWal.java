@@ -2,11 +2,11 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.postgres.Heartbeat.Replay;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -22,28 +22,54 @@ record DamagedWal(LocalSql sql, Path dataDir) {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedWal.class);
     private static final Duration QUESTION = Duration.ofSeconds(1);
     private static final int TIMELINE_DIGITS = 8;
-    private static final String UNREPLAYED = """
-            SELECT concat_ws(' ', replayed, received, pg_size_bytes(current_setting('wal_segment_size')))
-            FROM pg_last_wal_replay_lsn() replayed, pg_last_wal_receive_lsn() received
-            WHERE replayed < received AND pg_is_in_recovery() AND NOT pg_is_wal_replay_paused()""";
 
-    /** Returns the position of the next record to replay if that is known to be damaged. Empty while replay pauses. */
-    Optional<Lsn> find() {
+    /** Returns the state of the replay if its next record is known to be damaged. */
+    Optional<Replay> find() {
+        Optional<Replay> first = sql.replay(QUESTION).filter(this::isDamaged);
+        if (first.isEmpty()) {
+            return first;
+        }
+        // The file may have been read while a receiver wrote it.
+        return sql.replay(QUESTION).filter(now -> now.replayed().equals(first.get().replayed()) && isDamaged(now));
+    }
+
+    /** A restart hides the damage from {@link #find}, so it waits for a source that answers and is not behind. */
+    boolean needsRestart(UpstreamServer source) {
+        Optional<Replay> damage = find();
+        if (damage.isEmpty()) {
+            return false;
+        }
+        Lsn position = damage.get().replayed();
+        if (damage.get().isPaused()) {
+            LOG.warn("the WAL record at {} is damaged; waiting for pg_wal_replay_resume()", position);
+            return false;
+        }
+        if (!hasReached(source, damage.get().received())) {
+            LOG.warn("the WAL record at {} is damaged; waiting for {}, which is down or behind", position, source);
+            return false;
+        }
+        LOG.warn("the WAL record at {} is damaged; restarting PostgreSQL to fetch it again", position);
+        return true;
+    }
+
+    private boolean isDamaged(Replay replay) {
+        WalSegments segments = new WalSegments(dataDir, replay.segmentBytes());
+        boolean hasBacklog = replay.replayed().compareTo(replay.received()) < 0;
         try {
-            Optional<String> row = sql.ask(UNREPLAYED, QUESTION);
-            if (row.isEmpty()) {
-                return Optional.empty();
-            }
-            String[] values = row.get().split(" ", -1);
-            Lsn replayed = Lsn.parse(values[0]);
-            WalSegments segments = new WalSegments(dataDir, Integer.parseInt(values[2]));
-            // If a position has moved meanwhile, a file may have been read while a receiver wrote it.
-            boolean isDamaged = isDamagedAt(segments, replayed, Lsn.parse(values[1]))
-                    && row.equals(sql.ask(UNREPLAYED, QUESTION));
-            return isDamaged ? Optional.of(replayed) : Optional.empty();
-        } catch (SQLException | IOException e) {
-            LOG.debug("cannot examine the WAL that is to be replayed next", e);
-            return Optional.empty();
+            return hasBacklog && isDamagedAt(segments, replay.replayed(), replay.received());
+        } catch (IOException e) {
+            LOG.warn("cannot check the WAL record at {} for damage: {}", replay.replayed(), e.toString());
+            return false;
+        }
+    }
+
+    private static boolean hasReached(UpstreamServer source, Lsn received) {
+        try {
+            UpstreamServer.Identity other = source.identify();
+            return !other.inRecovery() || other.position().compareTo(received) >= 0;
+        } catch (OperationFailedException e) {
+            LOG.info("{}", e.getMessage());
+            return false;
         }
     }
 

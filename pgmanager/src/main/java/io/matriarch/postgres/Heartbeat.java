@@ -112,6 +112,7 @@ final class Heartbeat implements AutoCloseable {
     private Future<Answer> pending;
     /** Process ids of the walsenders without a slot, as of the last answer. */
     private Set<String> slotless = Set.of();
+    private volatile Optional<Replay> lastReplay = Optional.empty();
 
     /** @param closed whether the server is known to let nobody in: each try would cost it a process */
     Heartbeat(Supplier<Connections.Target> target, BooleanSupplier closed, Path dataDir) {
@@ -153,6 +154,26 @@ final class Heartbeat implements AutoCloseable {
     record Answer(Optional<Facts> facts, boolean startingUp, boolean refused, String problem) {
 
         static final Answer LATE = new Answer(Optional.empty(), false, false, "no answer in time");
+    }
+
+    /** The position of a standby's replay, and the end of the WAL that its receiver has flushed. */
+    record Replay(Lsn replayed, Lsn received, boolean isPaused, int segmentBytes) {
+    }
+
+    /**
+     * Queries the state of the replay, and returns the last known one if the query fails. Empty for a primary, and for
+     * a standby that has not opened since its start.
+     */
+    Optional<Replay> replay(Duration patience) {
+        try {
+            ask(this::look, patience);
+        } catch (SQLException e) {
+            if (closed.getAsBoolean() || ClosedStandby.isCauseOf(e)) {
+                return Optional.empty();
+            }
+            LOG.warn("cannot query the replay position, so the last known one is used: {}", e.getMessage());
+        }
+        return lastReplay;
     }
 
     /** What a question is put on. */
@@ -292,6 +313,8 @@ final class Heartbeat implements AutoCloseable {
         boolean inRecovery = row.getBoolean(1);
         Optional<PostgresStatus.Receiver> receiver = receiver(row.getString(16), lsn(row.getString(3)), row.getInt(20));
         Lsn received = lsn(row.getString(2));
+        Replay replay = new Replay(lsn(row.getString(3)), received, row.getBoolean(6), row.getInt(20));
+        lastReplay = inRecovery ? Optional.of(replay) : Optional.empty();
         boolean restores = new RestoreGate(new DataDirectory(dataDir)).admits(row.getString(19));
         Timeline timeline = inRecovery ? ofStandby(row.getString(8), new Timeline(row.getInt(11)), receiver, row.getInt(20)) : new Timeline(row.getInt(4));
         if (receiver.isPresent()) {

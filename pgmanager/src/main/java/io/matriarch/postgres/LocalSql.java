@@ -49,6 +49,10 @@ public final class LocalSql {
         return heartbeat.ask(query, timeout);
     }
 
+    Optional<Heartbeat.Replay> replay(Duration timeout) {
+        return heartbeat.replay(timeout);
+    }
+
     /** Has a replica replay on. At a recovery target, which somebody else may have started it with, it would promote itself: false. */
     boolean resumeReplay(Duration timeout) throws SQLException {
         return ask("SELECT pg_wal_replay_resume() IS NOT NULL WHERE NOT EXISTS (SELECT FROM pg_settings"

@@ -119,11 +119,12 @@ public final class Operations {
     }
 
     private String promote(Work work, Timeline granted) throws OperationFailedException {
-        Optional<Lsn> damage = settings.get().isSynchronous() ? damagedWal() : Optional.empty();
+        Optional<Heartbeat.Replay> damage = settings.get().isSynchronous() ? damagedWal().find() : Optional.empty();
         if (damage.isPresent()) {
             work.conclude(Outcome.Kind.PRE_PROMOTE_FAILED); // as after the hook, another member may be elected
-            throw new OperationFailedException("the WAL record at " + damage.get() + " is damaged, so a promotion"
-                    + " would lose the commits after it; if no other member takes over, force a failover to one");
+            throw new OperationFailedException("the WAL record at " + damage.get().replayed() + " is damaged, so a"
+                    + " promotion would lose the commits after it; if no other member takes over, bring back the"
+                    + " former primary, because a forced failover can lose them too");
         }
         boolean allowed;
         try {
@@ -258,9 +259,7 @@ public final class Operations {
         if (streamsFrom(work, source.get())) {
             return "following " + upstream.name();
         }
-        Optional<Lsn> damage = settings.get().isPaused() ? Optional.empty() : damagedWal();
-        if (damage.isPresent()) {
-            LOG.warn("the WAL record at {} is damaged; restarting PostgreSQL to fetch it again", damage.get());
+        if (!settings.get().isPaused() && damagedWal().needsRestart(upstream)) {
             halt(work, StopMode.FAST, patience());
             return startReplica(work, source, patience());
         }
@@ -272,8 +271,8 @@ public final class Operations {
         return "following " + upstream.name();
     }
 
-    private Optional<Lsn> damagedWal() {
-        return new DamagedWal(parts.sql, parts.dataDirectory.path()).find();
+    private DamagedWal damagedWal() {
+        return new DamagedWal(parts.sql, parts.dataDirectory.path());
     }
 
     /** WAL that arrives from the former source after the comparison might lie beyond the fork. */

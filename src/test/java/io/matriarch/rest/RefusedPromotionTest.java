@@ -26,7 +26,7 @@ class RefusedPromotionTest {
 
     @Test
     void theHookIsNamedAsTheReason() {
-        assertEquals("it was elected, but its pre_promote failed, so it gave up the lock",
+        assertEquals("it was elected, but its pre_promote failed or its WAL was damaged, so it gave up the lock",
                 ExplanationOfPast.whyNot(failover("b PRE_PROMOTE_FAILED"), new MemberName("b")));
     }
 

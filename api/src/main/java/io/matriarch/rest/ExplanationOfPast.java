@@ -73,7 +73,7 @@ public final class ExplanationOfPast {
         }
         if (events.stream().anyMatch(event -> event.member().equals(other)
                 && LeaderChanges.is(event, Rule.PRE_PROMOTE_FAILED))) {
-            return "it was elected, but its pre_promote failed, so it gave up the lock";
+            return "it was elected, but its pre_promote failed or its WAL was damaged, so it gave up the lock";
         }
         if (change.isHandedOver()) {
             return "the lock was handed to " + change.to() + ", without a race";

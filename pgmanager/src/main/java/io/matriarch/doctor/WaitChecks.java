@@ -18,8 +18,8 @@ final class WaitChecks {
                 return;
             }
             String meaning = switch (trouble.get()) {
-                case REFUSED -> "pre_promote has failed, so this member gave up the leader lock. It shows the tag"
-                        + " nofailover until it tries again or another member is promoted.";
+                case REFUSED -> "pre_promote has failed or the WAL is damaged, so this member gave up the leader lock."
+                        + " It shows the tag nofailover until it tries again or another member is promoted.";
                 case SLOW -> "The promotion of this member has run for over " + PromotionTrouble.SLOW_AFTER.toSeconds()
                         + " s. It is replaying WAL, or waits for a command such as pre_promote. A manual failover to"
                         + " another member cancels it.";

@@ -89,20 +89,23 @@ class DamagedWalIT extends ArchivingMembers {
     }
 
     @Test
-    void theRestartWaitsUntilAStandbySourceHasCaughtUp() throws Exception {
+    void theRestartWaitsUntilAStandbySourceHasReplayedTheRecord() throws Exception {
         pair();
         try (TestMember c = TestMember.of("c", directory)) {
             c.mustRun(new Operation.CloneFrom(a.asUpstream(), true));
-            disconnect(c);
+            c.awaitStreamingFrom(a);
+            c.sql("SELECT pg_wal_replay_pause()");
             damageWal();
             configure(Map.of("standby_cluster", Map.of("host", a.asUpstream().host(),
                     "port", a.asUpstream().port())), b);
             long postmaster = b.postmasterPid();
+
+            // Until the source has replayed the record, its copy may have the same damage.
+            receive(c, "INSERT INTO t VALUES (2)");
             assertEquals(Outcome.Kind.ORDINARY, follow(b, c));
             assertEquals(postmaster, b.postmasterPid());
 
-            a.sql("INSERT INTO t VALUES (2)");
-            follow(c, a);
+            c.sql("SELECT pg_wal_replay_resume()");
             awaitRow(c, 2);
             follow(b, c);
             awaitRow(b, 1);
@@ -120,7 +123,7 @@ class DamagedWalIT extends ArchivingMembers {
     void aQueryThatHangsDoesNotPreventThePromotionOfAnIntactReplica() throws Throwable {
         pair();
         b.sql("SELECT pg_wal_replay_pause()");
-        receive("INSERT INTO t VALUES (1)");
+        receive(b, "INSERT INTO t VALUES (1)");
         configure(QUORUM, b);
         withFrozenHeartbeat(() -> b.mustRun(new Operation.Promote()));
         assertTrue(hasRow(b, 1));
@@ -147,7 +150,7 @@ class DamagedWalIT extends ArchivingMembers {
     void aDelayedReplicaThatDoesNotStreamIsNotRestarted() throws Exception {
         configure(Map.of("postgresql", Map.of("recovery_conf", Map.of("recovery_min_apply_delay", "1h"))), b);
         pair();
-        receive("INSERT INTO t VALUES (1)");
+        receive(b, "INSERT INTO t VALUES (1)");
         TestMember.signal("TERM", Long.parseLong(b.ask("SELECT pid FROM pg_stat_wal_receiver")));
         b.awaitStatus("no receiver", status -> status.receiver().isEmpty());
         long postmaster = b.postmasterPid();
@@ -180,9 +183,9 @@ class DamagedWalIT extends ArchivingMembers {
 
     private void damageWal() throws Exception {
         b.sql("SELECT pg_wal_replay_pause()");
-        receive("INSERT INTO t SELECT generate_series(1000, 20000)"); // more than the replay reads ahead
+        receive(b, "INSERT INTO t SELECT generate_series(1000, 20000)"); // more than the replay reads ahead
         Lsn damage = Lsn.parse(a.ask("SELECT pg_current_wal_lsn()"));
-        receive("INSERT INTO t VALUES (1)");
+        receive(b, "INSERT INTO t VALUES (1)");
         erase(b, damage.value(), 32);
         b.sql("SELECT pg_wal_replay_resume()");
         b.awaitStatus("the receiver is ended", status -> status.receiver().isEmpty());
@@ -197,9 +200,9 @@ class DamagedWalIT extends ArchivingMembers {
         }
     }
 
-    private void receive(String statement) throws SQLException {
+    private void receive(TestMember replica, String statement) throws SQLException {
         a.sql(statement);
         String hasAll = "SELECT pg_last_wal_receive_lsn() >= '" + a.ask("SELECT pg_current_wal_lsn()") + "'";
-        TestMember.await("the WAL on b", () -> "t".equals(b.quietly(hasAll)));
+        TestMember.await("the WAL on " + replica.name, () -> "t".equals(replica.quietly(hasAll)));
     }
 }

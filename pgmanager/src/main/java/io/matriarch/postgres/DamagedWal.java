@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -33,7 +35,7 @@ record DamagedWal(LocalSql sql, Path dataDir) {
         return sql.replay(QUESTION).filter(now -> now.replayed().equals(first.get().replayed()) && isDamaged(now));
     }
 
-    /** A restart hides the damage from {@link #find}, so it waits for a source that answers and is not behind. */
+    /** A restart hides the damage from {@link #find}, so it waits for a source that has the WAL intact. */
     boolean needsRestart(UpstreamServer source) {
         Optional<Replay> damage = find();
         if (damage.isEmpty()) {
@@ -44,8 +46,8 @@ record DamagedWal(LocalSql sql, Path dataDir) {
             LOG.warn("the WAL record at {} is damaged; waiting for pg_wal_replay_resume()", position);
             return false;
         }
-        if (!hasReached(source, damage.get().received())) {
-            LOG.warn("the WAL record at {} is damaged; waiting for {}, which is down or behind", position, source);
+        if (!canRepair(source, damage.get())) {
+            LOG.warn("the WAL record at {} is damaged; waiting until {} can send it intact", position, source);
             return false;
         }
         LOG.warn("the WAL record at {} is damaged; restarting PostgreSQL to fetch it again", position);
@@ -63,12 +65,19 @@ record DamagedWal(LocalSql sql, Path dataDir) {
         }
     }
 
-    private static boolean hasReached(UpstreamServer source, Lsn received) {
+    /** A standby passes on what it has received, damage included. Only its replay proves that its copy is intact. */
+    private static boolean canRepair(UpstreamServer source, Replay damage) {
         try {
             UpstreamServer.Identity other = source.identify();
-            return !other.inRecovery() || other.position().compareTo(received) >= 0;
-        } catch (OperationFailedException e) {
-            LOG.info("{}", e.getMessage());
+            if (!other.inRecovery()) {
+                return true;
+            }
+            try (Connection connection = source.connect()) {
+                Lsn replayed = Lsn.parse(LocalSql.ask(connection, "SELECT pg_last_wal_replay_lsn()").orElse("0/0"));
+                return replayed.compareTo(damage.replayed()) > 0 && other.position().compareTo(damage.received()) >= 0;
+            }
+        } catch (OperationFailedException | SQLException e) {
+            LOG.warn("the WAL position of {} is unknown: {}", source, e.getMessage());
             return false;
         }
     }

@@ -234,7 +234,10 @@ public enum Check {
      * {@code off}, {@code local} or {@code remote_write}.
      */
     SYNC_COMMIT,
-    /** Critical: {@code pre_promote} has failed and there is no primary, or a promotion has run for over 10 s. */
+    /**
+     * Critical: There is no primary because {@code pre_promote} has failed or the WAL is damaged, or a promotion has
+     * run for over 10 s.
+     */
     PROMOTION_STUCK,
     /**
      * Warning: {@code ALTER SYSTEM} or the command line [overrides](operations.md#overridden-settings) a configured

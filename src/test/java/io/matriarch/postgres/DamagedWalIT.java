@@ -12,7 +12,9 @@ import io.matriarch.ha.PostgresStatus;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -80,6 +82,61 @@ class DamagedWalIT extends ArchivingMembers {
     }
 
     @Test
+    void damageAnywhereInTheBacklogPreventsThePromotion() throws Exception {
+        pair();
+        b.sql("SELECT pg_wal_replay_pause()");
+        a.sql("INSERT INTO t SELECT generate_series(1000, 20000)");
+        a.sql("SELECT pg_switch_wal()");
+        long longRecord = emit(100);
+        long afterLongRecord = emit(SEGMENT);
+        long lastLongRecord = emit(SEGMENT);
+        emit(30000);
+        receive(b, "INSERT INTO t VALUES (1)");
+        stop(a);
+        configure(QUORUM, b);
+
+        long header = afterLongRecord / SEGMENT * SEGMENT;
+        long flags = header + 3;
+        long address = header + 8;
+        long segmentSize = header + 32;
+        long length = lastLongRecord + 2; // the record then seems to reach beyond the received WAL
+        long lastRecord = Lsn.parse(b.ask("SELECT pg_last_wal_receive_lsn()")).value() - 8;
+        for (long position : List.of(longRecord + 100, flags, address, segmentSize, length, lastRecord)) {
+            invert(b, position);
+            assertPromotionIsRefused();
+            invert(b, position);
+        }
+        b.mustRun(new Operation.Promote());
+        assertTrue(hasRow(b, 1));
+    }
+
+    @Test
+    void afterAForkTheNewTimelineDecides() throws Exception {
+        pair();
+        try (TestMember c = TestMember.of("c", directory)) {
+            c.mustRun(new Operation.CloneFrom(a.asUpstream(), true));
+            c.awaitStreamingFrom(a);
+            stop(a);
+            b.mustRun(new Operation.Promote());
+            follow(c, b);
+            b.sql("INSERT INTO t VALUES (1)");
+            awaitRow(c, 1);
+            c.sql("SELECT pg_wal_replay_pause()");
+            b.sql("SELECT pg_logical_emit_message(false, 'test', repeat('x', " + SEGMENT + "))");
+            b.sql("INSERT INTO t VALUES (2)");
+            stop(b);
+
+            configure(QUORUM, c);
+            long lastRecord = Lsn.parse(c.ask("SELECT pg_last_wal_receive_lsn()")).value() - 16;
+            invert(c, lastRecord);
+            assertPromotionIsRefused(c);
+            invert(c, lastRecord);
+            c.mustRun(new Operation.Promote());
+            assertTrue(hasRow(c, 2));
+        }
+    }
+
+    @Test
     void theDamageIsNotForgottenWhileTheSourceIsDown() throws Exception {
         stopAtDamagedWal();
         stop(a);
@@ -141,9 +198,24 @@ class DamagedWalIT extends ArchivingMembers {
         WalSegments segments = new WalSegments(a.config.dataDir(), SEGMENT);
         for (long received = end.value() - 100; received > start.value(); received = (received - 1) / 4096 * 4096) {
             erase(a, received, (int) (end.value() - received));
-            assertFalse(DamagedWal.isDamagedAt(segments, start, new Lsn(received)));
-            assertTrue(DamagedWal.isDamagedAt(segments, start, new Lsn(end.value() + 100)));
+            assertEquals(Optional.empty(), DamagedWal.between(segments, start, new Lsn(received), () -> true));
+            assertEquals(Optional.of(start), DamagedWal.between(segments, start, end, () -> true));
         }
+    }
+
+    @Test
+    void aDamagedHeaderAfterASwitchIsFound() throws Exception {
+        a.mustRun(new Operation.Bootstrap());
+        a.sql("SELECT pg_create_physical_replication_slot('keeps_wal', true)");
+        a.sql("SELECT pg_switch_wal()");
+        Lsn start = new Lsn(emit(100) / SEGMENT * SEGMENT);
+        Lsn end = new Lsn(emit(SEGMENT));
+        stop(a);
+        WalSegments segments = new WalSegments(a.config.dataDir(), SEGMENT);
+        assertEquals(Optional.empty(), DamagedWal.between(segments, start, end, () -> true));
+
+        erase(a, start.value(), 32);
+        assertEquals(Optional.of(start), DamagedWal.between(segments, start, end, () -> false));
     }
 
     @Test
@@ -159,9 +231,13 @@ class DamagedWalIT extends ArchivingMembers {
     }
 
     private void assertPromotionIsRefused() throws SQLException {
-        String outcome = b.run(new Operation.Promote(), () -> true).message();
+        assertPromotionIsRefused(b);
+    }
+
+    private static void assertPromotionIsRefused(TestMember replica) throws SQLException {
+        String outcome = replica.run(new Operation.Promote(), () -> true).message();
         assertTrue(outcome.contains("is damaged"), outcome);
-        assertEquals("t", b.ask("SELECT pg_is_in_recovery()"));
+        assertEquals("t", replica.ask("SELECT pg_is_in_recovery()"));
     }
 
     private void withFrozenHeartbeat(Executable test) throws Throwable {
@@ -192,12 +268,31 @@ class DamagedWalIT extends ArchivingMembers {
         assertFalse(hasRow(b, 1));
     }
 
+    /** Writes a record, and returns its end. */
+    private long emit(int bytes) throws SQLException {
+        return Lsn.parse(a.ask("SELECT pg_logical_emit_message(false, 'test', repeat('x', " + bytes + "))")).value();
+    }
+
     private static void erase(TestMember member, long position, int length) throws IOException {
-        String name = new WalSegments(member.config.dataDir(), SEGMENT).nameAt(new Timeline(1), new Lsn(position));
-        try (RandomAccessFile segment = new RandomAccessFile(wal(member, name).toFile(), "rw")) {
-            segment.seek(position % SEGMENT);
+        try (RandomAccessFile segment = openAt(member, position)) {
             segment.write(new byte[length]);
         }
+    }
+
+    private static void invert(TestMember member, long position) throws IOException {
+        try (RandomAccessFile segment = openAt(member, position)) {
+            int value = segment.read();
+            segment.seek(position % SEGMENT);
+            segment.write(~value);
+        }
+    }
+
+    private static RandomAccessFile openAt(TestMember member, long position) throws IOException {
+        WalSegments segments = new WalSegments(member.config.dataDir(), SEGMENT);
+        String name = segments.nameAt(segments.newestTimeline(new Timeline(1)), new Lsn(position));
+        RandomAccessFile segment = new RandomAccessFile(wal(member, name).toFile(), "rw");
+        segment.seek(position % SEGMENT);
+        return segment;
     }
 
     private void receive(TestMember replica, String statement) throws SQLException {

@@ -11,13 +11,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects a standby whose replay has stopped at a damaged record. PostgreSQL remembers that it has received that WAL,
- * so it reads the same bytes again and ends each new WAL receiver before that can replace them. Only a restart makes it
- * forget. Until then it reports a position that a promotion would not reach.
+ * Detects damaged records in the WAL that a standby has yet to replay. PostgreSQL remembers that it has received that
+ * WAL, so it reads the same bytes again and ends each new WAL receiver before that can replace them. Only a restart
+ * makes it forget. Until then it reports a position that a promotion would not reach.
  */
 record DamagedWal(LocalSql sql, Path dataDir) {
 
@@ -25,28 +26,34 @@ record DamagedWal(LocalSql sql, Path dataDir) {
     private static final Duration QUESTION = Duration.ofSeconds(1);
     private static final int TIMELINE_DIGITS = 8;
 
-    /** Returns the state of the replay if its next record is known to be damaged. */
-    Optional<Replay> find() {
-        Optional<Replay> first = sql.replay(QUESTION).filter(this::isDamaged);
-        if (first.isEmpty()) {
-            return first;
+    /** The replay will stop at {@code position}, or has stopped there. */
+    record Damage(Lsn position, Replay replay) {
+    }
+
+    /** Checks the next record to replay, and the later ones for as long as {@code goesOn} holds. */
+    Optional<Damage> find(BooleanSupplier goesOn) {
+        // PostgreSQL may write or recycle a file during a scan, so two scans in a row must agree.
+        Lsn suspect = Lsn.ZERO;
+        Optional<Damage> damage = check(goesOn);
+        while (damage.isPresent() && !damage.get().position().equals(suspect)) {
+            suspect = damage.get().position();
+            damage = check(goesOn);
         }
-        // The file may have been read while a receiver wrote it.
-        return sql.replay(QUESTION).filter(now -> now.replayed().equals(first.get().replayed()) && isDamaged(now));
+        return damage;
     }
 
     /** A restart hides the damage from {@link #find}, so it waits for a source that has the WAL intact. */
     boolean needsRestart(UpstreamServer source) {
-        Optional<Replay> damage = find();
+        Optional<Damage> damage = find(() -> false); // the replay has yet to reach any later damage
         if (damage.isEmpty()) {
             return false;
         }
-        Lsn position = damage.get().replayed();
-        if (damage.get().isPaused()) {
+        Lsn position = damage.get().position();
+        if (damage.get().replay().isPaused()) {
             LOG.warn("the WAL record at {} is damaged; waiting for pg_wal_replay_resume()", position);
             return false;
         }
-        if (!canRepair(source, damage.get())) {
+        if (!canRepair(source, damage.get().replay())) {
             LOG.warn("the WAL record at {} is damaged; waiting until {} can send it intact", position, source);
             return false;
         }
@@ -54,14 +61,19 @@ record DamagedWal(LocalSql sql, Path dataDir) {
         return true;
     }
 
-    private boolean isDamaged(Replay replay) {
+    private Optional<Damage> check(BooleanSupplier goesOn) {
+        Optional<Replay> answer = sql.replay(QUESTION);
+        boolean hasBacklog = answer.isPresent() && answer.get().replayed().compareTo(answer.get().received()) < 0;
+        if (!hasBacklog) {
+            return Optional.empty();
+        }
+        Replay replay = answer.get();
         WalSegments segments = new WalSegments(dataDir, replay.segmentBytes());
-        boolean hasBacklog = replay.replayed().compareTo(replay.received()) < 0;
         try {
-            return hasBacklog && isDamagedAt(segments, replay.replayed(), replay.received());
+            return between(segments, replay.replayed(), replay.received(), goesOn).map(at -> new Damage(at, replay));
         } catch (IOException e) {
-            LOG.warn("cannot check the WAL record at {} for damage: {}", replay.replayed(), e.toString());
-            return false;
+            LOG.warn("cannot check the WAL after {} for damage: {}", replay.replayed(), e.toString());
+            return Optional.empty();
         }
     }
 
@@ -83,24 +95,43 @@ record DamagedWal(LocalSql sql, Path dataDir) {
     }
 
     /** Several timelines can have a file of the segment, and PostgreSQL does not say which one it reads. */
-    static boolean isDamagedAt(WalSegments segments, Lsn replayed, Lsn received) throws IOException {
+    static Optional<Lsn> between(WalSegments segments, Lsn replayed, Lsn received, BooleanSupplier goesOn)
+            throws IOException {
         String number = segments.nameAt(new Timeline(1), replayed).substring(TIMELINE_DIGITS);
         String glob = "[0-9A-F]".repeat(TIMELINE_DIGITS) + number;
-        boolean hasFile = false;
+        Lsn furthest = Lsn.ZERO;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(segments.wal(), glob)) {
             for (Path file : files) {
-                int timeline = Integer.parseUnsignedInt(file.getFileName().toString(), 0, TIMELINE_DIGITS, 16);
-                try (WalScan scan = new WalScan(segments, new Timeline(timeline))) {
+                String name = file.getFileName().toString();
+                Timeline timeline = new Timeline(Integer.parseUnsignedInt(name, 0, TIMELINE_DIGITS, 16));
+                try (WalScan scan = new WalScan(segments, timeline)) {
                     if (!scan.seek(replayed)) {
                         continue;
                     }
-                    if (!scan.isNextDamaged(received)) {
-                        return false;
+                    Optional<Lsn> damage = scan.firstDamage(receivedOn(timeline, segments, replayed, received), goesOn);
+                    if (damage.isEmpty()) {
+                        return damage;
                     }
+                    furthest = furthest.max(damage.get());
                 }
-                hasFile = true;
             }
         }
-        return hasFile;
+        if (!furthest.isKnown()) {
+            throw new IOException("no segment in " + segments.wal() + " has a valid page at that position");
+        }
+        return Optional.of(furthest);
+    }
+
+    /**
+     * Returns the position up to which a timeline must be intact. After a timeline switch from the archive, PostgreSQL
+     * still reports what it received on the old one. Later segments therefore count only if the last is on this one.
+     */
+    private static long receivedOn(Timeline timeline, WalSegments segments, Lsn replayed, Lsn received)
+            throws IOException {
+        if (segments.continues(timeline, (received.value() - 1) / segments.bytes())) {
+            return received.value();
+        }
+        long endOfSegment = segments.lastByteOf((replayed.value() - 1) / segments.bytes()).value() + 1;
+        return Math.min(received.value(), endOfSegment);
     }
 }

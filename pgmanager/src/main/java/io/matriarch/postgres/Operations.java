@@ -119,10 +119,12 @@ public final class Operations {
     }
 
     private String promote(Work work, Timeline granted) throws OperationFailedException {
-        Optional<Heartbeat.Replay> damage = settings.get().isSynchronous() ? damagedWal().find() : Optional.empty();
+        Optional<DamagedWal.Damage> damage =
+                settings.get().isSynchronous() ? damagedWal().find(() -> !work.isCancelled()) : Optional.empty();
+        work.goOn();
         if (damage.isPresent()) {
             work.conclude(Outcome.Kind.PRE_PROMOTE_FAILED); // as after the hook, another member may be elected
-            throw new OperationFailedException("the WAL record at " + damage.get().replayed() + " is damaged, so a"
+            throw new OperationFailedException("the WAL record at " + damage.get().position() + " is damaged, so a"
                     + " promotion would lose the commits after it; if no other member takes over, bring back the"
                     + " former primary, because a forced failover can lose them too");
         }

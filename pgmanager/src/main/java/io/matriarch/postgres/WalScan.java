@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
@@ -29,8 +30,11 @@ public final class WalScan implements AutoCloseable {
     private static final int PAGE_TIMELINE = 4;
     private static final int PAGE_ADDRESS = 8;
     private static final int PAGE_REMAINING = 16;
+    private static final int PAGE_SEGMENT_SIZE = 32;
     private static final int PAGE_SIZE = 36;
     private static final int CONTINUES_RECORD = 1;
+    private static final int HAS_LONG_HEADER = 2;
+    private static final int UNKNOWN_FLAGS = 0xFFF0;
 
     private static final int RECORD_HEADER = 24;
     private static final int RECORD_XID = 4;
@@ -106,21 +110,57 @@ public final class WalScan implements AutoCloseable {
 
     /** Moves to the end of a valid record. Returns false if this timeline lacks its page, or the format is unknown. */
     boolean seek(Lsn endOfRecord) throws IOException {
-        at = (endOfRecord.value() - 1) / PAGE * PAGE;
-        boolean hasPage = nextPage();
-        at = endOfRecord.value();
+        long end = endOfRecord.value();
+        boolean hasPage;
+        if (end % segments.bytes() != 0) {
+            hasPage = loadPageOf(end - 1);
+        } else if (loadPageOf(end)) {
+            hasPage = !hasFlag(CONTINUES_RECORD); // otherwise the position belongs to another timeline
+        } else {
+            hasPage = loadPageOf(end - segments.bytes()); // the format is known, so the header may be damaged
+        }
+        at = end;
         return hasPage;
     }
 
+    private boolean loadPageOf(long position) throws IOException {
+        at = position / PAGE * PAGE;
+        return nextPage();
+    }
+
     /**
-     * After {@link #seek}, checks whether the next record is wrong within the received WAL, and not merely incomplete.
-     * False beyond the current segment, where the WAL may be on another timeline.
+     * After {@link #seek}, finds the first record that is wrong within the received WAL, and not merely incomplete.
+     *
+     * @param goesOn asked after each intact record
+     * @return the position at which a replay would stop
      */
-    boolean isNextDamaged(Lsn received) throws IOException {
-        long limit = Math.min(received.value(), roundUp(at, segments.bytes()));
-        boolean hasPage = at % PAGE != 0 || nextPage();
-        Result result = hasPage ? record(0) : Result.INCOMPLETE;
-        return result != Result.VALID && result != Result.OVERWRITTEN && at < limit;
+    Optional<Lsn> firstDamage(long received, BooleanSupplier goesOn) throws IOException {
+        long end = at;
+        long previous = 0;
+        boolean wantsMore = true;
+        while (wantsMore) {
+            boolean hasPage = at % PAGE != 0 || (nextPage() && !hasFlag(CONTINUES_RECORD));
+            if (at >= received) {
+                break;
+            }
+            long start = at;
+            Result result = hasPage ? record(previous) : Result.INCOMPLETE;
+            if (result == Result.VALID) {
+                previous = start;
+                end = skipPadding();
+                wantsMore = goesOn.getAsBoolean();
+            } else if (result != Result.OVERWRITTEN) {
+                boolean wasReceived = result == Result.INVALID ? at <= received : at < received;
+                return wasReceived ? Optional.of(new Lsn(end)) : Optional.empty();
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Moves to the end of the valid record that has just been read, and returns that position. */
+    private long skipPadding() {
+        at = roundUp(at, isOfKind(SWITCH) ? segments.bytes() : Long.BYTES);
+        return at;
     }
 
     private Optional<WalOnDisk.End> fromPage(long address, long limit) throws IOException {
@@ -143,9 +183,8 @@ public final class WalScan implements AutoCloseable {
                             header.getInt(RECORD_XID), header.get(RECORD_MANAGER), header.get(RECORD_INFO), body.flip(),
                             Integer.toUnsignedLong(header.getInt(0)) - RECORD_HEADER));
                 }
-                at = roundUp(at, isOfKind(SWITCH) ? segments.bytes() : Long.BYTES);
                 previous = start;
-                end = at;
+                end = skipPadding();
             }
         }
         return end == 0 ? Optional.empty()
@@ -183,6 +222,9 @@ public final class WalScan implements AutoCloseable {
                 if (!hasFlag(CONTINUES_RECORD)) {
                     boolean overwritten = hasFlag(WalFormat.of(page).orElseThrow().overwriteFlag());
                     return overwritten ? Result.OVERWRITTEN : Result.INVALID;
+                }
+                if (Integer.toUnsignedLong(page.getInt(PAGE_REMAINING)) != left) {
+                    return Result.INVALID;
                 }
             }
             int offset = (int) (at % PAGE);
@@ -223,7 +265,10 @@ public final class WalScan implements AutoCloseable {
                 return false;
             }
         }
-        if (page.getLong(PAGE_ADDRESS) != at || (offset == 0 && page.getInt(PAGE_SIZE) != PAGE)) {
+        boolean hasValidFlags = !hasFlag(UNKNOWN_FLAGS) && hasFlag(HAS_LONG_HEADER) == (offset == 0);
+        boolean hasValidSizes = offset != 0
+                || (page.getInt(PAGE_SIZE) == PAGE && page.getInt(PAGE_SEGMENT_SIZE) == segments.bytes());
+        if (page.getLong(PAGE_ADDRESS) != at || !hasValidFlags || !hasValidSizes) {
             return false;
         }
         if (WalFormat.of(page).isEmpty() || page.getInt(PAGE_TIMELINE) < pageTimeline) {

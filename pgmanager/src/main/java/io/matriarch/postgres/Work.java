@@ -128,9 +128,13 @@ public final class Work {
         return holdAnnounced;
     }
 
+    boolean isCancelled() {
+        return cancelled || Thread.currentThread().isInterrupted();
+    }
+
     /** Ends the operation when it was cancelled. */
     public void goOn() throws OperationFailedException {
-        if (cancelled || Thread.currentThread().isInterrupted()) {
+        if (isCancelled()) {
             throw new OperationFailedException("cancelled");
         }
     }

@@ -61,6 +61,10 @@ record BackupRun(Backups backups, BackupSettings settings, BackupKey key, Option
         if (view.isEmpty() || view.get().operation().value().filter(BackupRun::readsRepository).isPresent()) {
             return;
         }
+        boolean stillLeads = lock.isPresent() && view.get().isLockedBy(lock.get().holder());
+        if (!stillLeads) { // pgBackRest would remove the unfinished backup of the successor
+            return;
+        }
         Optional<BackupSettings> present = BackupSettings.of(view.get().config().document());
         if (present.isEmpty() || !present.get().location().equals(settings.location())) {
             return;

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
@@ -24,6 +25,10 @@ final class Orphans {
     private static final Logger LOG = LoggerFactory.getLogger(Orphans.class);
     private static final Path PROC = ProcessTable.PROC;
     private static final String TARGET = "--pgdata=";
+    private static final String PGBACKREST = "pgbackrest";
+    /** The commands of pgBackRest, and those of their workers, which complete a job without their parent. */
+    private static final Set<String> WRITING =
+            Set.of("backup", "backup:local", "restore", "restore:local", "expire", "annotate");
     private static final long BETWEEN_SCANS_NANOS = 10_000_000;
 
     private final DataDirectory dataDirectory;
@@ -36,23 +41,30 @@ final class Orphans {
     }
 
     /**
-     * Kills them, again until a scan finds none.
+     * Kills them, again until a scan finds none. pgBackRest is not awaited: a hanging repository can delay its death
+     * without limit, and it begins nothing after the signal.
      *
-     * @return false when some are left after {@code timeout}
+     * @return false when other programs are left after {@code timeout}
      */
     boolean end(Duration timeout) throws IOException {
         long begun = System.nanoTime();
+        Set<Long> notAwaited = new HashSet<>();
         List<Long> left = find();
         while (!left.isEmpty()) {
             if (System.nanoTime() - begun > timeout.toNanos()) {
                 return false;
             }
             for (long pid : left) {
-                LOG.warn("killing pid {}, left by an earlier agent: {}", pid, nameOf(pid));
+                String name = nameOf(pid);
+                LOG.warn("killing pid {}, left by an earlier agent: {}", pid, name);
+                if (name.equals(PGBACKREST)) {
+                    notAwaited.add(pid);
+                }
                 ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
             }
             LockSupport.parkNanos(BETWEEN_SCANS_NANOS);
             left = find();
+            left.removeAll(notAwaited);
         }
         return true;
     }
@@ -63,7 +75,7 @@ final class Orphans {
             for (Path process : all) {
                 long pid = Long.parseLong(process.getFileName().toString());
                 String name = nameOf(pid);
-                boolean ours = name.equals("pgbackrest") ? isBackupOrRestore(pid)
+                boolean ours = name.equals(PGBACKREST) ? isManagedWriter(pid)
                         : programs.contains(name) && ProcessTable.arguments(pid).stream().anyMatch(argument -> isOurs(pid, argument));
                 if (ours && ProcessTable.look(pid).isPresent()) {
                     found.add(pid);
@@ -73,12 +85,12 @@ final class Orphans {
         return found;
     }
 
-    /** Checks for a backup or restore with this member's managed configuration. The archiving of a running server is not one. */
-    private boolean isBackupOrRestore(long pid) {
+    /** Checks for one of {@link #WRITING} with this member's configuration. A server's archiving is none of them. */
+    private boolean isManagedWriter(long pid) {
         List<String> arguments = ProcessTable.arguments(pid);
         Path config = dataDirectory.sibling(PgBackRestConfig.DIRECTORY).resolve(PgBackRestConfig.FILE);
         try {
-            return arguments.contains("--config=" + config) && (arguments.contains("backup") || arguments.contains("restore"))
+            return arguments.contains("--config=" + config) && arguments.stream().anyMatch(WRITING::contains)
                     && Files.isSameFile(ProcessTable.seenBy(pid, config.toString()), config);
         } catch (IOException e) {
             return false; // it has exited, or belongs to another user

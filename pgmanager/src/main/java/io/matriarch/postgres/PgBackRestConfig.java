@@ -134,6 +134,8 @@ public record PgBackRestConfig(DataDirectory dataDirectory, String scope, Backup
         Map<String, String> global = new TreeMap<>(Map.of("repo1-retention-full", "9999999", "repo1-bundle", "y", "compress-type", "zst", "start-fast", "y",
                 "log-level-file", "off", "log-path", directory().toString(), "lock-path", directory().resolve("lock").toString(),
                 "spool-path", directory().resolve("spool").toString()));
+        // pgBackRest locks only its own node, so a former primary may still write into the backup that it began.
+        global.put("resume", "n");
         global.put("repo1-path", settings.storage().path());
         global.putAll(settings.storage().options());
         String ofStorage = "repo1-" + global.getOrDefault("repo1-type", "posix") + "-";

@@ -26,7 +26,7 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A label is the age in days, then the letter of its owner if it has one, then ! if it is damaged. */
+/** A label is the age in days, then the letter of its owner if it has one, then ! if it is damaged or ? if empty. */
 class RetentionTest {
 
     private static final Instant NOW = Instant.parse("2026-12-26T12:00:00Z");
@@ -45,6 +45,8 @@ class RetentionTest {
             damaged                  | 42a 35a 28a! 21a!  |      | a     | 21a! | 42a 28a! | ''
             repaired recently        | 35a 21a! 7a        |      | a     | 7a   | ''       | ''
             repaired long ago        | 35a 28a! 21a       |      | a     | 21a  | 35a 28a! | ''
+            without files            | 35a 28a 21a? 7a    |      | a     | 7a   | 35a 21a? | ''
+            without files or damaged | 35a 28a? 21a!      |      | a     | 21a! | 28a?     | ''
             owner dropped from key   | 90b 28a 21a        |      |       | 21a  | 28a      | 90b
             upgraded                 | 22 15 8            |      |       | 8    | 22       | ''
             upgraded, keep removed   | 90 60 8            |      |       | 8    | ''       | 90 60 8
@@ -79,8 +81,9 @@ class RetentionTest {
                 damaged.put(label, List.of("base/5/16384"));
             }
         }
+        List<String> empty = sets.stream().map(BackupSet::full).filter(label -> label.endsWith("?")).toList();
         return new BackupCatalog("42", BackupSamples.SEGMENT, List.of(), List.of(), List.of(),
-                Optional.of(new BackupInventory(true, sets, damaged, Map.of(), List.of())));
+                Optional.of(new BackupInventory(true, sets, damaged, Map.of(), List.of(), Optional.of(empty))));
     }
 
     private static ClusterView view(String owner, String last) {

@@ -86,6 +86,16 @@ class BackupFormatsTest {
     }
 
     @Test
+    void backupsWithoutFiles() throws IOException {
+        BackupInventory inventory =
+                new BackupInventory(true, List.of(), Map.of(), Map.of(), List.of(), Optional.of(List.of("F")));
+        BackupState state = BackupState.EMPTY.with(next -> next.catalog = Optional.of(
+                new BackupCatalog("42", 16L << 20, List.of(), List.of(), List.of(), Optional.of(inventory))));
+        assertWritten("backup-without-files", List.of(Versioned.text(state)));
+        assertEquals(Optional.of(state), view(KEYS.backup(), golden("backup-without-files").get(0)).backup().value());
+    }
+
+    @Test
     void theResultsOfAmcheck() throws IOException {
         RelationId id = new RelationId(5, 4_000_000_000L);
         BackupState state = BackupState.EMPTY.with(next -> next.amcheck = Optional.of(new AmcheckState(

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -23,10 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A worker of pgBackRest outlives its backup, as on a frozen node or after the agent's death. */
+/** A process of pgBackRest outlives its primary, as on a frozen node or after the agent's death. */
 @Needs({Program.POSTGRES, Program.PGBACKREST})
 @Tag(Part.NEWEST)
 class BackupWorkersIT {
+
+    private static final String LAST_FILE = "pg_data/backup_label.zst";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path temp;
@@ -69,6 +72,36 @@ class BackupWorkersIT {
     }
 
     @Test
+    void aBackupThatIsRecordedAfterItsRemovalIsReplaced() throws Exception {
+        try (BackedUpCluster nodes = start(3)) {
+            LocalAgent former = nodes.primary();
+            ProcessHandle worker = stallFirstBackup(nodes);
+            ProcessHandle parent = worker.parent().orElseThrow();
+            Files.createFile(BackedUpCluster.block(former, "archive-push"));
+            Files.delete(unreadable(former));
+            Freeze.thaw(List.of(worker.pid()));
+            nodes.await("the backup waits for the archive", () -> backupWith(LAST_FILE).isPresent());
+            Path empty = backupWith(LAST_FILE).orElseThrow();
+            nodes.sql("CREATE TABLE orders ()"); // a replica now has the WAL of the backup
+            Freeze.processes(List.of(parent.pid()));
+            former.freeze();
+            nodes.awaitProof();
+            String hidden = repository.resolve("backup/demo/latest").toRealPath().getFileName().toString();
+
+            Freeze.thaw(List.of(parent.pid()));
+            nodes.await("the former primary's backup has ended", () -> !runs(parent));
+            former.killNode();
+            assertTrue(Files.exists(empty.resolve("backup.manifest")) && !Files.exists(empty.resolve(LAST_FILE)));
+
+            String listing = nodes.succeed("backup", "list");
+            assertTrue(listing.contains("files are missing: " + empty.getFileName()), listing);
+            assertFalse(listing.contains("| " + empty.getFileName()), listing);
+            nodes.await(hidden + " is listed again", () -> nodes.succeed("backup", "list").contains("| " + hidden));
+            nodes.succeed("backup", "test");
+        }
+    }
+
+    @Test
     void aRestartedAgentEndsTheWorkers() throws Exception {
         try (BackedUpCluster nodes = start(1)) {
             LocalAgent node = nodes.primary();
@@ -101,9 +134,13 @@ class BackupWorkersIT {
         }
     }
 
-    /** All files go into one bundle, so the worker has a single job. The first backup waits before it begins. */
+    /**
+     * All files go into one bundle, so the worker has a single job. The former primary's WAL does not expire. The first
+     * backup waits before it begins.
+     */
     private BackedUpCluster start(int size) throws IOException {
-        String backup = "{repository: {path: " + repository + "}, options: {repo1-bundle-size: 1GiB}}";
+        String backup = "{repository: {path: " + repository + "},"
+                + " options: {repo1-bundle-size: 1GiB, expire-auto: 'n'}}";
         return BackedUpCluster.start(BackedUpCluster.directory(temp, "nodes"), size, backup, "", List.of(),
                 agent -> blocks.add(Files.writeString(BackedUpCluster.block(agent, "backup"), "wait")));
     }
@@ -113,7 +150,7 @@ class BackupWorkersIT {
         LocalAgent primary = nodes.primary();
         Files.setPosixFilePermissions(Files.writeString(unreadable(primary), "text"), Set.of());
         unblock();
-        nodes.await("the worker has begun its bundle", this::hasBundle);
+        nodes.await("the worker has begun its bundle", () -> backupWith("bundle/1").isPresent());
         ProcessHandle worker = ProcessHandle.of(primary.pid()).orElseThrow().descendants()
                 .filter(process -> process.info().commandLine().orElse("").endsWith("backup:local"))
                 .findFirst().orElseThrow();
@@ -122,13 +159,13 @@ class BackupWorkersIT {
         return worker;
     }
 
-    private boolean hasBundle() throws IOException {
+    private Optional<Path> backupWith(String file) throws IOException {
         Path stanza = repository.resolve("backup/demo");
         if (!Files.exists(stanza)) {
-            return false;
+            return Optional.empty();
         }
         try (Stream<Path> backups = Files.list(stanza)) {
-            return backups.anyMatch(backup -> Files.exists(backup.resolve("bundle/1")));
+            return backups.filter(backup -> Files.exists(backup.resolve(file))).findFirst();
         }
     }
 

@@ -115,8 +115,12 @@ public final class Retention {
      */
     public List<BackupSet> expired(Instant now) {
         List<BackupSet> old = olderThanPeriod(settings.keepIsSet() ? inventory.sets() : own(), now);
-        List<BackupSet> sound = old.stream().filter(set -> !catalog.isDamaged(set.full())).toList();
-        List<BackupSet> expired = new ArrayList<>(old.subList(0, Math.max(0, old.size() - 1)));
+        List<BackupSet> withFiles = old.stream().filter(set -> !catalog.withoutFiles().contains(set.full())).toList();
+        List<BackupSet> sound = withFiles.stream().filter(set -> !catalog.isDamaged(set.full())).toList();
+        List<BackupSet> expired = new ArrayList<>(old);
+        if (!withFiles.isEmpty()) {
+            expired.remove(withFiles.get(withFiles.size() - 1));
+        }
         if (!sound.isEmpty()) {
             expired.remove(sound.get(sound.size() - 1));
         }

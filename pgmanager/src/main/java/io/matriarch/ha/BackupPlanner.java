@@ -156,7 +156,8 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
 
     private Optional<Task> backup() {
         List<Backup> all = catalog.orElseThrow().backups();
-        boolean fullIsDue = usable().stream().noneMatch(backup -> backup.full() && !backup.started().isBefore(settings.full().last(now)));
+        boolean fullIsDue = catalog.orElseThrow().endsWithoutFiles() || usable().stream()
+                .noneMatch(backup -> backup.full() && !backup.started().isBefore(settings.full().last(now)));
         // pgBackRest bases an incremental backup on the newest one, which a restore may have given up
         boolean full = fullIsDue || !state().open(Kind.FULL).isEmpty() || !newest().equals(Optional.of(all.get(all.size() - 1)))
                 || Retention.of(view, settings, catalog.orElseThrow()).filter(Retention::endsWithInherited).isPresent();

@@ -27,6 +27,10 @@ record BackupRun(Backups backups, BackupSettings settings, BackupKey key, Option
             throws Backups.Failure {
         backups.backup(full, claim(Retention.of(view, settings, before).orElseThrow()), progress);
         Optional<BackupCatalog> listed = backups.catalog(Optional.of(before));
+        if (listed.isPresent() && listed.get().endsWithoutFiles()) {
+            throw new Backups.Failure(Fault.OTHER_REPOSITORY,
+                    "the newest backup in " + settings.location() + " lacks files; a full backup will replace it");
+        }
         if (listed.isEmpty() || listed.get().backups().isEmpty()) {
             throw new Backups.Failure(Fault.OTHER_REPOSITORY, settings.location() + " does not list the new backup");
         }

@@ -102,6 +102,17 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
         return inventory.filter(known -> known.damaged().containsKey(label)).isPresent();
     }
 
+    /** Returns the labels that are left out of {@link #backups} because their files are gone. */
+    public List<String> withoutFiles() {
+        return inventory.flatMap(BackupInventory::withoutFiles).orElse(List.of());
+    }
+
+    /** Checks whether the newest backup is one of {@link #withoutFiles}. Labels sort by time. */
+    public boolean endsWithoutFiles() {
+        String newestWithFiles = backups.isEmpty() ? "" : backups.get(backups.size() - 1).label();
+        return withoutFiles().stream().anyMatch(label -> label.compareTo(newestWithFiles) > 0);
+    }
+
     /** Returns the backup, or, if it has damaged pages, the newest earlier one that has none and reaches as far. Damage is not in the WAL. */
     public Backup soundest(Backup backup, Timeline timeline) {
         if (!isDamaged(backup.label())) {

@@ -54,6 +54,7 @@ final class PgBackRest implements Repository {
     private static final Duration COMPARISON_TIMEOUT = Duration.ofMinutes(5);
     /** With a wrong passphrase, messages quote what was decrypted. */
     private static final JsonMapper JSON = Jackson.withControlCharacters();
+    private static final Pattern BACKUP_LABEL = Pattern.compile("backup_label(\\.(gz|bz2|lz4|zst))?");
     private static final Pattern PERCENT = Pattern.compile(", (\\d{1,3})\\.\\d\\d%\\)");
     private static final Pattern CANNOT_DECRYPT = Pattern.compile("\\[(Format|Crypto|Checksum|JsonFormat)Error].*", Pattern.DOTALL);
     /** TLS fails with a CryptoError too. */
@@ -174,6 +175,16 @@ final class PgBackRest implements Repository {
     /** Lists a directory of the stanza's archive. */
     JsonNode list(String directory) throws Failure {
         return json(query(List.of("--output=json", "repo-ls", "archive/" + config.stanza() + "/" + directory)));
+    }
+
+    /**
+     * A backup stores its {@code backup_label} last, and then waits for the archive. If its node is frozen then, the
+     * next primary removes its files. After the thaw, pgBackRest still records the backup as complete.
+     */
+    boolean hasFiles(String label) throws Failure {
+        String directory = "backup/" + config.stanza() + "/" + label + "/pg_data";
+        return json(query(List.of("--output=json", "repo-ls", directory))).propertyStream()
+                .anyMatch(file -> BACKUP_LABEL.matcher(file.getKey()).matches());
     }
 
     /** Reads a file of the stanza's archive. */

@@ -22,11 +22,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Makes the catalog of a stanza. {@code info} reports only the first and the last segment, so the archive is listed to find gaps. */
 final class PgBackRestListing {
 
     static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}-[0-9a-f]{40}(\\.(gz|bz2|lz4|zst))?");
+    private static final Logger LOG = LoggerFactory.getLogger(PgBackRestListing.class);
     private static final long USUAL_SEGMENT = 16 << 20;
     private static final long DIRECTORY_BYTES = 1L << 32;
     private static final int DAMAGED_FILES_NAMED = 5;
@@ -38,6 +41,7 @@ final class PgBackRestListing {
     private final Optional<BackupCatalog> known;
     private final Map<String, List<String>> damaged = new TreeMap<>();
     private final Map<String, Long> walBytes = new TreeMap<>();
+    private final List<String> withoutFiles = new ArrayList<>();
 
     PgBackRestListing(PgBackRest tool, JsonNode info, Optional<BackupCatalog> known) {
         this.tool = tool;
@@ -66,7 +70,9 @@ final class PgBackRestListing {
         long segmentBytes = 0;
         for (JsonNode backup : info.path("backup")) {
             if (backup.path("database").path("id").equals(database.path("id")) && backup.path("lsn").path("start").isTextual()) {
-                backups.add(backup(backup));
+                if (hasFiles(backup)) {
+                    backups.add(backup(backup));
+                }
                 segmentBytes = Math.max(segmentBytes, segmentBytes(backup));
             }
         }
@@ -84,7 +90,8 @@ final class PgBackRestListing {
             }
         }
         return new BackupCatalog(database.path("system-id").asText(), segmentBytes, backups, branches, wal,
-                Optional.of(new BackupInventory(!info.path("cipher").asText().equals("none"), sets(), damaged, walBytes, tool.ignoredOptions())));
+                Optional.of(new BackupInventory(!info.path("cipher").asText().equals("none"), sets(), damaged, walBytes,
+                        tool.ignoredOptions(), withoutFiles.isEmpty() ? Optional.empty() : Optional.of(withoutFiles))));
     }
 
     /** The label of a backup begins with that of its full backup. */
@@ -102,9 +109,28 @@ final class PgBackRestListing {
         return backup.path("info").path("repository").path("delta").asLong();
     }
 
+    private boolean hasFiles(JsonNode backup) throws Failure {
+        String label = backup.path("label").asText();
+        boolean baseIsEmpty = withoutFiles.contains(backup.path("prior").asText());
+        if (!baseIsEmpty && (listedBefore(label).isPresent() || tool.hasFiles(label))) {
+            return true;
+        }
+        boolean isNew = known.isEmpty() || !known.get().withoutFiles().contains(label);
+        if (isNew) {
+            LOG.warn("backup {} lacks files in the repository, and is not used", label);
+        }
+        withoutFiles.add(label);
+        return false;
+    }
+
+    private Optional<Backup> listedBefore(String label) {
+        return known.stream().flatMap(earlier -> earlier.backups().stream())
+                .filter(earlier -> earlier.label().equals(label)).findFirst();
+    }
+
     private Backup backup(JsonNode backup) throws Failure {
         String label = backup.path("label").asText();
-        Optional<Backup> listed = known.stream().flatMap(earlier -> earlier.backups().stream()).filter(earlier -> earlier.label().equals(label)).findFirst();
+        Optional<Backup> listed = listedBefore(label);
         if (listed.isPresent()) {
             known.flatMap(BackupCatalog::inventory).map(earlier -> earlier.damaged().get(label)).ifPresent(files -> damaged.put(label, files));
             return listed.get();

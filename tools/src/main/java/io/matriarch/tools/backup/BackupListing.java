@@ -84,6 +84,10 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
             lines.add("Inherited, and kept with all WAL until backup.keep is set: " + String.join(", ", inherited().stream().map(BackupSet::full).toList()));
         }
         state.catalog().flatMap(BackupText::ofEarlierData).ifPresent(lines::add);
+        List<String> withoutFiles = state.catalog().map(BackupCatalog::withoutFiles).orElse(List.of());
+        if (!withoutFiles.isEmpty()) {
+            lines.add("Not restorable, because files are missing: " + String.join(", ", withoutFiles));
+        }
         state.lastBackup().filter(last -> last.error().isPresent()).ifPresent(last -> lines.add("Last backup: " + text(last)));
         boolean isDamaged = state.amcheck().filter(found -> !found.damaged().isEmpty()).isPresent();
         lines.add("Last restore test: " + state.lastTest().map(BackupListing::text).orElse("none")
@@ -125,6 +129,7 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
         return object("repository", cluster.settings().location(), "stale", stale, "system_identifier", state.catalog().map(BackupCatalog::systemIdentifier),
                 "same_cluster", state.catalog().map(cluster::owns), "timeline", timeline().map(Timeline::value),
                 "encrypted", inventory().map(BackupInventory::encrypted), "backups", entries().stream().map(this::describe).toList(),
+                "without_files", state.catalog().map(BackupCatalog::withoutFiles),
                 "restorable", window().map(window -> object("from", window.earliest(), "to", window.latest(),
                         "end_lsn", window.end(), "gap", window.gap())),
                 "gaps", gaps().stream().map(Lsn::toString).toList(), "last_backup", state.lastBackup().map(BackupListing::document),

@@ -37,7 +37,8 @@ public final class BackupText {
     static Optional<String> ofEarlierData(BackupCatalog catalog) {
         List<String> usable = catalog.backups().stream().map(BackupCatalog.Backup::label).toList();
         List<String> labels = catalog.inventory().stream().flatMap(inventory -> inventory.sets().stream())
-                .map(BackupSet::full).filter(label -> !usable.contains(label)).toList();
+                .map(BackupSet::full).filter(label -> !usable.contains(label))
+                .filter(label -> !catalog.withoutFiles().contains(label)).toList();
         return Optional.of("Only restorable by hand, as after a major upgrade or its undo (see upgrade.md): "
                 + String.join(", ", labels)).filter(text -> !labels.isEmpty());
     }

@@ -124,11 +124,14 @@ final class OnCallOperator implements AutoCloseable {
         return output.text();
     }
 
-    /** Runs a command line in the network namespace of a node, and confirms its question. */
+    /**
+     * Runs a command line in the network namespace of a node, and confirms its questions. {@code reinit} asks a second
+     * one if the replica is just checking why it does not stream.
+     */
     private Output shell(LocalAgent node, String line) {
         List<String> command = new ArrayList<>(network.prefix(running.cluster().agents().indexOf(node)));
         command.addAll(List.of("sh", "-c", "matriarch() { " + Words.shell(Path.of(System.getProperty("matriarch.home"), "bin", "matriarch")) + " -c "
-                + Words.shell(node.site().configFile()) + " \"$@\"; }; echo y | { " + line + "; }"));
+                + Words.shell(node.site().configFile()) + " \"$@\"; }; printf 'y\\ny\\n' | { " + line + "; }"));
         try {
             Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
             process.getOutputStream().close();

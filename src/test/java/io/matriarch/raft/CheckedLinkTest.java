@@ -157,7 +157,7 @@ class CheckedLinkTest {
         byte[] hello = new Hello(peer, address, new TreeSet<>(), Stage.FORMED, Optional.empty(),
                 new TreeSet<>(Set.of(peer)), true, Optional.empty()).encode();
         byte[] withoutIdentity = Arrays.copyOf(hello, hello.length - 1);
-        endpoint = new PeerEndpoint("test", peer);
+        endpoint = new PeerEndpoint("test", peer, Optional.empty());
         endpoint.attach((rpc, message) -> {
             received.add(rpc);
             return CompletableFuture.completedFuture(withoutIdentity);

@@ -28,7 +28,7 @@ class FormationDecisionTest {
     @Test
     void aloneWithoutPartnersItFoundsAtOnce() {
         Hello self = hello("a", Stage.EMPTY).list(List.of("a:1")).build();
-        Charter charter = assertInstanceOf(Step.Found.class, FormationDecision.decide(self, Map.of(), Set.of(), FRESH)).charter();
+        Charter charter = assertInstanceOf(Step.Found.class, decide(self, Map.of(), Set.of(), FRESH)).charter();
         assertEquals(Map.of("a:1", id("a")), charter.members());
         assertEquals(FRESH, charter.formation());
     }
@@ -51,7 +51,7 @@ class FormationDecisionTest {
     void oneMissingOfThreeItWaitsAndNamesIt() {
         Map<String, Reply> answers = answers(hello("b", Stage.EMPTY));
         answers.put("c:1", new Reply.Absent("not reachable"));
-        Step.Wait wait = waits(FormationDecision.decide(hello("a", Stage.EMPTY).build(), answers, Set.of(), FRESH));
+        Step.Wait wait = waits(decide(hello("a", Stage.EMPTY).build(), answers, Set.of(), FRESH));
         assertEquals(List.of("c:1"), wait.missing());
         assertTrue(wait.why().contains("c:1 (not reachable)"), wait.why());
     }
@@ -60,7 +60,7 @@ class FormationDecisionTest {
     void twoWipedOfThreeWithTheThirdAwayNeverFound() {
         Map<String, Reply> answers = answers(hello("b", Stage.EMPTY));
         answers.put("c:1", new Reply.Absent("no answer in time"));
-        waits(FormationDecision.decide(hello("a", Stage.EMPTY).build(), answers, Set.of(), FRESH));
+        waits(decide(hello("a", Stage.EMPTY).build(), answers, Set.of(), FRESH));
     }
 
     @Test
@@ -73,7 +73,7 @@ class FormationDecisionTest {
     void aGroupThatExistsIsJoinedEvenWhenOthersAreMissing() {
         Map<String, Reply> answers = answers(hello("b", Stage.FORMED).charter(CHARTER));
         answers.put("c:1", new Reply.Absent("not reachable"));
-        assertInstanceOf(Step.Join.class, FormationDecision.decide(hello("a", Stage.EMPTY).id(new UUID(5, 5)).build(),
+        assertInstanceOf(Step.Join.class, decide(hello("a", Stage.EMPTY).id(new UUID(5, 5)).build(),
                 answers, Set.of(), FRESH));
     }
 
@@ -88,7 +88,7 @@ class FormationDecisionTest {
         Map<String, Reply> answers = answers(hello("b", Stage.FORMED));
         answers.put("c:1", new Reply.Present(hello("x", Stage.FORMED).build()));
         assertEquals(new Step.Join(hello("b", Stage.FORMED).build().lineage()),
-                FormationDecision.decide(hello("a", Stage.EMPTY).build(), answers, FRESH));
+                decide(hello("a", Stage.EMPTY).build(), answers, Set.of(), FRESH));
     }
 
     @Test
@@ -98,7 +98,7 @@ class FormationDecisionTest {
         Map<String, Reply> withoutB = answers(other);
         withoutB.put("b:1", new Reply.Absent("not reachable"));
         Hello self = hello("a", Stage.EMPTY).build();
-        waits(FormationDecision.decide(self, withoutB, FRESH));
+        waits(decide(self, withoutB, Set.of(), FRESH));
         assertInstanceOf(Step.Join.class, FormationDecision.decide(self, withoutB, Set.of(), FRESH, true));
         other.members(id("x"), id("y"));
         assertTrue(waits(decide(hello("a", Stage.EMPTY), hello("b", Stage.EMPTY), other)).why().contains("raft add"));
@@ -121,7 +121,7 @@ class FormationDecisionTest {
     void anAddressThatAnswersUnderAnotherNameIsAnObstacle() {
         Map<String, Reply> answers = answers(hello("b", Stage.EMPTY));
         answers.put("c:1", new Reply.Present(hello("x", Stage.EMPTY).list(LIST).build()));
-        assertTrue(waits(FormationDecision.decide(hello("a", Stage.EMPTY).build(), answers, Set.of(), FRESH)).why()
+        assertTrue(waits(decide(hello("a", Stage.EMPTY).build(), answers, Set.of(), FRESH)).why()
                 .contains("c:1 answers as x:1"));
     }
 
@@ -204,7 +204,7 @@ class FormationDecisionTest {
     void twoPeersUnderOneAddressDoNotFound() {
         Map<String, Reply> answers = answers(hello("b", Stage.EMPTY), hello("c", Stage.EMPTY));
         answers.put("a:1", new Reply.Present(hello("a", Stage.EMPTY).id(new UUID(5, 5)).build()));
-        assertTrue(waits(FormationDecision.decide(hello("a", Stage.EMPTY).build(), answers, Set.of(), FRESH)).why()
+        assertTrue(waits(decide(hello("a", Stage.EMPTY).build(), answers, Set.of(), FRESH)).why()
                 .contains("another peer answers at a:1"));
     }
 
@@ -212,7 +212,7 @@ class FormationDecisionTest {
     void aCopiedConfigurationDoesNotJoin() {
         Map<String, Reply> answers = answers(hello("b", Stage.FORMED).charter(CHARTER));
         answers.put("a:1", new Reply.Present(hello("a", Stage.FORMED).charter(CHARTER).build()));
-        waits(FormationDecision.decide(hello("a", Stage.EMPTY).id(new UUID(5, 5)).build(), answers, Set.of(), FRESH));
+        waits(decide(hello("a", Stage.EMPTY).id(new UUID(5, 5)).build(), answers, Set.of(), FRESH));
     }
 
     @Test
@@ -225,7 +225,7 @@ class FormationDecisionTest {
     void anOperatorExcusesAnAddressFromAnswering() {
         Map<String, Reply> answers = answers(hello("b", Stage.EMPTY));
         answers.put("c:1", new Reply.Absent("not reachable"));
-        Charter charter = assertInstanceOf(Step.Found.class, FormationDecision.decide(hello("a", Stage.EMPTY).build(),
+        Charter charter = assertInstanceOf(Step.Found.class, decide(hello("a", Stage.EMPTY).build(),
                 answers, Set.of("c:1"), FRESH)).charter();
         assertEquals(Set.of("a:1", "b:1"), charter.members().keySet());
     }
@@ -234,13 +234,13 @@ class FormationDecisionTest {
     void theLowestAddressThatIsNotExcusedFounds() {
         Map<String, Reply> answers = answers(hello("c", Stage.EMPTY));
         answers.put("a:1", new Reply.Absent("not reachable"));
-        assertInstanceOf(Step.Found.class, FormationDecision.decide(hello("b", Stage.EMPTY).build(), answers,
+        assertInstanceOf(Step.Found.class, decide(hello("b", Stage.EMPTY).build(), answers,
                 Set.of("a:1"), FRESH));
     }
 
     @Test
     void anExcusedAddressThatHasAGroupIsJoined() {
-        assertInstanceOf(Step.Join.class, FormationDecision.decide(hello("a", Stage.EMPTY).id(new UUID(5, 5)).build(),
+        assertInstanceOf(Step.Join.class, decide(hello("a", Stage.EMPTY).id(new UUID(5, 5)).build(),
                 answers(hello("b", Stage.EMPTY), hello("c", Stage.FORMED).charter(CHARTER)), Set.of("c:1"), FRESH));
     }
 
@@ -274,7 +274,7 @@ class FormationDecisionTest {
     }
 
     private static Step decide(Builder self, Builder... others) {
-        return FormationDecision.decide(self.build(), answers(others), Set.of(), FRESH);
+        return decide(self.build(), answers(others), Set.of(), FRESH);
     }
 
     private static Map<String, Reply> answers(Builder... others) {
@@ -339,5 +339,9 @@ class FormationDecisionTest {
         Hello build() {
             return new Hello(id, HostPort.parse(address, 0), list, stage, charter, members, false, Optional.empty());
         }
+    }
+
+    private static Step decide(Hello self, Map<String, Reply> answers, Set<String> without, UUID fresh) {
+        return FormationDecision.decide(self, answers, without, fresh, false);
     }
 }

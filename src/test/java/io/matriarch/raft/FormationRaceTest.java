@@ -46,7 +46,8 @@ class FormationRaceTest {
         AppliedState state = new AppliedState(new Store(StoreLimits.SHARED), changes -> { });
         RaftGroupId group = RaftGroupId.valueOf(PeerEndpoint.groupId("test"));
         server = EmbeddedServer.start(new EmbeddedServer.Parts(id, group, own, own, () -> new StoreMachine(state, notes, new Arrivals(),
-                        PeerOptions.standard().clock(), new NoSignals()), new PeerEndpoint("test", id)),
+                        PeerOptions.standard().clock(), new NoSignals()),
+                        new PeerEndpoint("test", id, Optional.empty()), Optional.empty()),
                 Optional.empty(), directory, PeerOptions.standard(), threads);
         formation = new Formation(directory, server, links, TestPeers.config(own, List.of(other), root),
                 TestPeers.noGroup());

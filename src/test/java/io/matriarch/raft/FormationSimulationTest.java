@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 class FormationSimulationTest {
 
     private static final int SEEDS = Math.max(100, Integer.getInteger("matriarch.sim.seeds", 500) * 2);
+    private static final FormationPlay.Rules SOUND =
+            (self, answers, fresh) -> FormationDecision.decide(self, answers, Set.of(), fresh, false);
     private static final int MOST_SEEDS = 60;
 
     private static FormationPlay play(long seed, FormationPlay.Rules rules) {
@@ -30,7 +32,7 @@ class FormationSimulationTest {
         Map<String, Integer> happened = new TreeMap<>();
         int whole = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
-            FormationPlay play = play(seed, FormationDecision::decide);
+            FormationPlay play = play(seed, SOUND);
             assertEquals(Optional.empty(), play.breach(), "seed " + seed);
             play.happened().forEach((what, n) -> happened.merge(what, n, Integer::sum));
             whole += play.isWhole() ? 1 : 0;
@@ -45,7 +47,7 @@ class FormationSimulationTest {
             Optional<String> breach = play(seed, new ByMajority()).breach();
             if (breach.isPresent()) {
                 System.out.println("planted FORMATION_BY_MAJORITY: seed " + seed + ", " + breach.get());
-                assertEquals(Optional.empty(), play(seed, FormationDecision::decide).breach(), "the sound rules");
+                assertEquals(Optional.empty(), play(seed, SOUND).breach(), "the sound rules");
                 return;
             }
         }
@@ -57,7 +59,7 @@ class FormationSimulationTest {
 
         @Override
         public FormationDecision.Step decide(Hello self, Map<String, FormationDecision.Reply> answers, UUID fresh) {
-            FormationDecision.Step sound = FormationDecision.decide(self, answers, fresh);
+            FormationDecision.Step sound = SOUND.decide(self, answers, fresh);
             boolean missing = sound instanceof FormationDecision.Step.Wait wait && !wait.missing().isEmpty();
             SortedMap<String, UUID> empty = new TreeMap<>();
             answers.forEach((address, reply) -> {

@@ -11,7 +11,6 @@ import io.matriarch.store.CommandCodec;
 import io.matriarch.store.Result;
 import io.matriarch.store.Store;
 import io.matriarch.store.StoreLimits;
-import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +42,7 @@ class JointEntriesTest {
         answers.add(answer);
         entries.add(entry);
         return answer;
-    }, threads, Duration.ofHours(1));
+    }, threads);
 
     @AfterEach
     void stop() {

@@ -386,7 +386,7 @@ final class SimulatedRaft {
         for (LeaseState lease : List.copyOf(peer.store().leases())) {
             RaftPeer.Noted noted = peer.noted(lease.id()).orElseThrow();
             long runsOutAt = noted.localNanos() + (long) (lease.ttlMillis() * MILLI * options.expiryFactor());
-            if (now >= runsOutAt && peer.headStart().permitsExpiry(runsOutAt, now)) {
+            if (now >= runsOutAt && peer.headStart().permitsExpiry(runsOutAt, now, 1)) {
                 expire(machine, new Command.LeaseExpire(lease.id(), noted.sequence()));
             }
         }

@@ -235,10 +235,6 @@ public final class EtcdStore implements ReplicatedStore {
             }
         }
 
-        private Duration left() {
-            return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
-        }
-
         CompletableFuture<Outcome> begin() {
             Optional<Command.LeaseGrant> changed = grants.stream().filter(grant -> leases.seconds(grant.id())
                     .filter(known -> known != seconds(grant.ttlMillis())).isPresent()).findFirst();
@@ -254,7 +250,8 @@ public final class EtcdStore implements ReplicatedStore {
             fresh = true;
             CompletableFuture<Reply> all = CompletableFuture.completedFuture(new Reply.Answer(Json.object(), null));
             for (Command.LeaseGrant grant : grants) {
-                all = all.thenCompose(before -> before instanceof Reply.Answer ? grant(grant, left()) : CompletableFuture.completedFuture(before));
+                all = all.thenCompose(before -> before instanceof Reply.Answer
+                        ? grant(grant, Gateway.until(deadline)) : CompletableFuture.completedFuture(before));
             }
             return all.thenCompose(reply -> reply instanceof Reply.Answer
                     || reply instanceof Reply.Refused refused && refused.text().equals(LEASE_EXISTS) ? send()
@@ -262,7 +259,8 @@ public final class EtcdStore implements ReplicatedStore {
         }
 
         private CompletableFuture<Outcome> send() {
-            return gateway.call("/v3/kv/txn", Json.txn(txn), Repeat.ONLY_UNSENT, left()).thenCompose(reply -> {
+            Duration left = Gateway.until(deadline);
+            return gateway.call("/v3/kv/txn", Json.txn(txn), Repeat.ONLY_UNSENT, left).thenCompose(reply -> {
                 boolean leaseIsGone = reply instanceof Reply.Refused refused
                         && refused.text().equals(StoreError.LEASE_NOT_FOUND.text());
                 if (leaseIsGone && !fresh && !grants.isEmpty()) {

@@ -136,6 +136,11 @@ final class Gateway {
         }
     }
 
+    /** The time left before a deadline; never zero, which is no valid timeout. */
+    static Duration until(long deadline) {
+        return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
+    }
+
     /** An error of a call, or one inside the answer of a stream. */
     static Reply.Refused refusal(JsonNode body) {
         JsonNode error = body.path("error").isObject() ? body.path("error") : body;

@@ -71,16 +71,13 @@ final class Renewal {
             this.deadline = deadline;
         }
 
-        private Duration left() {
-            return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
-        }
-
         CompletableFuture<Outcome> begin() {
             return leases.key(id).map(key -> read(key, true)).orElseGet(this::askForKeys);
         }
 
         private CompletableFuture<Outcome> askForKeys() {
-            return gateway.callAt(endpoint, "/v3/lease/timetolive", lease(id).put("keys", true), left()).thenCompose(reply -> {
+            ObjectNode ask = lease(id).put("keys", true);
+            return gateway.callAt(endpoint, "/v3/lease/timetolive", ask, Gateway.until(deadline)).thenCompose(reply -> {
                 if (!(reply instanceof Reply.Answer answer)) {
                     return done(EtcdStore.outcome(reply, body -> new Result.BarrierResult(0)));
                 }
@@ -91,7 +88,8 @@ final class Renewal {
         }
 
         private CompletableFuture<Outcome> read(String key, boolean mayHaveMoved) {
-            return gateway.callAt(endpoint, "/v3/kv/range", Json.object().put("key", key), left()).thenCompose(reply -> {
+            Duration left = Gateway.until(deadline);
+            return gateway.callAt(endpoint, "/v3/kv/range", Json.object().put("key", key), left).thenCompose(reply -> {
                 if (!(reply instanceof Reply.Answer answer)) {
                     return done(EtcdStore.outcome(reply, body -> new Result.BarrierResult(0)));
                 }

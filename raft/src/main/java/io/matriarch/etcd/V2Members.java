@@ -120,7 +120,7 @@ public final class V2Members implements ReplicatedStore {
         long deadline = System.nanoTime() + timeout.toNanos();
         return check(deadline).thenCompose(found -> {
             if (found.isEmpty()) {
-                return call.apply(until(deadline));
+                return call.apply(Gateway.until(deadline));
             }
             Obstacle obstacle = found.get();
             if (obstacle.lasting() && !obstacle.equals(logged.getAndSet(obstacle))) {
@@ -128,13 +128,13 @@ public final class V2Members implements ReplicatedStore {
             }
             // Callers retry at once, so a refusal takes as long as silence.
             return new CompletableFuture<Outcome>().completeOnTimeout(new Outcome.Unknown(obstacle.why()),
-                    until(deadline).toNanos(), TimeUnit.NANOSECONDS);
+                    Gateway.until(deadline).toNanos(), TimeUnit.NANOSECONDS);
         });
     }
 
     private CompletableFuture<Optional<Obstacle>> check(long deadline) {
         RangeRequest initialize = RangeRequest.of(Bytes.of(keys.initialize()), Bytes.EMPTY);
-        return store.range(initialize, Consistency.LINEARIZABLE, until(deadline)).thenCompose(outcome -> {
+        return store.range(initialize, Consistency.LINEARIZABLE, Gateway.until(deadline)).thenCompose(outcome -> {
             if (outcome instanceof Outcome.Unknown unknown) {
                 return CompletableFuture.completedFuture(Optional.of(new Obstacle(unknown.why(), false)));
             }
@@ -148,7 +148,7 @@ public final class V2Members implements ReplicatedStore {
         String directory = URLEncoder.encode(keys.prefix() + "members", StandardCharsets.UTF_8)
                 .replace("%2F", "/").replace("+", "%20");
         Gateway gateway = store.gateway();
-        Duration timeout = until(deadline);
+        Duration timeout = Gateway.until(deadline);
         return gateway.send(gateway.endpoints().current(), "/v2/keys" + directory, "",
                         request -> logIn(request.GET().timeout(timeout), config), HttpResponse.BodyHandlers.ofString())
                 .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
@@ -186,10 +186,6 @@ public final class V2Members implements ReplicatedStore {
     private Optional<Obstacle> clear() {
         cleared = true;
         return Optional.empty();
-    }
-
-    private static Duration until(long deadline) {
-        return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
     }
 
     /** The v2 API knows no tokens. */

@@ -2,13 +2,11 @@ package io.matriarch.raft;
 
 import io.matriarch.store.Applied;
 import io.matriarch.store.Command;
-import io.matriarch.store.Event;
 import io.matriarch.store.RangeRequest;
 import io.matriarch.store.Result;
 import io.matriarch.store.Store;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -94,10 +92,6 @@ final class AppliedState {
 
     Result range(RangeRequest request) {
         return read(s -> s.range(request));
-    }
-
-    Optional<List<List<Event>>> eventsSince(long revision) {
-        return read(s -> s.eventsSince(revision));
     }
 
     long revision() {

@@ -1,6 +1,5 @@
 package io.matriarch.raft;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -31,7 +30,7 @@ final class BatchCodec {
         if (version != VERSION) {
             throw new IllegalArgumentException("unsupported batch version " + version + ", expected " + VERSION);
         }
-        return list(in);
+        return in.flagged(WireIn::bytes);
     }
 
     static byte[] encodeResults(List<byte[]> results) {
@@ -39,19 +38,11 @@ final class BatchCodec {
     }
 
     static List<byte[]> decodeResults(byte[] reply) {
-        return list(new WireIn(reply));
+        return new WireIn(reply).flagged(WireIn::bytes);
     }
 
     private static byte[] list(WireOut out, List<byte[]> parts) {
         parts.forEach(part -> out.flag(true).bytes(part));
         return out.flag(false).done();
-    }
-
-    private static List<byte[]> list(WireIn in) {
-        List<byte[]> parts = new ArrayList<>();
-        while (in.flag()) {
-            parts.add(in.bytes());
-        }
-        return parts;
     }
 }

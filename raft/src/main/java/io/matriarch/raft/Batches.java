@@ -53,12 +53,7 @@ final class Batches {
         return CompletableFuture.completedFuture(batch).thenCompose(sent -> proposer.propose(
                         BatchCodec.encode(sent.stream().map(Waiter::command).toList()), Duration.ofNanos(Math.max(1, longest)), Proposer.Lane.ORDINARY))
                 .thenAccept(fate -> answer(batch, fate))
-                .exceptionally(e -> {
-                    // what became of it nobody knows; those that wait behind it go on
-                    Outcome unknown = new Outcome.Unknown(EmbeddedServer.unwrap(e).toString());
-                    batch.forEach(waiter -> waiter.outcome.complete(unknown));
-                    return null;
-                });
+                .exceptionally(e -> EmbeddedStore.unknown(batch.stream().map(Waiter::outcome), e));
     }
 
     private static void answer(List<Waiter> batch, Proposer.Fate fate) {

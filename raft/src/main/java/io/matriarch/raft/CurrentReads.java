@@ -82,11 +82,6 @@ final class CurrentReads {
                                 : new Outcome.Unknown("this peer is behind"));
                     }
                 })
-                .exceptionally(e -> {
-                    // those that wait behind them go on
-                    Outcome unknown = new Outcome.Unknown(EmbeddedServer.unwrap(e).toString());
-                    batch.forEach(waiter -> waiter.outcome.complete(unknown));
-                    return null;
-                });
+                .exceptionally(e -> EmbeddedStore.unknown(batch.stream().map(Waiter::outcome), e));
     }
 }

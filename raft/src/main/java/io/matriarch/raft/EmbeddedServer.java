@@ -66,12 +66,6 @@ final class EmbeddedServer implements AutoCloseable {
     /** What a server is made of. */
     record Parts(UUID id, RaftGroupId groupId, HostPort address, HostPort bind, Supplier<StateMachine> machine,
                  PeerEndpoint endpoint, Optional<PeerSecurity> security) {
-
-        /** In plain text. */
-        Parts(UUID id, RaftGroupId groupId, HostPort address, HostPort bind, Supplier<StateMachine> machine,
-              PeerEndpoint endpoint) {
-            this(id, groupId, address, bind, machine, endpoint, Optional.empty());
-        }
     }
 
     private EmbeddedServer(RaftServer server, Parts parts, Threads threads, FollowerMarks marks) {

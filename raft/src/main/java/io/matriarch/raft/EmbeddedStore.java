@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * The store as the process of a peer uses it: proposals go to whoever leads, reads come from the applied state.
@@ -107,6 +108,12 @@ final class EmbeddedStore implements ReplicatedStore {
 
     static Outcome done(Result result) {
         return new Outcome.Done(new Applied(result, List.of()));
+    }
+
+    /** Ends the calls of a failed batch: nobody knows what became of them, and those that wait behind them go on. */
+    static Void unknown(Stream<CompletableFuture<Outcome>> calls, Throwable failure) {
+        calls.forEach(call -> call.complete(new Outcome.Unknown(EmbeddedServer.unwrap(failure).toString())));
+        return null;
     }
 
     @Override

@@ -94,15 +94,6 @@ final class FormationDecision {
         return obstacle(self, present).orElseGet(() -> charter(self, present, without, fresh));
     }
 
-    static Step decide(Hello self, Map<String, Reply> answers, Set<String> without, UUID fresh) {
-        return decide(self, answers, without, fresh, false);
-    }
-
-    /** The same when no address is excused. */
-    static Step decide(Hello self, Map<String, Reply> answers, UUID fresh) {
-        return decide(self, answers, Set.of(), fresh);
-    }
-
     private static Optional<Step> existing(Hello self, SortedMap<String, Hello> present, boolean invited) {
         List<Hello> formed = new ArrayList<>();
         for (Map.Entry<String, Hello> answer : present.entrySet()) {

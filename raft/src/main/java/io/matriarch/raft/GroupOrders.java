@@ -80,7 +80,7 @@ final class GroupOrders {
         return peer.getId().equals(self.getId()) ? self : peer;
     }
 
-    /** Hands the Raft leadership to another peer; false when that did not work. */
+    /** Hands the Raft leadership to another peer, or with null to whoever takes it; false when that did not work. */
     CompletableFuture<Boolean> transferTo(RaftPeerId target, Duration timeout) {
         try {
             return server.transferLeadershipAsync(new TransferLeadershipRequest(client, server.getId(), group,
@@ -90,11 +90,6 @@ final class GroupOrders {
             // not now; whoever wants it asks again later
             return CompletableFuture.completedFuture(false);
         }
-    }
-
-    /** Gives up the Raft leadership, whoever takes it then; false when this peer does not lead. */
-    CompletableFuture<Boolean> stepDown(Duration timeout) {
-        return transferTo(null, timeout);
     }
 
     /**

@@ -32,13 +32,12 @@ public final class HeadStart {
         committing = canCommit;
     }
 
-    /** Without a majority the answer is no: the expiry would wait in the log, and commit ahead of any renewal. */
-    public boolean permitsExpiry(long ranOutAt, long now) {
-        return permitsExpiry(ranOutAt, now, 1);
-    }
-
-    /** The same on a peer that runs so many times slower than usual. */
-    boolean permitsExpiry(long ranOutAt, long now, double stretch) {
+    /**
+     * Without a majority the answer is no: the expiry would wait in the log, and commit ahead of any renewal.
+     *
+     * @param stretch how many times slower than usual this peer runs
+     */
+    public boolean permitsExpiry(long ranOutAt, long now, double stretch) {
         if (!committing) {
             return false;
         }

@@ -1,7 +1,5 @@
 package io.matriarch.raft;
 
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +21,6 @@ final class JointEntries {
 
     private final Function<Call, CompletableFuture<Answer>> log;
     private final Timeouts timeouts;
-    private final Duration patience;
     private final UUID self = UUID.randomUUID();
     private final AtomicLong numbers = new AtomicLong();
     private final Together<Waiter> together;
@@ -33,11 +30,6 @@ final class JointEntries {
 
     /** @param log takes a call as an entry of its own; does not throw */
     JointEntries(Function<Call, CompletableFuture<Answer>> log, Threads threads) {
-        this(log, threads, Proposer.RETRY_WINDOW);
-    }
-
-    JointEntries(Function<Call, CompletableFuture<Answer>> log, Threads threads, Duration patience) {
-        this.patience = patience;
         this.timeouts = threads.timeouts();
         this.log = log;
         this.together = new Together<>(new Together.Limits<>(MOST_CALLS, MOST_BYTES, waiter -> waiter.call.command().length,
@@ -47,7 +39,8 @@ final class JointEntries {
     /** @param batch see {@link BatchCodec} */
     CompletableFuture<Answer> submit(Call batch) {
         Waiter waiter = new Waiter(batch, new CompletableFuture<>());
-        timeouts.limit(patience, waiter.answer, () -> waiter.answer.complete(new Answer.NotReady("no answer in time")));
+        timeouts.limit(Proposer.RETRY_WINDOW, waiter.answer,
+                () -> waiter.answer.complete(new Answer.NotReady("no answer in time")));
         if (!together.add(waiter)) {
             waiter.answer.complete(new Answer.NotReady("too many calls are waiting"));
         }
@@ -57,7 +50,7 @@ final class JointEntries {
     private CompletableFuture<?> send(List<Waiter> waiters) {
         byte[] entry = encode(waiters.stream().map(Waiter::call).toList());
         CompletableFuture<Answer> logged = log.apply(new Call(self, numbers.incrementAndGet(), entry));
-        timeouts.limit(patience, logged, () -> logged.complete(new Answer.Failed("no answer in time")));
+        timeouts.limit(Proposer.RETRY_WINDOW, logged, () -> logged.complete(new Answer.Failed("no answer in time")));
         return logged.thenAccept(answer -> answer(waiters, answer))
                 .exceptionally(e -> {
                     Answer unreadable = new Answer.Failed(EmbeddedServer.unwrap(e).toString());
@@ -95,10 +88,6 @@ final class JointEntries {
         if (version != VERSION) {
             throw new IllegalArgumentException("unsupported group commit version " + version + ", expected " + VERSION);
         }
-        List<Call> calls = new ArrayList<>();
-        while (in.flag()) {
-            calls.add(Call.decode(new WireIn(in.bytes())));
-        }
-        return calls;
+        return in.flagged(call -> Call.decode(new WireIn(call.bytes())));
     }
 }

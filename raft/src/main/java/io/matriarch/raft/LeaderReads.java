@@ -6,7 +6,6 @@ import io.matriarch.store.CommandCodec;
 import io.matriarch.store.Op;
 import io.matriarch.store.Result;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -56,10 +55,7 @@ final class LeaderReads implements CurrentReads.Ways {
     /** An empty answer says that this peer does not lead, or cannot tell in time. */
     static CompletableFuture<byte[]> answer(WireIn in, EmbeddedServer server, EmbeddedStore store) {
         Duration timeout = in.patience();
-        List<CurrentReads.Read> reads = new ArrayList<>();
-        while (in.flag()) {
-            reads.add(read(in));
-        }
+        List<CurrentReads.Read> reads = in.flagged(LeaderReads::read);
         Optional<TermProof.Word> word = in.more() ? Optional.of(new TermProof.Word(in.uuid(), in.i64())) : Optional.empty();
         return server.leading() ? store.readHere(reads, word, timeout).thenApply(results -> encode(results.orElse(List.of())))
                 : CompletableFuture.completedFuture(encode(List.of()));

@@ -39,10 +39,6 @@ final class LeaseClock {
         }
     }
 
-    synchronized void forget(long id) {
-        leases.remove(id);
-    }
-
     /** Brings the table in line with the leases there are; those not known yet start now. */
     synchronized void reconcile(Collection<LeaseState> present, long now) {
         Map<Long, LeaseState> byId = new HashMap<>();

@@ -74,7 +74,7 @@ final class Lookout implements AutoCloseable {
         LOG.warn("Raft: nothing has been committed for several seconds; this peer gives up the leadership.");
         Duration patience = Duration.ofMillis(server.timers().stretched(TRANSFER_MILLIS));
         Background.run(LOG, "transfer the Raft leadership",
-                server.orders().stepDown(patience).thenAcceptAsync(this::leaveLead, executor));
+                server.orders().transferTo(null, patience).thenAcceptAsync(this::leaveLead, executor));
     }
 
     private synchronized void leaveLead(boolean steppedDown) {

@@ -42,10 +42,6 @@ final class PeerEndpoint implements GrpcServices.Customizer {
     private volatile Calls calls = (rpc, message) -> CompletableFuture.failedFuture(
             Status.UNAVAILABLE.withDescription("starting").asRuntimeException());
 
-    PeerEndpoint(String group, UUID own) {
-        this(group, own, Optional.empty());
-    }
-
     /** @param security knows who may call, when connections are not in plain text */
     PeerEndpoint(String group, UUID own, Optional<PeerSecurity> security) {
         this.group = group;

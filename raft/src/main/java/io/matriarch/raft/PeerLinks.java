@@ -2,6 +2,8 @@ package io.matriarch.raft;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.config.OwnThread;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -68,6 +70,15 @@ final class PeerLinks implements AutoCloseable {
 
     PeerLink to(HostPort address) {
         return links.computeIfAbsent(address, maker);
+    }
+
+    /** Asks all at once, and blocks until each has answered or failed. Failures are left out. */
+    List<GroupStatus> statuses(String group, List<HostPort> addresses, Duration timeout) {
+        byte[] message = PeerEndpoint.frame(group, new byte[0]);
+        var asked = addresses.stream().map(address -> to(address).call(Rpc.STATUS, message, timeout)
+                .thenApply(reply -> Optional.of(GroupStatus.decode(reply))).exceptionally(e -> Optional.empty()))
+                .toList();
+        return asked.stream().flatMap(answer -> answer.join().stream()).toList();
     }
 
     @Override

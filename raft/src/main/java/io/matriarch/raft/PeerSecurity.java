@@ -79,8 +79,8 @@ final class PeerSecurity implements AutoCloseable {
             return Optional.empty();
         }
         Set<String> listed = new TreeSet<>();
-        peers.forEach(peer -> listed.add(PeerTrust.plain(peer.host())));
-        config.get().allowedNames().forEach(name -> listed.add(PeerTrust.plain(name)));
+        peers.forEach(peer -> listed.add(CertificateNames.plain(peer.host())));
+        config.get().allowedNames().forEach(name -> listed.add(CertificateNames.plain(name)));
         TlsIdentity identity = TlsIdentity.open(NAME, Optional.of(config.get().own()), Optional.of(config.get().authority()),
                 config.get().rules());
         try {
@@ -153,7 +153,7 @@ final class PeerSecurity implements AutoCloseable {
         Names names;
         try {
             names = new Names(session.getPeerCertificates()[0] instanceof X509Certificate certificate
-                    ? PeerTrust.names(certificate) : List.of());
+                    ? CertificateNames.hosts(certificate) : List.of());
         } catch (SSLPeerUnverifiedException e) {
             // nobody without a certificate gets this far
             names = new Names(List.of());
@@ -167,14 +167,15 @@ final class PeerSecurity implements AutoCloseable {
 
     private Set<String> members() {
         Set<String> all = new TreeSet<>(listed);
-        group.get().forEach(peer -> all.add(PeerTrust.plain(peer.host())));
+        group.get().forEach(peer -> all.add(CertificateNames.plain(peer.host())));
         return all;
     }
 
     /** What a certificate of this node does not name although it should, for a word at the start. */
     Optional<String> mismatch(HostPort own) {
-        return identity.certificate().filter(shown -> check == PeerCheck.MEMBER).map(PeerTrust::names)
-                .filter(names -> !CertificateNames.cover(names, PeerTrust.plain(own.host()))).map(names -> "the certificate of this node names " + names
+        return identity.certificate().filter(shown -> check == PeerCheck.MEMBER).map(CertificateNames::hosts)
+                .filter(names -> !CertificateNames.cover(names, CertificateNames.plain(own.host())))
+                .map(names -> "the certificate of this node names " + names
                         + " and not " + own.host() + ", the host of raft.self_addr: the other peers will refuse it");
     }
 

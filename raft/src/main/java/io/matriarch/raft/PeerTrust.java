@@ -27,15 +27,6 @@ final class PeerTrust extends X509ExtendedTrustManager {
         this.refusals = refusals;
     }
 
-    /** A host in the one form in which hosts are compared. */
-    static String plain(String host) {
-        return CertificateNames.plain(host);
-    }
-
-    static Collection<String> names(X509Certificate certificate) {
-        return CertificateNames.hosts(certificate);
-    }
-
     /** Whether the names of a certificate stand for one of the members. */
     static boolean nameAny(Collection<String> named, Set<String> members) {
         return members.stream().anyMatch(member -> CertificateNames.cover(named, member));
@@ -60,7 +51,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     private void requireMember(X509Certificate certificate) throws CertificateException {
-        Collection<String> named = names(certificate);
+        Collection<String> named = CertificateNames.hosts(certificate);
         Set<String> expected = members.get();
         if (check == PeerCheck.MEMBER && !nameAny(named, expected)) {
             throw new CertificateException("its certificate names " + named + ", the members of the group are " + expected
@@ -80,8 +71,9 @@ final class PeerTrust extends X509ExtendedTrustManager {
             judgeCalled(() -> authority.checkServerTrusted(chain, type, engine));
         } catch (CertificateException e) {
             String called = String.valueOf(engine.getPeerHost());
-            boolean other = !names(chain[0]).contains(plain(called));
-            refusals.tellOfServer(called, other ? "it names " + names(chain[0]) + " and not " + called : String.valueOf(e.getMessage()));
+            Collection<String> named = CertificateNames.hosts(chain[0]);
+            refusals.tellOfServer(called, named.contains(CertificateNames.plain(called))
+                    ? String.valueOf(e.getMessage()) : "it names " + named + " and not " + called);
             throw e;
         }
     }

@@ -22,10 +22,7 @@ record RemoteTarget(PeerLink link, String group) implements Target {
 
     /** The reason of a failed call in a few words. */
     static String why(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof java.util.concurrent.CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = EmbeddedServer.unwrap(failure);
         if (cause instanceof PeerLink.Replaced) {
             return cause.getMessage();
         }

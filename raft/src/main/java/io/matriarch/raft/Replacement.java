@@ -8,8 +8,6 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,17 +90,9 @@ final class Replacement {
     }
 
     private String ask(PeerLinks links) {
-        return statuses(links, config.partnerAddrs()).stream().filter(s -> s.peers().stream()
+        return links.statuses(config.group(), config.partnerAddrs(), ASK).stream().filter(s -> s.peers().stream()
                 .anyMatch(p -> p.self() && p.role() == GroupStatus.Role.LEADER)).findFirst().map(leader -> objection(links, leader))
                 .orElse("no Raft leader answers at " + config.partnerAddrs());
-    }
-
-    private List<GroupStatus> statuses(PeerLinks links, List<HostPort> addresses) {
-        byte[] message = PeerEndpoint.frame(config.group(), new byte[0]);
-        List<CompletableFuture<Optional<GroupStatus>>> asked = addresses.stream().map(a -> links.to(a)
-                .call(Rpc.STATUS, message, ASK).thenApply(b -> Optional.of(GroupStatus.decode(b)))
-                .exceptionally(e -> Optional.empty())).toList();
-        return asked.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
     }
 
     /** The leader's list may be out of date, so a voter counts only if it also answers this peer. */
@@ -111,8 +101,9 @@ final class Replacement {
         if (leader.peers().stream().noneMatch(this::isFormer)) {
             return "this peer is not a member of the group";
         }
-        long answering = statuses(links, voters.stream().filter(p -> !isFormer(p) && (p.role() == GroupStatus.Role.LEADER
-                || p.role() == GroupStatus.Role.FOLLOWER)).map(GroupStatus.PeerStatus::address).toList()).size();
+        List<HostPort> active = voters.stream().filter(p -> !isFormer(p) && (p.role() == GroupStatus.Role.LEADER
+                || p.role() == GroupStatus.Role.FOLLOWER)).map(GroupStatus.PeerStatus::address).toList();
+        long answering = links.statuses(config.group(), active, ASK).size();
         return 2 * answering > voters.size() ? "" : "only " + answering + " of the " + voters.size()
                 + " voters answer";
     }

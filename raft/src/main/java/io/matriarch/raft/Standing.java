@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -59,11 +58,7 @@ final class Standing {
     /** Asks the others. Blocks until they have answered, or for a moment. */
     Verdict ask() {
         Duration patience = server.timers().of(PeerTimers.Timer.ANSWER);
-        byte[] message = PeerEndpoint.frame(group, new byte[0]);
-        List<CompletableFuture<Optional<GroupStatus>>> asked = others.get().stream().map(a -> links.to(a)
-                .call(Rpc.STATUS, message, patience).thenApply(GroupStatus::decode).thenApply(Optional::of)
-                .exceptionally(e -> Optional.empty())).toList();
-        List<GroupStatus> answers = asked.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
+        List<GroupStatus> answers = links.statuses(group, others.get(), patience);
         if (answers.stream().anyMatch(this::isExcludedBy)) {
             return Verdict.REMOVED;
         }

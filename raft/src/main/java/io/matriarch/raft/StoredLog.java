@@ -50,7 +50,7 @@ record StoredLog(Path directory, long last, Roster roster) {
             }
         }
         // the configuration may be newer than the log when this was done before
-        reader.last = latestSnapshot(directory.resolve("sm"));
+        reader.last = StoredState.snapshot(directory.resolve("sm")).map(StoredLog::snapshotIndex).orElse(-1L);
         for (LogSegmentPath segment : segments(current)) {
             LogSegment.readSegmentFile(segment.getPath().toFile(), segment.getStartEnd(), LARGEST, CorruptionPolicy.EXCEPTION,
                     null, reader::accept);
@@ -69,15 +69,6 @@ record StoredLog(Path directory, long last, Roster roster) {
     static long snapshotIndex(Path file) {
         Matcher m = SNAPSHOT.matcher(file.getFileName().toString());
         return m.matches() ? Long.parseLong(m.group(1)) : -1;
-    }
-
-    private static long latestSnapshot(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return -1;
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.mapToLong(StoredLog::snapshotIndex).max().orElse(-1);
-        }
     }
 
     /** Makes one voter the whole group from here on, by a word that is newer than any in the log. Durable on return. */

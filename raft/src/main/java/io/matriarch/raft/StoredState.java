@@ -51,7 +51,7 @@ public final class StoredState implements ReplicatedStore {
         return new StoredState(player.snapshot.store());
     }
 
-    private static Optional<Path> snapshot(Path directory) throws IOException {
+    static Optional<Path> snapshot(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return Optional.empty();
         }

@@ -89,6 +89,15 @@ final class WireIn {
         return items;
     }
 
+    /** Items that each follow a set flag, up to a flag that is not set. */
+    <T> List<T> flagged(Function<WireIn, T> item) {
+        List<T> items = new ArrayList<>();
+        while (flag()) {
+            items.add(item.apply(this));
+        }
+        return items;
+    }
+
     /** Whether a field follows that older senders do not write. */
     boolean more() {
         return in.hasRemaining();

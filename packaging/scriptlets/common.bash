@@ -30,9 +30,12 @@ reload_units() {
     if [ -d /run/systemd/system ]; then systemctl --system daemon-reload >/dev/null || true; fi
 }
 
-# Debian's wrapper obeys policy-rc.d.
+# Debian's wrapper obeys policy-rc.d. A starved primary postpones its restart, whose job then stays with systemd.
 control_unit() { # action, unit
-    if command -v deb-systemd-invoke >/dev/null; then deb-systemd-invoke "$@"; else systemctl "$@"; fi
+    local command=(systemctl)
+    if command -v deb-systemd-invoke >/dev/null; then command=(deb-systemd-invoke); fi
+    if [ "$1" = restart ]; then command=(timeout 3m "${command[@]}"); fi
+    "${command[@]}" "$@"
 }
 
 is_administrators_unit() {

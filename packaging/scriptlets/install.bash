@@ -112,6 +112,10 @@ restart_units() {
     done
 }
 
+is_restart_pending() {
+    [ -d /run/systemd/system ] && [[ $(systemctl list-jobs --no-legend 'matriarch*') == *' restart '* ]]
+}
+
 upgrade_agent() {
     local version=$1 servers agents
     servers=$(postmasters) agents=$(running 'agent|witness' | wc -l)
@@ -124,7 +128,10 @@ upgrade_agent() {
         return
     fi
     if [ -n "$(outdated)" ]; then restart_units; fi
-    if [ -n "$(outdated)" ]; then
+    if [ -n "$(outdated)" ] && is_restart_pending; then
+        echo "matriarch: the agent has postponed its restart, because this primary is starved of CPU."
+        echo "  It restarts with $version when the load is lower, or after a switchover."
+    elif [ -n "$(outdated)" ]; then
         echo "matriarch: the agent keeps running its current version; $version runs after its next start."
         echo "  Restarting the agent does not interrupt PostgreSQL or its clients."
         echo "  Then run: systemctl restart $(active_units)"

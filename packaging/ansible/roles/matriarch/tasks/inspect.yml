@@ -15,7 +15,7 @@
 - name: Read the state of the host
   ansible.builtin.shell: |
     for unit in matriarch matriarch-witness; do
-      case $(systemctl is-active $unit) in active | activating | reloading) echo running configured ;; esac
+      case $(systemctl is-active $unit) in active | *activating | reloading) echo running configured ;; esac
       if systemctl --quiet is-enabled $unit 2>/dev/null; then echo configured; fi
     done
     if [ -n "$(ls -A /var/lib/matriarch/raft 2>/dev/null)" ]; then echo configured; fi

@@ -342,7 +342,8 @@ final class Agent {
         if (agent.isPresent()) {
             Agent running = agent.get();
             try {
-                ready = preparation.await(running.dataDirectory, running.board::read, running.systemd);
+                ready = preparation.await(running.dataDirectory,
+                        () -> running.turns() ? running.board.read() : Optional.empty(), running.systemd);
             } catch (InterruptedException e) {
                 LOG.warn("interrupted while preparing the restart", e);
             }

@@ -15,8 +15,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts the {@link StandIn} for a restart, which shows how long the next agent will need. If a starved primary's lock
  * would expire meanwhile, the restart waits for the end of the starvation. The agent keeps working until then.
- *
- * <p>Under systemd it never waits: the unit could not be stopped meanwhile, and a package upgrade would hang.
  */
 final class RestartPreparation {
 
@@ -40,14 +38,18 @@ final class RestartPreparation {
         return first;
     }
 
-    /** Blocks until the agent may exit. */
+    /**
+     * Blocks until the agent may exit.
+     *
+     * @param status empty while the HA loop does not run; such an agent keeps no lock, and is restarted at once
+     */
     Ready await(Path dataDirectory, Supplier<Optional<NodeStatus>> status, SystemdNotices systemd)
             throws InterruptedException {
         while (true) {
             long launched = System.nanoTime();
             Optional<StandIn> standIn = StandIn.launch(dataDirectory, () -> systemd.stillStopping(NOTICE));
             Duration startup = Duration.ofNanos(System.nanoTime() - launched);
-            boolean mayWait = !systemd.isPresent() && insisted.getCount() > 0;
+            boolean mayWait = insisted.getCount() > 0;
             if (!mayWait || !endangersLock(status.get(), startup)) {
                 return new Ready(standIn, startup);
             }
@@ -56,6 +58,7 @@ final class RestartPreparation {
                     + " the leader lock could expire before the next agent runs. Reduce the load or switch over; a"
                     + " second SIGUSR1 restarts regardless.", startup.toSeconds());
             while (mayWait) {
+                systemd.stillStopping(NOTICE);
                 mayWait = !insisted.await(1, TimeUnit.SECONDS) && endangersLock(status.get(), startup);
             }
         }

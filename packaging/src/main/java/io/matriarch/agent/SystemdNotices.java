@@ -42,10 +42,6 @@ final class SystemdNotices {
         return Long.toString(ProcessHandle.current().pid());
     }
 
-    boolean isPresent() {
-        return !socket.isEmpty();
-    }
-
     void ready() {
         send("READY=1");
     }

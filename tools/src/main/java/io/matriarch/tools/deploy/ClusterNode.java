@@ -67,6 +67,9 @@ record ClusterNode(Node node, HostPort raft, Kind kind, Instance instance) {
 
     /** Returns the command that makes a running agent read its files again. A witness needs none. */
     String reloadCommand() {
-        return "if systemctl -q is-active %1$s; then systemctl reload %1$s; fi".formatted(instance.unit());
+        // During a postponed restart the agent works, but its unit cannot be reloaded.
+        return ("if systemctl -q is-active %1$s; then systemctl reload %1$s;"
+                + " elif [ \"$(systemctl is-active %1$s)\" = deactivating ];"
+                + " then systemctl kill --kill-who=main --signal=HUP %1$s; fi").formatted(instance.unit());
     }
 }

@@ -112,15 +112,11 @@ restart_units() {
     done
 }
 
-is_restart_pending() {
-    [ -d /run/systemd/system ] && [[ $(systemctl list-jobs --no-legend 'matriarch*') == *' restart '* ]]
-}
-
 upgrade_agent() {
     local version=$1 servers agents
     servers=$(postmasters) agents=$(running 'agent|witness' | wc -l)
     # A node that was too busy to record the classes would also start the agent too slowly to keep a leader lock.
-    if [ -n "$(outdated)" ] && [ -e "$programs/current/too-busy" ]; then
+    if [ -n "$(outdated)" ] && [ -e "$programs/current/too-busy" ] && ! is_restart_pending; then
         echo "matriarch: the agent keeps running its current version," \
             "because this node is too busy to restart it safely."
         echo "  When the load is lower, or this node is a replica, run:" \
@@ -131,6 +127,7 @@ upgrade_agent() {
     if [ -n "$(outdated)" ] && is_restart_pending; then
         echo "matriarch: the agent has postponed its restart, because this primary is starved of CPU."
         echo "  It restarts with $version when the load is lower, or after a switchover."
+        echo "  Until then, systemctl daemon-reload stops this primary; other packages may run that command."
     elif [ -n "$(outdated)" ]; then
         echo "matriarch: the agent keeps running its current version; $version runs after its next start."
         echo "  Restarting the agent does not interrupt PostgreSQL or its clients."

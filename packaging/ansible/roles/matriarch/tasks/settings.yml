@@ -38,9 +38,12 @@
       when: matriarch_node.configured
 
     - name: Make the agents read the secrets
-      ansible.builtin.systemd:
-        name: matriarch
-        state: reloaded
+      ansible.builtin.shell: | # a unit cannot be reloaded while its restart is postponed
+        case $(systemctl is-active matriarch) in
+          deactivating) systemctl kill --kill-who=main --signal=HUP matriarch ;;
+          *) systemctl reload matriarch ;;
+        esac
+      changed_when: true
       when: matriarch_node.running and hostvars[matriarch_editor].matriarch_plan.secrets_needed | length > 0
 
     - name: Install pgBackRest

@@ -40,7 +40,8 @@
     <jetcd.version>0.8.7</jetcd.version>
     <json-schema.version>2.0.8</json-schema.version> <!-- 3.x needs Jackson 3 -->
     <errorprone.version>2.42.0</errorprone.version> <!-- the last one that runs on Java 17 -->
-    <junit.version>6.1.3</junit.version>
+    <junit.version>5.14.5</junit.version>
+    <junit.platform.version>1.14.5</junit.platform.version>
     <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
 
@@ -76,7 +77,8 @@
       <dependency><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-core-java</artifactId><version>9.0.5</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>${junit.version}</version></dependency>
-      <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><version>${junit.version}</version></dependency>
+      <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId>
+        <version>${junit.platform.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version>
         <!-- an older one, which would be nearer to the tests than the product's own -->
         <exclusions><exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId></exclusion></exclusions>

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2034,SC2154,SC2317  # as in three-nodes, which reads this file
-# Phases of three-nodes for the role in ./ansible, with its example inventory: three-nodes DIR WORK ansible
+# Phases of three-nodes for the role in packaging/ansible, with its example inventory:
+# three-nodes DIR WORK ansible
 # Ansible runs on the machine "proxy". Root cannot log in anywhere; admin has sudo, and a login profile that prints.
 
 ansible=(ansible_hosts ansible_create ansible_rotate ansible_repeat ansible_upgrade ansible_settings ansible_add)
@@ -26,7 +27,7 @@ MODEL
 }
 
 ansible_play() { # package file, further options
-    cp -r "$here/ansible" "$work/proxy/root/root/"
+    cp -r "$repository/packaging/ansible" "$work/proxy/root/root/"
     on proxy 'cat >/tmp/matriarch.deb' <"$1"
     on proxy 'cat >secrets.yml' <<<'{matriarch_backup_passphrase: "it'\''s $v3ry secret", matriarch_s3_secret: v3ry}'
     on proxy "ansible-playbook -vvv --diff -i ansible/inventory.yml -e @secrets.yml ${2:-} ansible/cluster.yml" \

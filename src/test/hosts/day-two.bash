@@ -297,7 +297,8 @@ shrink() {
 virtual() { # with the recipe of the manual
     local node
     for node in node1 node2 node5; do
-        sed -n '/^ *vrrp_script/,/^ *```/{/```/d;p}' "$here/docs/virtual-ip.md" | sed "s/eth0/host0/; s/10\.0\.0\.11/${address[$node]}/" \
+        sed -n '/^ *vrrp_script/,/^ *```/{/```/d;p}' "$repository/packaging/docs/virtual-ip.md" \
+            | sed "s/eth0/host0/; s/10\.0\.0\.11/${address[$node]}/" \
             | on $node '{ command -v keepalived || apt-get -qq -y install keepalived; } >/dev/null 2>&1 </dev/null; cat >/etc/keepalived/keepalived.conf; systemctl restart keepalived'
     done
     at_address() { on proxy "psql -qAtX 'host=10.0.0.99 user=app password=secret dbname=shop sslmode=verify-full sslrootcert=ca.crt connect_timeout=2

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154  # lines for the machines stay as they are; who reads this sets $work, $package and $address
-# Debian machines with systemd on this one, by systemd-nspawn, for packaging/three-nodes. Those of a directory $work share a network
-# that reaches nothing else, and end together.
+# Debian machines with systemd on this one, by systemd-nspawn, for three-nodes. Those of a directory $work share a
+# network that reaches nothing else, and end together.
 
 bare_system() { # made by mmdebstrap; it has the packages that apt will want, and no others
     local suite mirror

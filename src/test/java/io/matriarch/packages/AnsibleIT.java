@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Runs {@code packaging/ansible.bash} with a package of this build, on machines with systemd and ssh. */
+/** Runs {@code hosts/ansible.bash} with a package of this build, on machines with systemd and ssh. */
 @Tag(Part.HOSTS)
 @Needs({Program.DPKG_DEB, Program.IP, Program.MMDEBSTRAP, Program.SSH_KEYGEN, Program.SYSTEMD_NSPAWN})
 @ExtendWith(TestHosts.Shared.class)

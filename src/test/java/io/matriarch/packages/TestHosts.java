@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** The machines of {@code packaging/three-nodes}. All tests of a run share one package and one system image. */
+/** The machines of {@code src/test/hosts}. All tests of a run share one package and one system image. */
 final class TestHosts implements AutoCloseable {
 
     /** Gives a test the shared instance as a parameter. JUnit closes it after the last test. */
@@ -57,7 +57,7 @@ final class TestHosts implements AutoCloseable {
     /** Runs a group of phases on new machines, and fails if one of its checks does. */
     synchronized void run(String group) throws IOException, InterruptedException {
         String work = System.getProperty("matriarch.test.hosts", directory.resolve("work").toString());
-        execute(group, Map.of("BUSY", "1"), "packaging/three-nodes", packages().toString(), work, group);
+        execute(group, Map.of("BUSY", "1"), "src/test/hosts/three-nodes", packages().toString(), work, group);
     }
 
     @Override

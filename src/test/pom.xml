@@ -11,7 +11,8 @@
     <matriarch.test.default.groups>default</matriarch.test.default.groups>
     <matriarch.sim.seeds>12</matriarch.sim.seeds>
     <!-- with its usual inlining, the C2 JIT compiler takes a third of the CPU time of a short simulation -->
-    <matriarch.sim.jit>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=5</matriarch.sim.jit>
+    <short.jit>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=5</short.jit>
+    <matriarch.sim.jit>${short.jit}</matriarch.sim.jit>
     <matriarch.test.long>false</matriarch.test.long>
     <matriarch.test.release>false</matriarch.test.release>
     <matriarch.test.excluded>long,release</matriarch.test.excluded>
@@ -107,7 +108,6 @@
           <!-- the C2 JIT compiler would take CPU time from the servers that the tests start -->
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <systemPropertyVariables>
-            <matriarch.home>${project.basedir}/../../packaging/target/matriarch</matriarch.home>
             <matriarch.test.strict>${matriarch.test.strict}</matriarch.test.strict>
             <matriarch.test.outcomes>${matriarch.test.outcomes}</matriarch.test.outcomes>
             <matriarch.test.execution>${mojoExecution.executionId}</matriarch.test.execution>
@@ -183,7 +183,7 @@
               <execution><id>newest</id><goals><goal>integration-test</goal></goals>
                 <configuration><skipTests>${skip.newest}</skipTests><groups>newest</groups><forkCount>2</forkCount>
                   <reportNameSuffix>newest</reportNameSuffix>
-                  <!-- .ci/run puts the programs there -->
+                  <!-- .ci/install puts the programs there -->
                   <environmentVariables>
                     <PATH>${project.build.directory}/postgresql-18/bin:${project.build.directory}/pgbackrest/usr/bin:${env.PATH}</PATH>
                   </environmentVariables></configuration>
@@ -209,6 +209,30 @@
                 <configuration><skipTests>${skip.timing}</skipTests><groups>timing</groups></configuration>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- With the profile full: its parts, but as short as in the default run. src/test/selections names the tests. -->
+    <profile>
+      <id>merge</id>
+      <properties>
+        <matriarch.sim.seeds>12</matriarch.sim.seeds>
+        <matriarch.sim.jit>${short.jit}</matriarch.sim.jit>
+        <matriarch.test.long>false</matriarch.test.long>
+        <matriarch.test.excluded>long,release</matriarch.test.excluded>
+        <matriarch.beside></matriarch.beside>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <matriarch.chaos.modes>quorum</matriarch.chaos.modes>
+                <matriarch.chaos.rounds>1</matriarch.chaos.rounds>
+              </systemPropertyVariables>
+            </configuration>
           </plugin>
         </plugins>
       </build>

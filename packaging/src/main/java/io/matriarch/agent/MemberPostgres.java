@@ -220,8 +220,7 @@ final class MemberPostgres implements AutoCloseable {
             reason = Optional.of(known.summary() + "; matriarch explain has the details");
         }
         return reason.isEmpty() || decision.rule() != Rule.DATA_UNREADABLE ? decision
-                : new Decision(decision.rule(), reason.get(), decision.effects(), decision.memory(),
-                        decision.next(), decision.notes());
+                : decision.withReason(reason.get());
     }
 
     /**

@@ -205,7 +205,7 @@ public final class ApplicationNames {
         notes.addAll(decision.notes());
         boolean isNew = !now.token().equals(before.token());
         Duration next = isNew && decision.next().compareTo(Facts.SOON) > 0 ? Facts.SOON : decision.next();
-        return new Decision(decision.rule(), decision.reason(), effects, decision.memory(), next, notes);
+        return decision.withEffects(effects).withNext(next).withNotes(notes);
     }
 
     private String streamsAs(String name) {

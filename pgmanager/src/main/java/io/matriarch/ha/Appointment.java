@@ -40,10 +40,8 @@ record Appointment(Instant at, String text) {
     /** Decides the same, sooner when it is due sooner, and says that it is awaited. */
     Decision awaiting(Facts f, Decision decision, String action) {
         Duration ahead = ahead(f);
-        Duration next = ahead.compareTo(decision.next()) < 0 ? ahead : decision.next();
-        Decision sooner = new Decision(decision.rule(), decision.reason(), decision.effects(), decision.memory(), next,
-                decision.notes());
-        return ahead.compareTo(f.settings().loopWait()) <= 0 ? sooner : Facts.noting(sooner, java.util.List.of(
-                Decision.Note.info("Awaiting " + action + " at " + text + " (in " + ahead.toSeconds() + " seconds)")));
+        Decision sooner = decision.withNextAtMost(ahead);
+        return ahead.compareTo(f.settings().loopWait()) <= 0 ? sooner : sooner.withNote(
+                Decision.Note.info("Awaiting " + action + " at " + text + " (in " + ahead.toSeconds() + " seconds)"));
     }
 }

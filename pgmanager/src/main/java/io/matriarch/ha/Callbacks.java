@@ -38,8 +38,8 @@ final class Callbacks {
         }
         effects.addAll(decision.effects());
         boolean startIsDue = !calls.isEmpty() && f.postgres().alive() && next.server().isEmpty();
-        return new Decision(decision.rule(), decision.reason(), effects, decision.memory().with(m -> m.hooks = next),
-                startIsDue && AFTER_ON_STOP.compareTo(decision.next()) < 0 ? AFTER_ON_STOP : decision.next(), decision.notes());
+        Decision calling = decision.withEffects(effects).withMemory(decision.memory().with(m -> m.hooks = next));
+        return startIsDue ? calling.withNextAtMost(AFTER_ON_STOP) : calling;
     }
 
     /**

@@ -66,8 +66,7 @@ final class CandidateReplay {
         if (unblocks) {
             effects.add(new Effect.UnblockReplay());
         }
-        return new Decision(decision.rule(), decision.reason(), effects, decision.memory(),
-                decision.next().compareTo(Facts.SOON) < 0 ? decision.next() : Facts.SOON, decision.notes());
+        return decision.withEffects(effects).withNextAtMost(Facts.SOON);
     }
 
     /** If the request names no candidate, sessions are spared as long as some other member can take over without a wait. */

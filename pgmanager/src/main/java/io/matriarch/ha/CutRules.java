@@ -76,8 +76,8 @@ public final class CutRules {
         }
         List<Effect> effects = new ArrayList<>(decision.effects());
         effects.add(decision.rule() == Rule.CUT ? 0 : effects.size(), new Effect.ForgetCut());
-        return Facts.noting(new Decision(decision.rule(), decision.reason(), effects, decision.memory(), decision.next(), decision.notes()),
-                List.of(Decision.Note.info("The store was replaced since the last election: discarding the epoch of that election")));
+        return decision.withEffects(effects).withNote(Decision.Note.info(
+                "The store was replaced since the last election: discarding the epoch of that election"));
     }
 
     /** As long as somebody waits for a vote, the store is watched closely. */

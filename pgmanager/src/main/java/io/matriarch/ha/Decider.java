@@ -3,7 +3,9 @@ package io.matriarch.ha;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * The rules.
@@ -12,6 +14,17 @@ import java.util.Optional;
  * no later rule can keep a primary alive whose lock is not proven.
  */
 public final class Decider {
+
+    /** These amend the decision of whichever rule has decided. Each gets the result of the one before it. */
+    private static final List<BiFunction<Facts, Decision, Decision>> DUTIES = List.of(
+            RestoreDuties::attend,
+            UpgradeDuties::attend,
+            CandidateReplay::attend,
+            CutRules::forget,
+            GuardDuty::attend,
+            Callbacks::attend,
+            StandbySlots::attend,
+            SlotForks::attend);
 
     private Decider() {
     }
@@ -24,18 +37,16 @@ public final class Decider {
 
     private static Decision judge(Observation seen) {
         Facts facts = Recollection.of(seen);
-        Decision decision = Callbacks.attend(facts, GuardDuty.attend(facts, CutRules.forget(facts, CandidateReplay.attend(facts,
-                UpgradeDuties.attend(facts, RestoreDuties.attend(facts, decide(facts)))))));
-        decision = StandbySlots.attend(facts, decision);
-        decision = SlotForks.attend(facts, decision);
+        Decision decision = decide(facts);
+        for (BiFunction<Facts, Decision, Decision> duty : DUTIES) {
+            decision = duty.apply(facts, decision);
+        }
         HaMemory left = SyncRelease.after(facts, decision);
         // the answers to a question are for the next decision alone: later they may be too old, unless some are still awaited
-        decision = new Decision(decision.rule(), decision.reason(), decision.effects(), left,
-                CutRules.pace(seen, decision.next()), decision.notes());
+        decision = decision.withMemory(left).withNext(CutRules.pace(seen, decision.next()));
         boolean open = decision.rule() == Rule.RACE_AWAITS_ANSWERS || decision.rule() == Rule.RACE_AWAITS_RESUME;
         boolean unused = !open && left.asked().isPresent() && left.asked().equals(seen.memory().asked());
-        return unused ? new Decision(decision.rule(), decision.reason(), decision.effects(),
-                left.with(m -> m.asked = Optional.empty()), decision.next(), decision.notes()) : decision;
+        return unused ? decision.withMemory(left.with(m -> m.asked = Optional.empty())) : decision;
     }
 
     /**

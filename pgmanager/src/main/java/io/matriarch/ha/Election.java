@@ -282,7 +282,7 @@ final class Election {
         Set<MemberName> others = new TreeSet<>(key.standbys());
         key.leader().ifPresent(others::add);
         others.remove(f.me());
-        return prepare(f, Optional.of(key)).map(d -> new Decision(Rule.FORCED_PROMOTION, d.reason(), d.effects(), d.memory(), d.next(),
+        return prepare(f, Optional.of(key)).map(d -> d.withRule(Rule.FORCED_PROMOTION).withNotes(
                 List.of(Note.warning("manual failover: promoted without " + better.map(name -> "all that " + name + " has")
                         .orElse("the votes that would cover every commit") + "; commits that only " + others + " have are lost"))));
     }

@@ -249,8 +249,7 @@ record Facts(Observation seen, HaMemory memory) {
     static Decision noting(Decision decision, List<Note> notes) {
         List<Note> all = new ArrayList<>(decision.notes());
         all.addAll(notes);
-        return new Decision(decision.rule(), decision.reason(), decision.effects(), decision.memory(),
-                decision.next(), all);
+        return decision.withNotes(all);
     }
 
     /** The drain of a planned stop; none for a server that does not answer, whose sessions cannot be seen. */

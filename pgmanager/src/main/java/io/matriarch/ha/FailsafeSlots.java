@@ -49,6 +49,6 @@ public final class FailsafeSlots {
         List<Effect> effects = new ArrayList<>(decision.effects());
         effects.add(new Effect.SyncSlots(steps));
         HaMemory memory = decision.memory().with(m -> m.slots = m.slots.withAt(f.now()));
-        return new Decision(decision.rule(), decision.reason(), effects, memory, decision.next(), decision.notes());
+        return decision.withEffects(effects).withMemory(memory);
     }
 }

@@ -51,7 +51,7 @@ final class Founding {
             m.founding = false;
             m.graceUntil = Optional.of(f.now().plus(f.settings().leaderLease()));
         });
-        return Optional.of(new Decision(founded.rule(), founded.reason(), founded.effects(), memory, founded.next(), founded.notes()));
+        return Optional.of(founded.withMemory(memory));
     }
 
     /** Takes the lock, after making sure that the store knows the cluster. */

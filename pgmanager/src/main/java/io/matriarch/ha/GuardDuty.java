@@ -90,7 +90,6 @@ final class GuardDuty {
         List<Effect> effects = new ArrayList<>();
         effects.add(effect);
         effects.addAll(decision.effects());
-        return new Decision(decision.rule(), decision.reason(), effects, decision.memory(), decision.next(),
-                decision.notes());
+        return decision.withEffects(effects);
     }
 }

@@ -76,7 +76,7 @@ public final class OperatorRequests {
             List<Effect> effects = new ArrayList<>();
             Election.beforeStart(f).filter(names -> f.postgres().role() == PostgresRole.PRIMARY).ifPresent(effects::add);
             effects.addAll(d.effects());
-            return new Decision(d.rule(), d.reason(), effects, d.memory(), d.next());
+            return d.withEffects(effects).withoutNotes();
         });
     }
 

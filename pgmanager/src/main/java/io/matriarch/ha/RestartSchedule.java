@@ -56,14 +56,13 @@ final class RestartSchedule {
         List<Effect> effects = new ArrayList<>(decision.effects());
         effects.add(new Effect.DropScheduledRestart(wish));
         effects.add(new Effect.Begin(new Operation.Restart(start.isZero() ? f.settings().pgCtlTimeout() : start, f.drain(wish.drain()))));
-        return Facts.noting(new Decision(Rule.SCHEDULED_RESTART, "restart initiated", effects, decision.memory(), Facts.CALM,
-                decision.notes()), List.of(now));
+        return decision.withRule(Rule.SCHEDULED_RESTART).withReason("restart initiated").withEffects(effects)
+                .withNext(Facts.CALM).withNote(now);
     }
 
     private static Decision drop(Decision decision, ScheduledRestart wish, Note... why) {
         List<Effect> effects = new ArrayList<>(decision.effects());
         effects.add(new Effect.DropScheduledRestart(wish));
-        return Facts.noting(new Decision(decision.rule(), decision.reason(), effects, decision.memory(), decision.next(),
-                decision.notes()), List.of(why));
+        return Facts.noting(decision.withEffects(effects), List.of(why));
     }
 }

@@ -26,7 +26,7 @@ final class RestoreDuties {
         }
         List<Effect> effects = new ArrayList<>(decision.effects());
         effects.add(duty.get());
-        return new Decision(decision.rule(), decision.reason(), effects, decision.memory(), decision.next(), decision.notes());
+        return decision.withEffects(effects);
     }
 
     /** Unlike {@link RestoreFloor#isToInstall}, this also holds while the initialize key is damaged. */

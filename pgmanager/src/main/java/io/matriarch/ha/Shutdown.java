@@ -85,7 +85,7 @@ final class Shutdown {
         f.running().ifPresent(task -> effects.add(new Effect.CancelOperation()));
         Decision leave = leave(f, going.compareTo(RELEASE_PATIENCE) < 0);
         effects.addAll(leave.effects());
-        return new Decision(leave.rule(), leave.reason(), effects, leave.memory(), leave.next());
+        return leave.withEffects(effects).withoutNotes();
     }
 
     private static Decision leave(Facts f, boolean release) {

@@ -173,7 +173,6 @@ final class SlotForks {
         List<Effect> effects = new ArrayList<>(decision.effects());
         effects.add(index, new Effect.WriteLogicalSlots(new LogicalSlots(stored.slots(), Optional.of(primary)),
                 f.view().get().logicalSlots().modified(), List.of()));
-        return new Decision(decision.rule(), decision.reason(), effects, decision.memory(), decision.next(),
-                decision.notes());
+        return decision.withEffects(effects);
     }
 }

@@ -57,7 +57,7 @@ final class StallRules {
     static Decision paced(Facts f, Decision decision) {
         Duration left = FROZEN_AFTER.minus(f.postgres().vitals().postmasterFrozen());
         return left.isNegative() || left.compareTo(decision.next()) >= 0 ? decision
-                : new Decision(decision.rule(), decision.reason(), decision.effects(), decision.memory(), left, decision.notes());
+                : decision.withNext(left);
     }
 
     /** The primary's usual duties wait: they write files, and a loop that blocks on the volume would lose the lock. */

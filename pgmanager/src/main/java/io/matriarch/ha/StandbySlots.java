@@ -42,8 +42,7 @@ final class StandbySlots {
                 effects.add(new Effect.SetStandbySlots(wanted));
             }
         }
-        return new Decision(decision.rule(), decision.reason(), effects, decision.memory(), decision.next(),
-                decision.notes());
+        return decision.withEffects(effects);
     }
 
     /**

@@ -78,8 +78,7 @@ final class UnfinishedPromotion {
         }
         List<Effect> effects = new ArrayList<>(decision.effects());
         restoration(f).ifPresent(write -> effects.add(0, write));
-        return new Decision(decision.rule(), decision.reason(), effects, decision.memory(), decision.next(),
-                decision.notes());
+        return decision.withEffects(effects);
     }
 
     /**

@@ -26,8 +26,7 @@ final class UpgradeDuties {
         }
         List<Effect> effects = new ArrayList<>(decision.effects());
         effects.add(duty.get());
-        return new Decision(decision.rule(), decision.reason(), effects, decision.memory(), decision.next(),
-                decision.notes());
+        return decision.withEffects(effects);
     }
 
     private static boolean changesUpgrade(Effect effect) {

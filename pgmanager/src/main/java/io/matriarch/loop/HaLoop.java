@@ -261,8 +261,7 @@ public final class HaLoop {
         memory = complete ? decision.memory() : decision.memory().interrupted(undone);
         journal.add(seen, decision, undone.stream().findFirst(), peers.renewed().map(at -> seen.wall().minus(seen.now().since(at))));
         List<Effect> done = effects.stream().filter(effect -> !undone.contains(effect)).toList();
-        desk.afterRound(seen, new Decision(decision.rule(), decision.reason(), done, decision.memory(), decision.next(), decision.notes()),
-                done.size(), effector.cuts());
+        desk.afterRound(seen, decision.withEffects(done), done.size(), effector.cuts());
         return new Round(seen, decision, complete && effects.stream().anyMatch(Effect::changesTheSituation));
     }
 

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * Replaces a file completely or not at all. Ratis's {@code AtomicFileOutputStream} renames its temporary file even
@@ -29,6 +30,20 @@ public final class AtomicFile {
     public static void replace(Path target, Content content) throws IOException {
         Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
         replace(target, temporary, new FileOutputStream(temporary.toFile()).getChannel(), content);
+    }
+
+    /**
+     * As {@link #replace(Path, Content)}, for a file that may hold a secret: it is never more open than its mode.
+     *
+     * @param mode such as {@code rw-------}; the umask does not apply
+     */
+    public static void replace(Path target, String mode, byte[] content) throws IOException {
+        Path temporary = Files.createTempFile(target.toAbsolutePath().getParent(), ".new", "",
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        replace(target, temporary, FileChannel.open(temporary, StandardOpenOption.WRITE), out -> {
+            out.write(content);
+            Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString(mode));
+        });
     }
 
     /** For a caller that creates the temporary file itself. Closes the channel; a failure removes that file. */

@@ -1,12 +1,12 @@
 package io.matriarch.tools;
 
 import io.matriarch.cluster.ClusterKeys;
+import io.matriarch.config.AtomicFile;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 /**
@@ -24,10 +24,7 @@ public record NotedRemoval(Path file, String identifier) {
 
     /** Leaves the note; it is there when this returns. */
     static void write(Path dataDir, ClusterKeys keys, String identifier) throws IOException {
-        Path file = file(dataDir, keys);
-        Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
-        Files.writeString(unfinished, identifier);
-        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        AtomicFile.replace(file(dataDir, keys), out -> out.write(identifier.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** The note about a cluster, if there is one. */

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.AtomicFile;
 import io.matriarch.config.Internal;
 import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.CertificateAuthority.Use;
@@ -9,7 +10,6 @@ import io.matriarch.tools.cli.UsageError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,11 +63,12 @@ public final class ClusterCertificates {
                 CertificateAuthority.create(directory.resolve(CLIENTS + ".crt"), directory.resolve(CLIENTS + ".key"),
                         AUTHORITY_NAME + " of members and clients " + id, AUTHORITY_DAYS));
         if (otherSite.isPresent()) {
-            for (String file : List.of(CLIENTS + ".crt", CLIENTS + ".key")) {
-                Files.write(directory.resolve(file), Files.readAllBytes(otherSite.get().resolve(file)));
-            }
+            Path key = otherSite.get().resolve(CLIENTS + ".key");
+            copy(otherSite.get().resolve(CLIENTS + ".crt"), directory.resolve(CLIENTS + ".crt"));
+            AtomicFile.replace(directory.resolve(CLIENTS + ".key"), "rw-------", Files.readAllBytes(key));
         }
         Files.delete(marker);
+        AtomicFile.sync(directory); // if a crash brought the marker back, the next run would replace the CAs
         return otherSite.isPresent() ? open(directory) : created;
     }
 
@@ -103,7 +104,7 @@ public final class ClusterCertificates {
     void peer(String name, List<String> hosts, int days) throws TlsException, IOException {
         Path own = closed(directory.resolve(name));
         peers.issue(own.resolve("raft"), name, hosts, Use.MEMBER, days);
-        copy(peers, own.resolve(PEERS + ".crt"));
+        copy(peers.certificate(), own.resolve(PEERS + ".crt"));
     }
 
     /** @param hosts where the node is reached; clients on the node itself may use the loopback address as well */
@@ -119,7 +120,7 @@ public final class ClusterCertificates {
         all.addAll(proxies);
         all.addAll(LOOPBACK);
         clients.issue(own.resolve("node"), "node " + name, all, Use.MEMBER, days);
-        copy(clients, own.resolve(CLIENTS + ".crt"));
+        copy(clients.certificate(), own.resolve(CLIENTS + ".crt"));
     }
 
     /** A user of the store, who shows this in place of a password. */
@@ -129,15 +130,18 @@ public final class ClusterCertificates {
         }
         Path users = closed(directory.resolve(USERS));
         clients.issue(users.resolve(name), name, List.of(), Use.CLIENT, days);
-        copy(clients, users.resolve(CLIENTS + ".crt"));
+        copy(clients.certificate(), users.resolve(CLIENTS + ".crt"));
     }
 
-    private static void copy(CertificateAuthority authority, Path to) throws IOException {
-        Files.copy(authority.certificate(), to, StandardCopyOption.REPLACE_EXISTING);
+    private static void copy(Path certificate, Path to) throws IOException {
+        AtomicFile.replace(to, "rw-r--r--", Files.readAllBytes(certificate));
     }
 
     static Path closed(Path directory) throws IOException {
-        Files.createDirectories(directory);
+        Path parent = Files.createDirectories(directory).toAbsolutePath().getParent();
+        if (parent != null && Files.isReadable(parent)) {
+            AtomicFile.sync(parent);
+        }
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         return directory;
     }

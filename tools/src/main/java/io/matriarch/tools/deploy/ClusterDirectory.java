@@ -1,6 +1,7 @@
 package io.matriarch.tools.deploy;
 
 import io.matriarch.config.AgentConfig;
+import io.matriarch.config.AtomicFile;
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.HostPort;
@@ -16,9 +17,9 @@ import io.matriarch.tools.setup.ShellWord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -192,7 +193,7 @@ final class ClusterDirectory {
         try {
             for (Map.Entry<Path, String> file : files.entrySet()) {
                 Files.createDirectories(additions);
-                Files.move(Files.writeString(Files.createTempFile(additions, ".new", ""), file.getValue()), file.getKey(), StandardCopyOption.ATOMIC_MOVE);
+                AtomicFile.replace(file.getKey(), "rw-------", file.getValue().getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
             throw new CtlError("cannot write " + additions + ": " + e);

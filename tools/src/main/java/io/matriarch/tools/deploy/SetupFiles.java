@@ -1,6 +1,7 @@
 package io.matriarch.tools.deploy;
 
 import io.matriarch.config.AgentConfig;
+import io.matriarch.config.AtomicFile;
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.Credentials;
@@ -15,10 +16,9 @@ import io.matriarch.tools.setup.Passwords;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -197,13 +197,7 @@ final class SetupFiles {
     /** Whole or not at all, and never open to others for a moment when it holds a secret. */
     static void put(Path file, String text) throws IOException {
         boolean secret = file.endsWith(CONFIGURATION);
-        Path fresh = Files.createTempFile(file.getParent(), ".new", "", PosixFilePermissions.asFileAttribute(
-                PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(fresh, text);
-        if (!secret) {
-            Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-r--r--"));
-        }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        AtomicFile.replace(file, secret ? "rw-------" : "rw-r--r--", text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** A machine's own name often leads to its loopback address, at which nobody else sees it. */

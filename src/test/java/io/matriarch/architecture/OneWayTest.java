@@ -3,6 +3,8 @@ package io.matriarch.architecture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -10,6 +12,40 @@ import org.junit.jupiter.api.Test;
 class OneWayTest {
 
     private static final List<Sources.SourceFile> PRODUCT = Sources.main();
+
+    private static final Pattern WRITES =
+            Pattern.compile("Files\\.(write\\w*|newOutputStream|newBufferedWriter|copy)|File(OutputStream|Writer)");
+
+    /** The classes that may build or start a process, each with its reason. */
+    private static final Map<String, String> STARTS_PROCESSES = Map.ofEntries(
+            Map.entry("config.ProgramRun", "is the runner"),
+            Map.entry("postgres.Programs", "prepares the environment, for the runner and for the classes below"),
+            Map.entry("postgres.ServerProcess", "the postmaster outlives the call"),
+            Map.entry("postgres.GuardLaunch", "the guard outlives the agent"),
+            Map.entry("postgres.ErrorRelay", "the relay lives as long as the postmaster"),
+            Map.entry("postgres.SignalShell", "the shell is started in advance, so that a signal needs no fork"),
+            Map.entry("postgres.CallbackLane", "the next callback ends the previous one"),
+            Map.entry("postgres.copy.PrivateServer", "a postmaster outlives the call"),
+            Map.entry("postgres.backup.PgBackRest", "prepares the program of StreamedOutput"),
+            Map.entry("postgres.backup.StreamedOutput", "the output is binary, and the limit applies to silence"),
+            Map.entry("postgres.upgrade.PgUpgrade", "its children are postmasters, which the upgrade stops itself"),
+            Map.entry("agent.StandIn", "the stand-in outlives the agent"),
+            Map.entry("agent.SystemdNotices", "does not wait for systemd-notify"),
+            Map.entry("tools.Editor", "the editor gets the terminal"),
+            Map.entry("tools.Interrupts", "leaves Ctrl-C to the editor"),
+            Map.entry("tools.LiveRollPorts", "the command gets the terminal, and an interrupt must not end it"),
+            Map.entry("tools.drill.LocalAgent", "a server of a drill"),
+            Map.entry("tools.drill.HaproxyProcess", "a server of a drill"),
+            Map.entry("tools.drill.ProcessTable", "talks to a shell, to know the moment of a signal"),
+            Map.entry("tools.bench.BusyLoops", "load in the background"),
+            Map.entry("tools.bench.Pgbench", "load in the background"),
+            Map.entry("tools.bench.PoolClient", "load in the background"),
+            Map.entry("tools.bench.PoolClients", "load in the background"),
+            Map.entry("tools.bench.CpuLimit", "its keeper outlives a killed benchmark"),
+            Map.entry("tools.bench.ImpairedNetwork", "a relay in the background"),
+            Map.entry("tools.bench.Proxies", "servers of a benchmark"),
+            Map.entry("tools.bench.Servers", "servers of a benchmark"),
+            Map.entry("tools.bench.Sandbox", "the benchmark inside gets the terminal, and ends when its input closes"));
 
     @Test
     void commandsBuildWritesAndReadTheirOutcomeInOneClass() {
@@ -31,6 +67,29 @@ class OneWayTest {
     @Test
     void oneClassReachesIntoRatis() {
         assertOnlyIn("RatisInternals", "raft/", "setAccessible", "privateLookupIn");
+    }
+
+    @Test
+    void oneClassRunsProgramsToTheirEnd() {
+        Pattern starts = Pattern.compile("ProcessBuilder(?![.]Redirect)|[pP]rograms\\.builder\\(|\\.exec\\(");
+        List<String> found = PRODUCT.stream().filter(file -> starts.matcher(file.code()).find())
+                .map(file -> file.room() + "." + file.name()).sorted().toList();
+        assertEquals(STARTS_PROCESSES.keySet().stream().sorted().toList(), found, "use ProgramRun, or state a reason");
+    }
+
+    @Test
+    void oneClassCallsSsh() {
+        assertOnlyIn("ShellHosts", "", "\"ssh\"");
+    }
+
+    @Test
+    void keysAndTheFilesOfSetupAreWrittenThroughAtomicFile() {
+        List<String> found = PRODUCT.stream().filter(file -> file.room().matches("tls|tools\\.(setup|deploy).*"))
+                .flatMap(file -> WRITES.matcher(file.code()).results().map(call -> file.name() + ": " + call.group()))
+                .sorted().toList();
+        // These write keytool's temporary key store, and the empty marker of an unfinished directory.
+        assertEquals(List.of("CertificateAuthority: Files.newOutputStream", "ClusterCertificates: Files.writeString"),
+                found, "use AtomicFile");
     }
 
     private static void assertOnlyIn(String owner, String directory, String... texts) {

@@ -79,7 +79,7 @@ class TidyTest {
             Map.entry("tools.setup", Set.of("platform", "config")),
             Map.entry("tools.migrate", Set.of("identity", "tools.cli", "postgres", "ha", "tls", "dcs", "store",
                     "cluster", "config")),
-            Map.entry("tools.host", Set.of("platform")),
+            Map.entry("tools.host", Set.of("platform", "config")),
             Map.entry("tools.drill", Set.of("tools.host", "platform", "postgres", "raft", "dcs", "cluster", "config",
                     "tls")),
             Map.entry("agent.doctor", Set.of("site", "platform", "doctor", "loop", "postgres", "ha", "raft", "dcs", "cluster", "config")),

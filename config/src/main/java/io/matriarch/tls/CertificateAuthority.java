@@ -1,6 +1,8 @@
 package io.matriarch.tls;
 
+import io.matriarch.config.AtomicFile;
 import io.matriarch.config.KeyFiles;
+import io.matriarch.config.ProgramRun;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.Key;
@@ -19,12 +20,12 @@ import java.security.KeyStore;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -36,7 +37,7 @@ public final class CertificateAuthority {
     private static final String PASSWORD = "MATRIARCH_KEYTOOL_PASSWORD";
     private static final String AUTHORITY = "authority";
     private static final String ISSUED = "issued";
-    private static final int SECONDS = 60;
+    private static final Duration KEYTOOL_LIMIT = Duration.ofMinutes(5);
     private static final int LONGEST_ERROR = 300;
 
     /** What certificates are for. */
@@ -210,19 +211,16 @@ public final class CertificateAuthority {
         command.addAll(more);
         // Key stretching costs keytool time, and adds nothing to a password of 192 random bits.
         List.of("keyPbe", "certPbe", "mac").forEach(use -> command.add("-J-Dkeystore.pkcs12." + use + "IterationCount=1"));
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put(PASSWORD, password);
-        Process process = builder.start();
-        process.getOutputStream().close();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        ProgramRun keytool = new ProgramRun(command).mergingErrors();
+        keytool.environment().put(PASSWORD, password);
         try {
-            if (!process.waitFor(SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-                process.destroyForcibly();
+            ProgramRun.Result result = keytool.run(KEYTOOL_LIMIT);
+            if (result.exitCode() != 0) {
+                String said = result.output();
                 throw new TlsException("keytool did not create the certificate: "
                         + said.substring(0, Math.min(said.length(), LONGEST_ERROR)).strip());
             }
         } catch (InterruptedException e) {
-            process.destroyForcibly();
             Thread.currentThread().interrupt();
             throw new TlsException("interrupted", e);
         }
@@ -248,10 +246,6 @@ public final class CertificateAuthority {
 
     /** Whole and with its mode, or not at all: a process may be reading the file. */
     private static void write(Path file, String text, String mode) throws IOException {
-        Path fresh = Files.createTempFile(file.toAbsolutePath().getParent(), ".new", "",
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(fresh, text);
-        Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString(mode));
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        AtomicFile.replace(file, mode, text.getBytes(StandardCharsets.UTF_8));
     }
 }

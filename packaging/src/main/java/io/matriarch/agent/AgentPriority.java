@@ -1,8 +1,8 @@
 package io.matriarch.agent;
 
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ProgramRun;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,10 +109,7 @@ final class AgentPriority {
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", RAISE, "sh", Integer.toString(nice),
                 Long.toString(ProcessHandle.current().pid())));
         command.addAll(threads);
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        process.waitFor();
+        String said = new ProgramRun(command).mergingErrors().runUnlimited().output().strip();
         // the exit code says no more than that some thread has ended meanwhile
         if (niceOf(Files.readString(SELF.resolve("stat"))) != nice) {
             throw new IOException(said);

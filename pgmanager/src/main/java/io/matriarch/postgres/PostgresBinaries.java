@@ -1,19 +1,18 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.PostgresqlConfig;
+import io.matriarch.config.ProgramRun;
 import io.matriarch.platform.PostgresLayout;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,6 +31,8 @@ public record PostgresBinaries(Path directory, Map<String, String> names, int ma
     public static final int OLDEST = 13;
 
     private static final List<String> REQUIRED = List.of("postgres", "initdb", "pg_controldata", "pg_basebackup");
+    /** Generous, because a starved machine must not appear to lack PostgreSQL. */
+    private static final Duration VERSION_LIMIT = Duration.ofMinutes(2);
     private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) ((\\d+)[^\\s]*)");
 
     public PostgresBinaries {
@@ -119,17 +120,8 @@ public record PostgresBinaries(Path directory, Map<String, String> names, int ma
     private static Optional<PostgresBinaries> inspect(Path place, Map<String, String> names) {
         Path postgres = place.resolve(names.getOrDefault("postgres", "postgres"));
         try {
-            Process process = new ProcessBuilder(postgres.toString(), "--version")
-                    .redirectErrorStream(true).redirectInput(Path.of("/dev/null").toFile()).start();
-            String text;
-            try (InputStream out = process.getInputStream()) {
-                text = new String(out.readNBytes(1000), StandardCharsets.UTF_8);
-            }
-            if (!process.waitFor(10, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-                return Optional.empty();
-            }
-            Matcher m = VERSION.matcher(text);
+            ProgramRun query = new ProgramRun(List.of(postgres.toString(), "--version")).mergingErrors();
+            Matcher m = VERSION.matcher(query.run(VERSION_LIMIT).output());
             return m.find()
                     ? Optional.of(new PostgresBinaries(place, names, Integer.parseInt(m.group(2)), m.group(1)))
                     : Optional.empty();

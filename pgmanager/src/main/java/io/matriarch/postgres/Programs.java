@@ -3,12 +3,11 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
+import io.matriarch.config.ProgramRun;
 import io.matriarch.config.Secret;
 import io.matriarch.config.ToolSettings;
 import io.matriarch.ha.TaskProgress;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,8 +24,6 @@ import org.slf4j.Logger;
 @Internal
 public final class Programs {
 
-    private static final int KEPT = 4_000_000;
-    private static final Duration TO_DIE = Duration.ofSeconds(5);
     /** For what takes as long as it takes. Whoever waits for it can interrupt it. */
     public static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
     /** What libpq, the server and its programs read. Others begin with PG, too: those of pgBackRest, or of the OOM killer. */
@@ -209,44 +205,16 @@ public final class Programs {
 
     private static Result run(ProcessBuilder builder, String name, Duration timeout, Consumer<String> output, Consumer<String> errors)
             throws OperationFailedException {
-        Process process;
         try {
-            process = builder.start();
+            ProgramRun.Result result = new ProgramRun(builder).listening(output, errors).run(timeout);
+            return new Result(result.exitCode(), result.output(), result.errors());
+        } catch (ProgramRun.OverdueException e) {
+            throw new OperationFailedException(name + " did not exit within " + HumanUnits.duration(timeout));
         } catch (IOException e) {
             throw new OperationFailedException("cannot start " + name + ": " + e.getMessage(), e);
-        }
-        Drain out = Drain.of(process.getInputStream(), name, output);
-        Drain err = Drain.of(process.getErrorStream(), name, errors);
-        try {
-            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new OperationFailedException(name + " did not exit within " + HumanUnits.duration(timeout));
-            }
-            out.thread.join(1000);
-            err.thread.join(1000);
-            return new Result(process.exitValue(), out.text(), err.text());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OperationFailedException("cancelled while running " + name, e);
-        } finally {
-            if (process.isAlive()) {
-                killAndWait(process);
-            }
-        }
-    }
-
-    /** Returns when program and children are gone, so that what they wrote can be removed; interrupted or not. */
-    private static void killAndWait(Process process) {
-        // the caller before what it called: a script whose child ends would go on with its next line
-        List<ProcessHandle> all = new ArrayList<>(List.of(process.toHandle()));
-        all.addAll(process.descendants().toList());
-        all.forEach(ProcessHandle::destroyForcibly);
-        boolean interrupted = Thread.interrupted();
-        long deadline = System.nanoTime() + TO_DIE.toNanos();
-        while (all.stream().anyMatch(p -> ProcessTable.look(p.pid()).isPresent()) && System.nanoTime() - deadline < 0) {
-            java.util.concurrent.locks.LockSupport.parkNanos(2_000_000);
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -300,55 +268,6 @@ public final class Programs {
             environment.put("LANG", locale);
         }
         environment.put("LC_MESSAGES", "C");
-    }
-
-    /** Empties a pipe so that the program never blocks on it; keeps the end. */
-    private static final class Drain implements Runnable {
-
-        private final InputStream in;
-        private final Consumer<String> listener;
-        private final StringBuilder text = new StringBuilder();
-        private Thread thread;
-
-        private Drain(InputStream in, Consumer<String> listener) {
-            this.listener = listener;
-            this.in = in;
-        }
-
-        static Drain of(InputStream in, String name, Consumer<String> listener) {
-            Drain drain = new Drain(in, listener);
-            drain.thread = new Thread(drain, "output of " + name);
-            drain.thread.setDaemon(true);
-            drain.thread.start();
-            return drain;
-        }
-
-        @Override
-        public void run() {
-            byte[] buffer = new byte[8192];
-            try {
-                int n = in.read(buffer);
-                while (n >= 0) {
-                    String more = new String(buffer, 0, n, StandardCharsets.UTF_8);
-                    append(more);
-                    listener.accept(more);
-                    n = in.read(buffer);
-                }
-            } catch (IOException e) {
-                append("\n[output lost: " + e.getMessage() + "]");
-            }
-        }
-
-        private synchronized void append(String more) {
-            text.append(more);
-            if (text.length() > KEPT) {
-                text.delete(0, text.length() - KEPT / 2);
-            }
-        }
-
-        synchronized String text() {
-            return text.toString();
-        }
     }
 
     /** Checks whether a program of PostgreSQL is installed. */

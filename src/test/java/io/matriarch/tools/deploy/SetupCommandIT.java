@@ -112,8 +112,9 @@ class SetupCommandIT {
     void sendsTheFiles() throws Exception {
         Path ssh = Files.writeString(directory.resolve("ssh"), """
                 #!/bin/sh
-                test "$1" != root@203.0.113.2 || { echo no route; exit 255; }
-                if [ "$2" = sh ]; then sed -E "s, /(etc|var)/, $0-$1/,g" | sh; else cat >>"$0.$1"; fi
+                while case $1 in *@*) false; esac; do shift; done
+                test "$1" != root@203.0.113.2 || { echo no route >&2; exit 255; }
+                sh -c "$(printf %s "$2" | sed -E "s,tar -C /etc --backup -x,cat >>$0.$1,; s, /(etc|var)/, $0-$1/,g")"
                 """);
         Files.setPosixFilePermissions(ssh, PosixFilePermissions.fromString("rwx------"));
         String setup = "PATH=\"$1:$PATH\" \"$0\" setup --send --dir \"$1/made\" --node n=203.0.113.1 --witness w=203.0.113.3 ";
@@ -144,6 +145,21 @@ class SetupCommandIT {
         Files.writeString(authority, Files.readString(directory.resolve("made/w/raft-ca.crt")));
         String resent = TestCertificates.run("sh", "-c", again, matriarch, directory.toString());
         assertTrue(resent.contains("Sent to w"), resent);
+    }
+
+    /** Like ssh, the program in its place waits for a silent machine unless it is given timeouts. */
+    @Test
+    void sendingGivesUpOnASilentMachine() throws Exception {
+        Path ssh = Files.writeString(directory.resolve("ssh"), """
+                #!/bin/sh
+                case "$*" in *ConnectTimeout=*ServerAliveInterval=*) echo timed out >&2; exit 255; esac
+                exec sleep 100
+                """);
+        Files.setPosixFilePermissions(ssh, PosixFilePermissions.fromString("rwx------"));
+        String setup = "PATH=\"$1:$PATH\" timeout 50 \"$0\" setup --send --dir \"$1/made\" --node n=203.0.113.1";
+        String output = TestCertificates.run("sh", "-c", setup + " 2>&1 || echo \"failed with $?\"",
+                System.getProperty("matriarch.home") + "/bin/matriarch", directory.toString());
+        assertTrue(output.matches("(?s).*timed out\n.*--ssh-user.*not sent to any machine.*failed with 1\n"), output);
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.ProgramRun;
 import io.matriarch.postgres.CommitRule;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
@@ -12,14 +13,15 @@ import io.matriarch.tools.deploy.MigrationHosts;
 import io.matriarch.tools.migrate.PatroniHosts;
 import io.matriarch.tools.migrate.PatroniUnit;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.StringReader;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.http.HttpResponse;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -53,19 +55,18 @@ record LivePatroniHosts(HttpMemberApi api, Supplier<Credentials> replication, Op
         if (maskedCommand.isEmpty()) {
             return false;
         }
-        ProcessBuilder command = new ProcessBuilder("/bin/sh", "-c", maskedCommand.get(), "sh", member.value(), host)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectError(ProcessBuilder.Redirect.INHERIT);
-        return finished(command, "the --masked-command for " + member).exitValue() == 0;
+        ProgramRun command = new ProgramRun(List.of("/bin/sh", "-c", maskedCommand.get(), "sh", member.value(), host))
+                .outputTo(Redirect.DISCARD).errorsTo(Redirect.INHERIT);
+        return finished(command, "the --masked-command for " + member).exitCode() == 0;
     }
 
     /** Asks the systemd of this host. */
     static PatroniUnit.State state(PatroniUnit unit) {
-        ProcessBuilder command = new ProcessBuilder("/bin/sh", "-c",
-                "systemctl show -p ActiveState -p KillMode -p UnitFileState -- \"$1\"", "sh", unit.name())
-                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        ProgramRun command = new ProgramRun(List.of("/bin/sh", "-c",
+                "systemctl show -p ActiveState -p KillMode -p UnitFileState -- \"$1\"", "sh", unit.name()));
         Properties shown = new Properties();
-        try (InputStream output = finished(command, "systemctl").getInputStream()) {
-            shown.load(output);
+        try {
+            shown.load(new StringReader(finished(command, "systemctl").output()));
         } catch (IOException e) {
             throw new CtlError("cannot read the output of systemctl: " + e.getMessage());
         }
@@ -73,17 +74,12 @@ record LivePatroniHosts(HttpMemberApi api, Supplier<Credentials> replication, Op
                 shown.getProperty("UnitFileState", ""));
     }
 
-    private static Process finished(ProcessBuilder command, String what) {
+    private static ProgramRun.Result finished(ProgramRun command, String what) {
         try {
-            Process process = command.start();
-            process.getOutputStream().close();
-            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                process.descendants().forEach(ProcessHandle::destroy);
-                process.destroy();
-                throw new CtlError(what + " did not exit within " + HumanUnits.duration(TIMEOUT)
-                        + ". Fix the cause and repeat the command");
-            }
-            return process;
+            return command.ending(ProgramRun.Ending.TERMINATE_ALL).run(TIMEOUT);
+        } catch (ProgramRun.OverdueException e) {
+            throw new CtlError(what + " did not exit within " + HumanUnits.duration(TIMEOUT)
+                    + ". Fix the cause and repeat the command");
         } catch (IOException e) {
             throw new CtlError(what + " cannot be run: " + e.getMessage());
         } catch (InterruptedException e) {

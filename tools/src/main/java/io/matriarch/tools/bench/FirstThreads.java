@@ -1,5 +1,6 @@
 package io.matriarch.tools.bench;
 
+import io.matriarch.config.ProgramRun;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ final class FirstThreads {
                     command.add(task.getFileName().toString());
                 }
             }
-            return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() == 0;
+            return new ProgramRun(command).runUnlimited().exitCode() == 0;
         } catch (IOException e) {
             throw new BenchException("cannot list the threads: " + e.getMessage(), e);
         } catch (InterruptedException e) {

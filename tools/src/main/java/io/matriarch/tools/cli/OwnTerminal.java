@@ -1,15 +1,18 @@
 package io.matriarch.tools.cli;
 
 import io.matriarch.config.Internal;
+import io.matriarch.config.ProgramRun;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** The terminal that the process was started from, wherever its streams lead. */
@@ -76,9 +79,9 @@ public final class OwnTerminal {
     /** What the program prints about the terminal; empty when there is none. */
     public static Optional<String> stty(String setting) {
         try {
-            Process process = new ProcessBuilder("stty", setting).redirectInput(DEVICE).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-            String told = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-            return process.waitFor() == 0 ? Optional.of(told) : Optional.empty();
+            ProgramRun.Result result = new ProgramRun(List.of("stty", setting)).inputFrom(Redirect.from(DEVICE))
+                    .runUnlimited();
+            return result.exitCode() == 0 ? Optional.of(result.output().strip()) : Optional.empty();
         } catch (IOException e) {
             // the device cannot be opened
             return Optional.empty();

@@ -5,8 +5,10 @@ import io.matriarch.cluster.Jackson;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.PostgresqlConfig;
+import io.matriarch.config.ProgramRun;
 import io.matriarch.platform.Platform;
 import io.matriarch.postgres.PostgresBinaries;
+import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.HttpMemberApi;
 import io.matriarch.tools.host.AgentUser;
@@ -22,7 +24,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -141,12 +142,13 @@ final class LocalMachine implements Machine {
 
     private static Optional<String> said(String... command) {
         try {
-            Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-            process.getOutputStream().close();
-            return Optional.of(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip());
+            return Optional.of(new ProgramRun(List.of(command)).run(Duration.ofMinutes(1)).output().strip());
         } catch (IOException e) {
-            // there is no such program
+            // there is no such program, or it hangs
             return Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AbortedError();
         }
     }
 

@@ -1,10 +1,10 @@
 package io.matriarch.tools.deploy;
 
 import io.matriarch.config.Internal;
+import io.matriarch.config.ProgramRun;
 import io.matriarch.rest.JsonText;
 import io.matriarch.tools.cli.CtlError;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,15 +39,16 @@ public record RunningServer(String user, Optional<String> replicationUser, Strin
 
     /** Asks with psql, which understands every way to connect. */
     public static RunningServer ask(Optional<String> connection, Optional<String> password) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("psql", "--no-psqlrc", "--no-align", "--tuples-only", "--quiet", "--no-password",
-                "--set=ON_ERROR_STOP=1", "--dbname=" + connection.orElse(""), "--command=" + QUESTION).redirectErrorStream(true);
-        builder.environment().putIfAbsent("PGDATABASE", "postgres");
-        password.ifPresent(word -> builder.environment().put("PGPASSWORD", word));
-        Process psql = builder.start();
-        psql.getOutputStream().close();
-        String said = new String(psql.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        ProgramRun psql = new ProgramRun(List.of("psql", "--no-psqlrc", "--no-align", "--tuples-only", "--quiet",
+                "--no-password", "--set=ON_ERROR_STOP=1", "--dbname=" + connection.orElse(""), "--command=" + QUESTION))
+                .mergingErrors().keepingAllOutput();
+        psql.environment().putIfAbsent("PGDATABASE", "postgres");
+        password.ifPresent(word -> psql.environment().put("PGPASSWORD", word));
+        String said;
         try {
-            if (psql.waitFor() != 0) {
+            ProgramRun.Result result = psql.runUnlimited();
+            said = result.output().strip();
+            if (result.exitCode() != 0) {
                 throw new IOException("the running server cannot be queried (this needs a superuser): " + said);
             }
         } catch (InterruptedException e) {

@@ -1,11 +1,9 @@
 package io.matriarch.tools.deploy;
 
-import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.setup.ClusterPlan;
 import io.matriarch.tools.setup.ClusterPlan.Node;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -13,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** {@code setup --send}: carries out the lines that bring each node its files. One that fails does not keep the others from theirs. */
+/** {@code setup --send}: brings each machine its files, even if that fails for another one. */
 final class SetupSending {
 
     private static final int TAR_FAILED = 2;
@@ -28,12 +26,13 @@ final class SetupSending {
 
     /** @throws CtlError that names the machines without their files, and what to type */
     void send(ClusterPlan plan, SshLogin login) {
-        Map<Node, Integer> probes = probe(plan, login);
+        ShellHosts hosts = new ShellHosts(terminal, true, login);
+        Map<Node, Integer> probes = probe(plan, hosts);
         List<String> left = new ArrayList<>();
         Set<String> advice = new LinkedHashSet<>();
         for (Node node : plan.voters()) {
             String line = steps.sending(node, login);
-            int code = probes.get(node) == 0 ? run(terminal.script(line)) : probes.get(node);
+            int code = probes.get(node) == 0 ? send(node, hosts) : probes.get(node);
             if (code == 0) {
                 terminal.line("Sent to " + node.name() + ", " + node.hosts().get(0));
             } else {
@@ -52,10 +51,10 @@ final class SetupSending {
     }
 
     /** Refuses to replace the files of another cluster. Returns each machine's exit code: 0 if it may get files. */
-    private Map<Node, Integer> probe(ClusterPlan plan, SshLogin login) {
+    private Map<Node, Integer> probe(ClusterPlan plan, ShellHosts hosts) {
         Map<Node, Integer> codes = new HashMap<>();
         for (Node node : plan.voters()) {
-            int code = run(terminal.script(steps.probing(node, login)));
+            int code = report(hosts.attempt(node.name(), node.hosts().get(0), steps.probing(), ""));
             if (code == SetupSteps.OCCUPIED) {
                 throw new CtlError(node.name() + " belongs to another cluster, so nothing was sent: it has a Raft log,"
                         + " but not this directory's raft-ca.crt. For a further cluster on the same hosts, use a new"
@@ -67,15 +66,27 @@ final class SetupSending {
         return codes;
     }
 
-    /** With the streams of this process: ssh may ask for a password. */
-    private static int run(String line) {
-        try {
-            return new ProcessBuilder("sh", "-c", line).inheritIO().start().waitFor();
-        } catch (IOException e) {
-            throw new CtlError("cannot start a shell: " + e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AbortedError();
+    /** Returns the exit code of the first step that fails, or 0. */
+    private int send(Node node, ShellHosts hosts) {
+        for (String packing : steps.packings(node)) {
+            ShellHosts.Result archive = ShellHosts.pack(node.name(), packing);
+            if (report(archive) != 0) {
+                return TAR_FAILED;
+            }
+            String host = node.hosts().get(0);
+            int code = report(hosts.attempt(node.name(), host, ShellHosts.UNPACKING_BASE64, archive.output()));
+            if (code != 0) {
+                return code;
+            }
         }
+        return 0;
+    }
+
+    /** Shows the error messages, and returns the exit code. */
+    private int report(ShellHosts.Result result) {
+        if (!result.errors().isBlank()) {
+            terminal.warning(result.errors().strip());
+        }
+        return result.code();
     }
 }

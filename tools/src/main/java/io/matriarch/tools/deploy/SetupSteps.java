@@ -144,27 +144,27 @@ final class SetupSteps {
 
     /** What brings a machine its files. Those that are there already are kept, with ~ at the end of their names. */
     String sending(Node node, SshLogin login) {
-        String unpacking = " | " + asRootOn(node, login, UNPACKING);
+        String host = node.hosts().get(0);
+        String here = AgentUser.isRoot() ? UNPACKING : login.asRoot(UNPACKING);
+        String unpacking = isHere(host) ? here : "ssh " + login.at(host) + " " + login.asRoot(UNPACKING);
+        return packings(node).stream().map(packing -> packing + " | " + unpacking).collect(Collectors.joining(" && "));
+    }
+
+    /** Returns the commands that print a machine's archives. */
+    List<String> packings(Node node) {
         // The drop-in must belong to root, and an archive gets only one owner.
         String dropIn = "tar -C " + ShellWord.of(directory.toString()) + " --owner=root --group=root --transform 's,^,"
-                + Path.of("/etc").relativize(instance.dropIns()) + "/,' -c " + MountOrder.NAME + unpacking;
-        return (plan.nodes().contains(node) ? dropIn + " && " : "")
-                + packing(directory, node, instance, List.of()) + unpacking;
+                + Path.of("/etc").relativize(instance.dropIns()) + "/,' -c " + MountOrder.NAME;
+        String own = packing(directory, node, instance, List.of());
+        return plan.nodes().contains(node) ? List.of(dropIn, own) : List.of(own);
     }
 
-    /** Returns a command that exits with {@link #OCCUPIED} if the machine has a Raft log but not this cluster's CA. */
-    String probing(Node node, SshLogin login) {
+    /** Returns a script that exits with {@link #OCCUPIED} if the machine has a Raft log but not this cluster's CA. */
+    String probing() {
         String authority = PemText.of(ClusterDirectory.certificate(directory.resolve("raft-ca.crt")));
-        String script = "grep -qsF -- " + ShellWord.of(ServerNeeds.signature(authority)) + " "
+        return "grep -qsF -- " + ShellWord.of(ServerNeeds.signature(authority)) + " "
                 + instance.configDirectory() + "/raft-ca.crt || [ -z \"$(ls -A " + instance.raftDirectory()
                 + " 2>/dev/null)\" ] || exit " + OCCUPIED;
-        return "echo " + ShellWord.of(script) + " | " + asRootOn(node, login, "sh");
-    }
-
-    private static String asRootOn(Node node, SshLogin login, String command) {
-        String host = node.hosts().get(0);
-        String here = AgentUser.isRoot() ? command : login.asRoot(command);
-        return isHere(host) ? here : "ssh " + login.at(host) + " " + login.asRoot(command);
     }
 
     /** @param files names in the node's subdirectory; all of them if there is none */

@@ -1,25 +1,25 @@
 package io.matriarch.tools.deploy;
 
-import io.matriarch.config.OwnThread;
+import io.matriarch.config.ProgramRun;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.Terminal;
+import io.matriarch.tools.host.AgentUser;
+import io.matriarch.tools.setup.ShellWord;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 
 /**
  * Runs commands in a local shell for this machine. For other machines it uses ssh, or prints the command and waits for the operator.
  */
 record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hosts {
+
+    /** Unpacks the output of {@link #pack}. */
+    static final String UNPACKING_BASE64 = "base64 -d | " + SetupSteps.UNPACKING;
 
     /** The exit code and the streams of a command. */
     record Result(int code, String output, String errors) {
@@ -78,9 +78,8 @@ record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hos
                     + " to " + node.configDirectory() + " on " + node.name() + " (" + node.host()
                     + "), with their modes and the owner postgres.\n");
         } else {
-            String packing = SetupSteps.packing(directory, node.node(), node.instance(), files) + " | base64";
-            String archive = execute(node.name(), List.of("bash", "--posix", "-o", "pipefail", "-c", packing), "").outputOrThrow(node.name());
-            execute(node, "base64 -d | " + SetupSteps.UNPACKING, archive);
+            String packing = SetupSteps.packing(directory, node.node(), node.instance(), files);
+            execute(node, UNPACKING_BASE64, pack(node.name(), packing).outputOrThrow(node.name()));
         }
     }
 
@@ -140,9 +139,7 @@ record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hos
 
     /** Runs a script as root through ssh, and returns its output. */
     String remote(String name, String host, String script, String input, String alternative) {
-        Result session = execute(name, List.of("ssh", "-T", "-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR",
-                "-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=6",
-                login.at(host), login.asRoot(RemoteScript.command(script))), input);
+        Result session = session(name, host, script, input);
         Optional<Result> result = RemoteScript.result(session.output());
         if (result.isEmpty()) {
             throw new CtlError(name + ": cannot run a command as root through ssh " + login.at(host) + "\n"
@@ -154,6 +151,32 @@ record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hos
         return output;
     }
 
+    /** Runs a script as root on any machine. Returns the result of ssh or sudo instead if that has failed. */
+    Result attempt(String name, String host, String script, String input) {
+        if (SetupSteps.isHere(host)) {
+            String command = "sh -ec " + ShellWord.of(script);
+            return execute(name, List.of("sh", "-c", AgentUser.isRoot() ? command : login.asRoot(command)), input);
+        }
+        Result session = session(name, host, script, input);
+        Optional<Result> result = RemoteScript.result(session.output());
+        if (result.isPresent() && (result.get().code() != 0 || session.code() == 0)) {
+            return result.get();
+        }
+        return new Result(Math.max(1, session.code()), "", session.errors());
+    }
+
+    /** The options end the session with a silent machine, but wait for a password or a long script. */
+    private Result session(String name, String host, String script, String input) {
+        return execute(name, List.of("ssh", "-T", "-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR",
+                "-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=6",
+                login.at(host), login.asRoot(RemoteScript.command(script))), input);
+    }
+
+    /** Runs a command that prints an archive, and encodes that as text. */
+    static Result pack(String name, String packing) {
+        return execute(name, List.of("bash", "--posix", "-o", "pipefail", "-c", packing + " | base64"), "");
+    }
+
     /** Runs a script on this machine, and returns its output. The first failing command ends it. */
     static String local(String script, String input) {
         return execute("this machine", List.of("sh", "-ec", "cd /\n" + script), input).outputOrThrow("this machine");
@@ -161,36 +184,15 @@ record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hos
 
     private static Result execute(String where, List<String> command, String input) {
         try {
-            Process process = new ProcessBuilder(command).start();
-            OwnThread reader = new OwnThread("read-shell");
-            CompletableFuture<String> errors = CompletableFuture.supplyAsync(() -> text(process.getErrorStream()), reader);
-            CompletableFuture<String> output = CompletableFuture.supplyAsync(() -> text(process.getInputStream()), reader);
-            boolean delivered = deliver(process, input);
-            int code = process.waitFor();
-            return new Result(code == 0 && !delivered ? 1 : code, output.join(), errors.join());
-        } catch (IOException | CompletionException e) {
+            ProgramRun.Result result = new ProgramRun(command).input(input).keepingAllOutput()
+                    .ending(ProgramRun.Ending.TERMINATE_PROGRAM).runUnlimited();
+            int code = result.exitCode() == 0 && !result.inputDelivered() ? 1 : result.exitCode();
+            return new Result(code, result.output(), result.errors());
+        } catch (IOException e) {
             throw new CtlError(where + ": cannot run " + command.get(0) + ": " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AbortedError();
-        }
-    }
-
-    /** Returns false if the process exits before it has read its input; its own error message then gives the cause. */
-    private static boolean deliver(Process process, String input) {
-        try (OutputStream in = process.getOutputStream()) {
-            in.write(input.getBytes(StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            return false;
-        }
-        return true;
-    }
-
-    private static String text(InputStream stream) {
-        try (stream) {
-            return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

@@ -1,17 +1,18 @@
 package io.matriarch.tools.host;
 
 import io.matriarch.config.Internal;
+import io.matriarch.config.ProgramRun;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Runs short programs to their end. */
 @Internal
 public final class Subprocess {
 
-    private static final long PATIENCE_SECONDS = 30;
+    private static final Duration LIMIT = Duration.ofMinutes(5);
 
     private Subprocess() {
     }
@@ -31,8 +32,8 @@ public final class Subprocess {
      * @throws HostException when it fails, with what it said
      */
     public static String must(List<String> command) {
-        Ended ended = run(command);
-        if (ended.code() != 0) {
+        ProgramRun.Result ended = run(command);
+        if (ended.exitCode() != 0) {
             throw new HostException(String.join(" ", command) + " failed: " + ended.output().strip());
         }
         return ended.output();
@@ -40,46 +41,29 @@ public final class Subprocess {
 
     /** Whether a program ends with 0. */
     public static boolean succeeds(List<String> command) {
-        return run(command).code() == 0;
+        return run(command).exitCode() == 0;
     }
 
     /** Runs a long program; its output goes to a file. */
     public static int logged(List<String> command, Path log, long patienceSeconds) {
+        ProgramRun program = new ProgramRun(command).outputTo(Redirect.appendTo(log.toFile()));
+        return run(program, command.get(0), Duration.ofSeconds(patienceSeconds)).exitCode();
+    }
+
+    private static ProgramRun.Result run(List<String> command) {
+        return run(new ProgramRun(command), command.get(0), LIMIT);
+    }
+
+    private static ProgramRun.Result run(ProgramRun program, String name, Duration limit) {
         try {
-            Process process = new ProcessBuilder(command).redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
-            process.getOutputStream().close();
-            return await(process, command, patienceSeconds);
+            return program.mergingErrors().run(limit);
+        } catch (ProgramRun.OverdueException e) {
+            throw new HostException(e.getMessage(), e);
         } catch (IOException e) {
-            throw new HostException("cannot run " + command.get(0) + ": " + e.getMessage(), e);
-        }
-    }
-
-    private record Ended(int code, String output) {
-    }
-
-    private static Ended run(List<String> command) {
-        try {
-            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-            process.getOutputStream().close();
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return new Ended(await(process, command, PATIENCE_SECONDS), output);
-        } catch (IOException e) {
-            throw new HostException("cannot run " + command.get(0) + ": " + e.getMessage(), e);
-        }
-    }
-
-    private static int await(Process process, List<String> command, long seconds) {
-        try {
-            if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-                throw new HostException(command.get(0) + " did not exit within " + seconds + " s");
-            }
-            return process.exitValue();
+            throw new HostException("cannot run " + name + ": " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            process.destroyForcibly();
-            throw new HostException("interrupted while running " + command.get(0), e);
+            throw new HostException("interrupted while running " + name, e);
         }
     }
 }

@@ -78,14 +78,14 @@ class BeforeCloneIT {
     @Test
     void aReplicaKeepsRunningIfNoMethodCanBeStarted() throws Exception {
         member.mustRun(new Operation.Reinitialize(primary.asUpstream(), true, true, true));
-        Optional<Long> postmaster = live.pidFilePid();
+        Optional<Long> postmaster = live.pidFile().pid();
         Operation reinit = new Operation.Reinitialize(primary.asUpstream(), true, false, true);
         assertRefused(reinit, "no-such-program");
         Path script = Files.writeString(volume.resolve("clone"), "#!/no/such/shell -e\n");
         assertRefused(reinit, script + " is missing or not executable");
         assertTrue(script.toFile().setExecutable(true));
         assertRefused(reinit, "/no/such/shell");
-        assertEquals(postmaster, live.pidFilePid());
+        assertEquals(postmaster, live.pidFile().pid());
 
         Files.writeString(script, "#!/bin/sh\nexit 7\n");
         assertTrue(member.run(reinit, () -> true).message().contains("code=7"), "one method is enough");

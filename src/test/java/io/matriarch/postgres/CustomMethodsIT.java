@@ -232,7 +232,7 @@ class CustomMethodsIT {
             b.awaitStatus("a standby leader", PostgresStatus::isRunningReplica);
             c.mustRun(new Operation.CloneFrom(b.asUpstream(), true));
             c.mustRun(new Operation.Stop(Operation.StopMode.FAST, true, TestMember.PATIENCE));
-            new DataDirectory(c.config.dataDir()).markRewind(); // the data is of no use any more
+            new DataDirectory(c.config.dataDir()).marks().markRewind(); // the data is of no use any more
             Files.delete(directory.resolve("copy.args"));
             c.mustRun(new Operation.StartReplica(Optional.of(b.asUpstream()), TestMember.PATIENCE));
             assertTrue(arguments("copy").contains(" port=" + b.config.listenPort() + " "), arguments("copy"));

@@ -102,8 +102,8 @@ class DataLinksTest {
     void renamedDataKeepsTheWalWithinIt(boolean hasFailed) throws IOException {
         fileIn("main/wal");
         Files.createSymbolicLink(live.path().resolve("pg_wal"), Path.of("../main/wal"));
-        live.markFounding();
-        Path moved = hasFailed ? live.moveToFailed() : live.moveAside();
+        live.marks().markFounding();
+        Path moved = hasFailed ? live.asides().moveToFailed() : live.asides().moveAside();
         assertTrue(Files.exists(moved.resolve("pg_wal/needed")));
     }
 }

@@ -88,7 +88,7 @@ class FilesTest {
         cache.store(Map.of("ttl", 20, "pause", true));
         assertEquals(Optional.empty(), UnledStart.of(data, patience), "paused");
         cache.store(Map.of("ttl", 20));
-        new DataDirectory(data).markRewind();
+        new DataDirectory(data).marks().markRewind();
         assertEquals(Optional.empty(), UnledStart.of(data, patience), "half rewound");
     }
 
@@ -227,11 +227,12 @@ class FilesTest {
     void aServerThatStartsOrStopsIsNotTried() throws IOException {
         Path data = Files.createDirectories(directory.resolve("data"));
         DataDirectory dataDirectory = new DataDirectory(data);
-        assertFalse(dataDirectory.refusesConnections(), "nothing is known");
+        assertFalse(dataDirectory.pidFile().refusesConnections(), "nothing is known");
         for (String status : List.of("starting", "stopping", "ready   ", "standby ")) {
             Files.writeString(data.resolve("postmaster.pid"), "1\n/d\n17\n5432\n\n127.0.0.1\n  1 2\n" + status + "\n");
-            assertEquals(status.startsWith("st") && !status.startsWith("standby"), dataDirectory.refusesConnections(), status);
-            assertEquals(status.startsWith("ready"), dataDirectory.acceptsConnections(), status);
+            assertEquals(status.startsWith("st") && !status.startsWith("standby"),
+                    dataDirectory.pidFile().refusesConnections(), status);
+            assertEquals(status.startsWith("ready"), dataDirectory.pidFile().acceptsConnections(), status);
         }
     }
 
@@ -328,12 +329,12 @@ class FilesTest {
         DataDirectory d = new DataDirectory(directory.resolve("d"));
         for (int i = 1; i <= 12; i++) {
             Files.createDirectories(FakeData.write(d.path(), 1, i, "").resolve("x"));
-            assertEquals(directory.resolve("d.aside-" + i), d.moveAside());
+            assertEquals(directory.resolve("d.aside-" + i), d.asides().moveAside());
         }
         Files.createDirectories(directory.resolve("d.aside-mine"));
         FakeData.write(d.path(), 1, 13, "");
-        d.pruneAsides();
-        assertEquals(1, d.asides().size());
+        d.asides().prune();
+        assertEquals(1, d.asides().list().size());
         assertTrue(Files.exists(directory.resolve("d.aside-12/x")));
         assertTrue(Files.exists(directory.resolve("d.aside-mine")));
     }
@@ -341,11 +342,11 @@ class FilesTest {
     @Test
     void aFinishedCopyNeverReplacesData() throws IOException {
         DataDirectory d = new DataDirectory(directory.resolve("d"));
-        Files.createDirectories(d.staging().resolve("new"));
+        Files.createDirectories(d.staging().path().resolve("new"));
         Files.createDirectories(directory.resolve("d/precious"));
-        assertThrows(IOException.class, d::adoptStaging);
+        assertThrows(IOException.class, d.staging()::adopt);
         Files.delete(directory.resolve("d/precious"));
-        d.adoptStaging();
+        d.staging().adopt();
         assertTrue(Files.exists(directory.resolve("d/new")));
     }
 

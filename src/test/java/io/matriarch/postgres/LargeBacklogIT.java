@@ -198,7 +198,7 @@ class LargeBacklogIT {
         diverge();
         leaveFree(a.home.getParent(), 100);
         a.mustRun(rejoin());
-        assertEquals(List.of(), new DataDirectory(a.config.dataDir()).asides(), "no clone");
+        assertEquals(List.of(), new DataDirectory(a.config.dataDir()).asides().list(), "no clone");
         recycle();
         assertArchivedBy(a);
     }
@@ -211,7 +211,7 @@ class LargeBacklogIT {
         diverge();
         leaveFree(a.home.getParent(), 40);
         a.mustRun(new Operation.Reinitialize(b.asUpstream(), true, true, true));
-        assertEquals(List.of(), new DataDirectory(a.config.dataDir()).asides());
+        assertEquals(List.of(), new DataDirectory(a.config.dataDir()).asides().list());
         assertArchivedBy(a);
     }
 
@@ -236,7 +236,7 @@ class LargeBacklogIT {
     private void assertRefusedForSpace(Operation operation) throws Exception {
         Outcome refused = a.run(operation, () -> true);
         assertTrue(refused.message().contains("unarchived WAL"), refused.message());
-        assertFalse(new DataDirectory(a.config.dataDir()).isHalfRewound());
+        assertFalse(new DataDirectory(a.config.dataDir()).marks().isHalfRewound());
     }
 
     @ParameterizedTest
@@ -251,7 +251,7 @@ class LargeBacklogIT {
         }
         a.mustRun(rejoin());
         a.awaitStreamingFrom(b);
-        assertEquals(List.of(), new DataDirectory(a.config.dataDir()).asides(), "no clone");
+        assertEquals(List.of(), new DataDirectory(a.config.dataDir()).asides().list(), "no clone");
     }
 
     @Test
@@ -277,7 +277,7 @@ class LargeBacklogIT {
         b.sql("DROP FUNCTION pg_catalog.string_agg(text, text)");
         b.sql("ALTER FUNCTION pg_catalog.away(text, text) RENAME TO string_agg");
         a.mustRun(rejoin());
-        assertEquals(List.of(), new DataDirectory(a.config.dataDir()).asides());
+        assertEquals(List.of(), new DataDirectory(a.config.dataDir()).asides().list());
     }
 
     private void giveUp() throws Exception {
@@ -368,7 +368,7 @@ class LargeBacklogIT {
         for (String name : unarchived.keySet()) {
             Files.createFile(backlog.file(name, ArchiveBacklog.State.MISSING));
         }
-        data.moveAside();
+        data.asides().moveAside();
         a.mustRun(new Operation.CloneFrom(b.asUpstream(), true));
         assertArchivedBy(a);
     }
@@ -415,7 +415,7 @@ class LargeBacklogIT {
         assertTrue(b.postgres.fence(START));
         b.mustRun(new Operation.StartReplica(Optional.of(a.asUpstream()), START));
         b.awaitStreamingFrom(a);
-        assertEquals(List.of(), new DataDirectory(b.config.dataDir()).asides(), "no clone");
+        assertEquals(List.of(), new DataDirectory(b.config.dataDir()).asides().list(), "no clone");
         for (TestMember member : List.of(b, replica("c"))) {
             assertEquals("1", member.ask("SELECT max(i) FROM t"));
             assertEquals(List.of(), DataDirectory.entries(ArchivingMembers.wal(member, ""), "pgsql_tmp.*"));

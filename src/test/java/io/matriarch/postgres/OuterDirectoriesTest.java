@@ -51,22 +51,22 @@ class OuterDirectoriesTest {
 
     @Test
     void theyGoWithTheDataDirectoryAndLeaveTheirPlacesEmpty() throws IOException {
-        data.moveAside();
+        data.asides().moveAside();
         assertEquals(List.of("data.aside-1", "ts", "ts.aside-1", "wal", "wal.aside-1"), in("."));
         assertEquals(List.of(), in("ts"));
         assertEquals(List.of("first"), in("data.aside-1/pg_tblspc/16384"));
         assertEquals(List.of("first"), in("data.aside-1/pg_wal"));
         make("data", "second");
-        data.markFounding();
-        data.moveToFailed();
+        data.marks().markFounding();
+        data.asides().moveToFailed();
         make("data", "third");
-        data.markFounding();
-        data.moveToFailed();
+        data.marks().markFounding();
+        data.asides().moveToFailed();
         assertEquals(List.of("third"), in("data.failed/pg_wal"));
         make("data", "fourth");
-        data.moveAside();
+        data.asides().moveAside();
         make("data", "fifth");
-        data.pruneAsides();
+        data.asides().prune();
         assertEquals(List.of("data", "data.aside-2", "data.failed", "ts", "ts.aside-2", "ts.failed", "wal", "wal.aside-2", "wal.failed"), in("."));
         assertEquals(List.of("fifth"), in("data/pg_tblspc/16384"));
     }
@@ -81,7 +81,7 @@ class OuterDirectoriesTest {
         if (steps > 1) {
             Files.createDirectory(directory.resolve("ts"));
         }
-        data.prepareStaging();
+        data.staging().prepare();
         assertEquals(List.of("data.aside-3", "data.copying-mounts", "ts", "ts.aside-3", "wal", "wal.aside-3"), in("."));
         assertEquals(List.of(), in("ts"));
         assertEquals(List.of("first"), in("data.aside-3/pg_tblspc/16384"));
@@ -90,36 +90,36 @@ class OuterDirectoriesTest {
 
     @Test
     void whatALiveDirectoryUsesStays() throws IOException {
-        data.moveAside();
+        data.asides().moveAside();
         make("data", "second");
-        data.moveAside();
+        data.asides().moveAside();
         Files.move(directory.resolve("data.aside-1"), directory.resolve("data")); // put back by hand, with its links
         make("data.aside-3", "third");
         Files.delete(directory.resolve("data.aside-2/pg_wal"));
         Files.createSymbolicLink(directory.resolve("data.aside-2/pg_wal"), directory.resolve("wal.aside-1"));
-        data.pruneAsides();
+        data.asides().prune();
         assertFalse(Files.exists(directory.resolve("data.aside-2")));
         assertEquals(List.of("first"), in("data/pg_wal"));
         assertEquals(List.of("first"), in("data/pg_tblspc/16384"));
-        data.moveAside();
+        data.asides().moveAside();
         assertEquals(List.of("first"), in("data.aside-4/pg_wal"));
     }
 
     @Test
     void onlyWhatACopyHasFilledIsEmptied() throws IOException {
-        data.moveAside();
+        data.asides().moveAside();
         fill("mine", "precious");
-        data.prepareStaging();
+        data.staging().prepare();
         data.outer().expect(List.of(directory.resolve("ts"), directory.resolve("mine"), directory.resolve("new")));
         fill("ts", "half");
         fill("new", "half");
-        data.clearStaging();
+        data.staging().clear();
         assertEquals(List.of("data.aside-1", "mine", "new", "ts", "ts.aside-1", "wal", "wal.aside-1"), in("."));
         assertEquals(List.of("precious"), in("mine"));
         assertEquals(List.of(), in("ts"));
         assertEquals(List.of(), in("new"));
         fill("ts", "whole");
-        data.prepareStaging();
+        data.staging().prepare();
         assertEquals(List.of("whole"), in("ts"), "known to be ours no more");
     }
 
@@ -127,23 +127,24 @@ class OuterDirectoriesTest {
     void whatCannotBeRenamedIsToldBefore() throws IOException {
         Files.delete(directory.resolve("data/pg_wal"));
         Files.createSymbolicLink(directory.resolve("data/pg_wal"), Path.of("/proc"));
-        assertEquals(Optional.empty(), data.asideObstacle(List.of("--waldir=/elsewhere")), "the copy does not need it");
-        String told = data.asideObstacle(List.of("--waldir=/proc")).orElseThrow();
+        assertEquals(Optional.empty(), data.asides().obstacle(List.of("--waldir=/elsewhere")),
+                "the copy does not need it");
+        String told = data.asides().obstacle(List.of("--waldir=/proc")).orElseThrow();
         assertTrue(told.startsWith("/proc, which ") && told.contains("it is a mount point. Stop the agent"), told);
         Files.delete(directory.resolve("data/pg_wal"));
-        assertEquals(Optional.empty(), data.asideObstacle(List.of()));
+        assertEquals(Optional.empty(), data.asides().obstacle(List.of()));
         Files.createSymbolicLink(directory.resolve("data/pg_tblspc/16385"), Path.of("/proc"));
-        assertTrue(data.asideObstacle(List.of()).isPresent());
+        assertTrue(data.asides().obstacle(List.of()).isPresent());
     }
 
     @Test
     void aDataDirectoryBehindALinkIsMadeAnewWhereItWas() throws IOException {
         Files.createSymbolicLink(directory.resolve("link"), directory.resolve("data"));
         DataDirectory linked = new DataDirectory(directory.resolve("link"));
-        assertEquals("data.aside-1", linked.moveAside().getFileName().toString());
-        linked.prepareStaging();
+        assertEquals("data.aside-1", linked.asides().moveAside().getFileName().toString());
+        linked.staging().prepare();
         make("data.staging", "second");
-        linked.adoptStaging();
+        linked.staging().adopt();
         assertEquals("second", Files.readString(directory.resolve("link/" + FakeData.TABLE)));
     }
 

@@ -201,7 +201,7 @@ class RejoinIT extends TwoMembers {
         pair();
         a.mustRun(new Operation.Stop(StopMode.FAST, true, START));
         b.mustRun(new Operation.Promote());
-        new DataDirectory(a.config.dataDir()).markRewind();
+        new DataDirectory(a.config.dataDir()).marks().markRewind();
         assertFalse(a.run(new Operation.StartPrimary(START), () -> true).success());
         assertEquals(PostgresRole.REPLICA, a.look().role());
         a.mustRun(new Operation.StartReplica(Optional.of(b.asUpstream()), START));

@@ -202,19 +202,19 @@ class RemovalFaultsIT {
                 });
             }
             case STAGING -> {
-                live.prepareStaging();
-                yield new Removal(doomed(live.staging()), live.path(), live::clearStaging);
+                live.staging().prepare();
+                yield new Removal(doomed(live.staging().path()), live.path(), live.staging()::clear);
             }
             case EARLIER_FAILURE -> {
-                live.markFounding();
+                live.marks().markFounding();
                 last(live.path());
-                yield new Removal(doomed(live.sibling("failed")), live.path(), live::moveToFailed);
+                yield new Removal(doomed(live.sibling("failed")), live.path(), live.asides()::moveToFailed);
             }
             case OLDER_ASIDE -> {
                 last(live.path());
                 yield new Removal(doomed(live.sibling("aside-1")), () -> {
                     Files.createDirectories(live.sibling("aside-2"));
-                    live.pruneAsides();
+                    live.asides().prune();
                 });
             }
             case REINIT_WITHOUT_ROOM -> {
@@ -284,12 +284,12 @@ class RemovalFaultsIT {
     @Test
     void aTablespaceThatIsMountedDuringACloneIsNotEmptied() throws IOException {
         Path tablespace = Files.createDirectories(volume.resolve("other/tablespace"));
-        live.prepareStaging();
+        live.staging().prepare();
         live.outer().expect(List.of(tablespace));
         mount(tablespace.getParent());
         last(tablespace);
 
-        new DataDirectory(live.path()).clearStaging();
+        new DataDirectory(live.path()).staging().clear();
 
         assertTrue(hasTable(LAST));
     }

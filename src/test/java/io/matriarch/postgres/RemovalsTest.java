@@ -56,7 +56,7 @@ class RemovalsTest {
     void onlyOlderDataOfTheSameClusterIsPruned(long cluster, int timeline, boolean stays) throws IOException {
         Path aside = FakeData.write(live.sibling("aside-1"), cluster, timeline, "older");
 
-        live.pruneAsides();
+        live.asides().prune();
 
         assertEquals(stays, Files.exists(aside));
     }
@@ -75,7 +75,7 @@ class RemovalsTest {
         Path aside = older();
         makeUnreadable(aside.resolve("global/pg_control"));
 
-        live.pruneAsides();
+        live.asides().prune();
 
         assertTrue(Files.exists(aside.resolve(FakeData.TABLE)));
     }
@@ -85,7 +85,7 @@ class RemovalsTest {
         Path aside = older();
         Files.move(aside.resolve("global/pg_control"), aside.resolve("global/pg_removed"));
 
-        live.pruneAsides();
+        live.asides().prune();
 
         assertFalse(Files.exists(aside));
     }
@@ -96,12 +96,12 @@ class RemovalsTest {
         Process server = new ProcessBuilder("cat").directory(aside.toFile()).start();
         try {
             Files.writeString(aside.resolve("postmaster.pid"), server.pid() + "\n");
-            assertTrue(assertThrows(IOException.class, live::pruneAsides).getMessage().contains("a server runs"));
+            assertTrue(assertThrows(IOException.class, live.asides()::prune).getMessage().contains("a server runs"));
             assertWhole(aside);
         } finally {
             server.destroyForcibly().waitFor();
         }
-        live.pruneAsides();
+        live.asides().prune();
         assertFalse(Files.exists(aside));
     }
 
@@ -110,26 +110,26 @@ class RemovalsTest {
         Path aside = older();
         Files.createSymbolicLink(live.path().resolve("pg_wal"), Files.createDirectory(aside.resolve("pg_wal")));
 
-        assertThrows(IOException.class, live::pruneAsides);
+        assertThrows(IOException.class, live.asides()::prune);
 
         assertWhole(aside);
     }
 
     @Test
     void theMarkOfARewindEndsWithItsData() throws IOException {
-        live.markRewind();
-        assertTrue(live.isHalfRewound());
+        live.marks().markRewind();
+        assertTrue(live.marks().isHalfRewound());
         TestMember.removeTree(live.path());
-        FakeData.write(live.staging(), 1, 3, "clone");
-        live.adoptStaging();
-        assertFalse(live.isHalfRewound(), "a clone");
+        FakeData.write(live.staging().path(), 1, 3, "clone");
+        live.staging().adopt();
+        assertFalse(live.marks().isHalfRewound(), "a clone");
 
-        live.markRewind();
+        live.marks().markRewind();
         FakeData.write(live.path(), 2, 1, "put there by hand");
-        assertFalse(live.isHalfRewound(), "another cluster");
+        assertFalse(live.marks().isHalfRewound(), "another cluster");
 
         Files.writeString(live.sibling("rewinding"), "a rewind of this data directory was begun\n");
-        assertTrue(live.isHalfRewound(), "the mark of 0.2.0 names no cluster");
+        assertTrue(live.marks().isHalfRewound(), "the mark of 0.2.0 names no cluster");
     }
 
     @Test

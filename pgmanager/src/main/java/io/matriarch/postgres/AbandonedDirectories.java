@@ -102,7 +102,7 @@ final class AbandonedDirectories {
 
     private void rename(List<Path> places) throws IOException {
         if (!places.isEmpty()) {
-            Path aside = dataDirectory.setAside(places);
+            Path aside = dataDirectory.asides().setAside(places);
             String text = places + " belonged to a data directory that no longer exists; renamed with the suffix of "
                     + aside;
             LOG.warn("{}", text);

@@ -428,7 +428,7 @@ public final class ArchiveBacklog {
     /** Version 0.3.0 left the files beyond its limit in the data directory that a clone has replaced. */
     private Path source(String name) throws IOException {
         if (!isInPgWal(name) && has(name, State.MISSING)) {
-            for (Path aside : dataDirectory.asides()) {
+            for (Path aside : dataDirectory.asides().list()) {
                 if (Files.exists(aside.resolve("pg_wal/archive_status/" + name + ".ready")) && OldData.control(aside)
                         .filter(old -> old.data().systemIdentifier().equals(systemIdentifier)).isPresent()) {
                     return aside.resolve("pg_wal").resolve(name);

@@ -60,8 +60,9 @@ final class BaseBackup {
 
     private void copy(Work work, UpstreamServer source, ServerSettings settings) throws OperationFailedException {
         try {
-            dataDirectory.prepareStaging();
-            List<String> arguments = new ArrayList<>(List.of("--pgdata=" + dataDirectory.staging(), "-X", "stream",
+            dataDirectory.staging().prepare();
+            List<String> arguments = new ArrayList<>(
+                    List.of("--pgdata=" + dataDirectory.staging().path(), "-X", "stream",
                     "--no-password", "--dbname=" + source.backupConninfo()));
             List<String> options = options(settings.tools().basebackupOptions(), programs.binaries().majorVersion());
             new WalLocation(dataDirectory).option(options).ifPresent(options::add);
@@ -78,15 +79,15 @@ final class BaseBackup {
                 throw new OperationFailedException("pg_basebackup from " + source + " failed: " + result.complaint());
             }
             dataDirectory.outer().accept();
-            dataDirectory.adoptStaging();
+            dataDirectory.staging().adopt();
             abandoned.recordOwnership();
         } catch (IOException e) {
             throw new OperationFailedException("cannot move the base backup into place: " + e.getMessage(), e);
         } finally {
             try {
-                dataDirectory.clearStaging();
+                dataDirectory.staging().clear();
             } catch (IOException e) {
-                LOG.warn("cannot remove {}: {}", dataDirectory.staging(), e.getMessage());
+                LOG.warn("cannot remove {}: {}", dataDirectory.staging().path(), e.getMessage());
             }
         }
     }

@@ -47,19 +47,19 @@ public final class CopyRoom {
             }
         }
         if (obstacle(dataDirectory).isEmpty()) {
-            return dataDirectory.moveAside();
+            return dataDirectory.asides().moveAside();
         }
         Removals.requireRemovable(dataDirectory.realPath()); // once it is renamed, a clone would begin without room
         new OldData(dataDirectory, dataDirectory.realPath()).requireUnlinked(Proof.Kind.ORDERED);
         contained.apply(dataDirectory.realPath()).verify();
-        Path replaced = dataDirectory.moveAside();
+        Path replaced = dataDirectory.asides().moveAside();
         dataDirectory.outer().remove(replaced, ordered.apply(replaced));
         return replaced;
     }
 
     /** Returns the directories moved aside that the present data supersedes, the oldest first. */
     static List<Path> dispensable(DataDirectory dataDirectory) throws IOException {
-        List<Path> older = new ArrayList<>(dataDirectory.asides());
+        List<Path> older = new ArrayList<>(dataDirectory.asides().list());
         older.removeIf(aside -> !new OldData(dataDirectory, aside).isSuperseded());
         Collections.reverse(older);
         return older;
@@ -74,7 +74,7 @@ public final class CopyRoom {
         long bytes = size(tables);
         boolean hasSpace = !Files.isDirectory(tables)
                 || obstacle(data, bytes + FIRST_WAL, Files.getFileStore(tables).getUsableSpace()).isEmpty();
-        return Optional.of(new CloneRoom(data.asideObstacle(settings.tools().basebackupOptions()).orElse(""),
+        return Optional.of(new CloneRoom(data.asides().obstacle(settings.tools().basebackupOptions()).orElse(""),
                 hasSpace, dispensable(data).stream().map(aside -> aside.getFileName().toString()).toList(),
                 bytes + sizeOfTablespaces(data),
                 ClonePrograms.obstacle(binaries, settings.replicaMethods(false), ClonePrograms.variables(settings))

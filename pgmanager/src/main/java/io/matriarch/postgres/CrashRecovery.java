@@ -68,7 +68,8 @@ record CrashRecovery(DataDirectory dataDirectory, ControlFile control, Configura
                 "--config-file=" + files.main()));
         settings.parameters().controlledFor(contents.limits()).forEach((name, value) -> arguments.add("--" + name + "=" + value));
         arguments.addAll(List.of("--archive_mode=on", "--archive_command=false", "template1"));
-        Programs.Result result = programs.run("postgres", arguments, dataDirectory.stalePid(), Programs.UNLIMITED);
+        Programs.Result result = programs.run("postgres", arguments, dataDirectory.pidFile().stalePid(),
+                Programs.UNLIMITED);
         if (!result.ok()) {
             throw new OperationFailedException("Crash recovery finished with code=" + result.exitCode() + ": " + result.complaint());
         }

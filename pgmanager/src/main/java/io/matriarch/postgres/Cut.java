@@ -62,7 +62,8 @@ final class Cut {
             if (epoch.compareTo(file.epoch()) < 0) {
                 throw new OperationFailedException("cut for a later holder already, at " + file.epoch());
             }
-            if (parts.dataDirectory.kind() != PostgresStatus.DataDirectory.PRESENT || parts.dataDirectory.isHalfRewound()) {
+            if (parts.dataDirectory.kind() != PostgresStatus.DataDirectory.PRESENT
+                    || parts.dataDirectory.marks().isHalfRewound()) {
                 throw new OperationFailedException("there is no data to vote with");
             }
             boolean standby = parts.dataDirectory.isMarkedStandby();

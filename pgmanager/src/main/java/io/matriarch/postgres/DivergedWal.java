@@ -74,7 +74,7 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
     /** Fails only if the work is cancelled. A slow copy continues in the background. */
     void keep(Work work, ControlFile.Contents control, UpstreamServer.Identity other, Occasion occasion)
             throws OperationFailedException {
-        if (data.isFreshCopy() || data.isHalfRewound()) {
+        if (data.isFreshCopy() || data.marks().isHalfRewound()) {
             return; // its WAL is another server's
         }
         long deadline = System.nanoTime() + LONGEST_DELAY.toNanos();
@@ -233,7 +233,7 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
     /** The pid file of a killed primary still says that it is ready. */
     @Override
     public boolean isOpen() {
-        return data.acceptsConnections() && data.pidFilePid().flatMap(ProcessHandle::of).isPresent();
+        return data.pidFile().acceptsConnections() && data.pidFile().pid().flatMap(ProcessHandle::of).isPresent();
     }
 
     @Override

@@ -148,7 +148,8 @@ public final class FittingPrograms {
 
     private static Optional<PostgresBinaries> ofRunning(DataDirectory dataDirectory, ToolSettings tools) {
         Set<String> names = new HashSet<>(List.of("postgres", "postmaster", tools.binNames().getOrDefault("postgres", "postgres")));
-        return dataDirectory.pidFilePid().filter(pid -> ProcessTable.isServerOf(pid, dataDirectory.realPath(), names))
+        return dataDirectory.pidFile().pid()
+                .filter(pid -> ProcessTable.isServerOf(pid, dataDirectory.realPath(), names))
                 .flatMap(FittingPrograms::place).flatMap(place -> dataDirectory.majorVersion()
                         .map(version -> new PostgresBinaries(place, tools.binNames(), version, version.toString())));
     }

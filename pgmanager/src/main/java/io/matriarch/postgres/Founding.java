@@ -82,7 +82,7 @@ public final class Founding {
                 furnish(work);
             }
             work.goOn();
-            dataDirectory.unmarkFounding();
+            dataDirectory.marks().unmarkFounding();
         } catch (IOException | SQLException e) {
             abandon(e.getMessage());
             throw new OperationFailedException("failed to bootstrap cluster: " + e.getMessage(), e);
@@ -101,8 +101,8 @@ public final class Founding {
     /** A command of the user fills the data directory. Its roles may have other passwords, so the agent is let in without. */
     private void restore(Work work, CustomMethod method) throws OperationFailedException, IOException, SQLException {
         work.show(PostgresState.CUSTOM_BOOTSTRAP);
-        dataDirectory.prepareStaging();
-        dataDirectory.markFounding();
+        dataDirectory.staging().prepare();
+        dataDirectory.marks().markFounding();
         LOG.info("Running custom bootstrap script: {}", method.command());
         Programs.Result result = programs.runUsers(method.command(),
                 method.bootstrapArguments(settings().scope(), dataDirectory.path().toString()), Map.of(), Programs.UNLIMITED);
@@ -110,7 +110,7 @@ public final class Founding {
             work.show(PostgresState.CUSTOM_BOOTSTRAP_FAILED);
             throw new OperationFailedException("custom bootstrap failed: " + result.complaint());
         }
-        dataDirectory.acceptFilled();
+        dataDirectory.staging().acceptFilled();
         work.show(PostgresState.BOOTSTRAP_STARTING);
         files.restoreMissing(settings());
         String hba = files.replaceHba(lettingIn("trust"));
@@ -172,24 +172,25 @@ public final class Founding {
     private void initdb(Work work) throws OperationFailedException {
         Path passwordFile = null;
         try {
-            dataDirectory.prepareStaging();
+            dataDirectory.staging().prepare();
             List<String> arguments = Programs.allowedOptions(bootstrap.initdbOptions(), OURS, "bootstrap.initdb", LOG);
             arguments.add("--username=" + authentication().superuser().username());
             Optional<Secret> password = authentication().superuser().password();
             if (password.isPresent()) {
-                passwordFile = dataDirectory.staging().resolveSibling(dataDirectory.staging().getFileName() + ".pw");
+                Path staging = dataDirectory.staging().path();
+                passwordFile = staging.resolveSibling(staging.getFileName() + ".pw");
                 DurableFiles.write(passwordFile, password.get().reveal() + "\n", false);
                 arguments.add("--pwfile=" + passwordFile);
             }
-            arguments.add("--pgdata=" + dataDirectory.staging());
+            arguments.add("--pgdata=" + dataDirectory.staging().path());
             work.goOn();
             Programs.Result result = programs.run("initdb", arguments, Map.of(), TO_INITDB);
             if (!result.ok()) {
                 work.show(PostgresState.INITDB_FAILED);
                 throw new OperationFailedException("initdb failed: " + result.complaint());
             }
-            dataDirectory.markFounding();
-            dataDirectory.adoptStaging();
+            dataDirectory.marks().markFounding();
+            dataDirectory.staging().adopt();
         } catch (IOException e) {
             throw new OperationFailedException("cannot prepare the data directory: " + e.getMessage(), e);
         } finally {
@@ -202,7 +203,7 @@ public final class Founding {
             if (passwordFile != null) {
                 Files.deleteIfExists(passwordFile);
             }
-            dataDirectory.clearStaging();
+            dataDirectory.staging().clear();
         } catch (IOException e) {
             LOG.warn("cannot clean up after initdb: {}", e.getMessage());
         }
@@ -333,7 +334,8 @@ public final class Founding {
     private void abandon(String why) throws OperationFailedException {
         starter.killLeftovers();
         try {
-            LOG.error("failed to bootstrap cluster: {}; its data is now in {}", why, dataDirectory.moveToFailed());
+            LOG.error("failed to bootstrap cluster: {}; its data is now in {}", why,
+                    dataDirectory.asides().moveToFailed());
         } catch (IOException e) {
             LOG.error("failed to bootstrap cluster: {}; its data cannot be moved away: {}", why, e.getMessage());
         }

@@ -117,7 +117,8 @@ final class GuardPlace {
             }
             return run.endsWith(SUFFIX)
                     && !isSame(works, ProcessTable.seenBy(guard.pid(), run.substring(0, run.length() - SUFFIX.length())))
-                    && new DataDirectory(works).pidFileLine(PID_FILE_PORT).equals(Optional.of(Integer.toString(port.getAsInt())));
+                    && new DataDirectory(works).pidFile().line(PID_FILE_PORT)
+                            .equals(Optional.of(Integer.toString(port.getAsInt())));
         } catch (IOException e) {
             return false; // gone, or of a process that this one may not look into
         }

@@ -32,7 +32,7 @@ public final class LocalAddress {
     /** For statements, as the superuser. */
     public Connections.Target ordinary() {
         ServerSettings now = settings.get();
-        int port = dataDirectory.pidFileLine(PORT).filter(line -> line.matches("\\d{1,5}")).map(Integer::parseInt)
+        int port = dataDirectory.pidFile().line(PORT).filter(line -> line.matches("\\d{1,5}")).map(Integer::parseInt)
                 .orElse(now.local().listenPort());
         return new Connections.Target(host(now.local().listenAddresses()), port, now.tools().database(), now.authentication().superuser(),
                 now.access().unixSocket().filter(wanted -> wanted).flatMap(wanted -> sockets()), true);
@@ -40,11 +40,13 @@ public final class LocalAddress {
 
     /** The directory of the server's sockets; empty when it has none that a path leads to. */
     private Optional<Path> sockets() {
-        return dataDirectory.pidFileLine(SOCKETS).filter(line -> line.startsWith("/")).map(Path::of).filter(Files::isDirectory);
+        return dataDirectory.pidFile().line(SOCKETS).filter(line -> line.startsWith("/"))
+                .map(Path::of).filter(Files::isDirectory);
     }
 
     private String host(String configured) {
-        return dataDirectory.pidFileLine(LISTEN).filter(first -> !first.isEmpty() && !addresses(configured).contains(first))
+        return dataDirectory.pidFile().line(LISTEN)
+                .filter(first -> !first.isEmpty() && !addresses(configured).contains(first))
                 .map(LocalAddress::tcpHost).orElseGet(() -> tcpHost(configured));
     }
 

@@ -99,7 +99,7 @@ public final class LocalPostgres implements Postgres {
         PortCheck ports = new PortCheck(programs);
         premises = new Premises(dataDirectory, ports);
         LocalAddress address = new LocalAddress(dataDirectory, settings::get);
-        heartbeat = new Heartbeat(address::ordinary, dataDirectory::refusesConnections, dataDirectory.path());
+        heartbeat = new Heartbeat(address::ordinary, dataDirectory.pidFile()::refusesConnections, dataDirectory.path());
         sql = new LocalSql(address::ordinary, heartbeat);
         hba = new HbaReader(heartbeat);
         waitingCommits = new WaitingCommits(sql);

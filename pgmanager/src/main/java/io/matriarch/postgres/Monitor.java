@@ -257,7 +257,8 @@ final class Monitor {
         boolean wasReplica = known != null && known.inRecovery() || coming || server.isReplicaComing()
                 || server.postmaster().isPresent();
         boolean crashed = server.isMeantToRun() && data.map(d -> !d.isShutDownCleanly()).orElse(false);
-        boolean replica = marked || dataDirectory.isHalfRewound() || data.filter(Rewind::wasReplica).isPresent();
+        boolean replica = marked || dataDirectory.marks().isHalfRewound()
+                || data.filter(Rewind::wasReplica).isPresent();
         PostgresStatus.DataDirectory seen = kind;
         Lsn end = data.map(d -> d.minRecoveryEnd().max(d.checkpoint())).orElse(Lsn.ZERO);
         boolean settled = !leftovers && work.filter(running -> !(running.operation() instanceof Operation.SendWalTail)).isEmpty();

@@ -466,7 +466,7 @@ public final class Operations {
             return;
         }
         try {
-            parts.dataDirectory.pruneAsides();
+            parts.dataDirectory.asides().prune();
         } catch (IOException e) {
             LOG.warn("cannot remove old data directories: {}", e.getMessage());
         }

@@ -105,7 +105,7 @@ final class Orphans {
         }
         try {
             Path seen = ProcessTable.seenBy(pid, path);
-            Path staging = dataDirectory.staging();
+            Path staging = dataDirectory.staging().path();
             return seen.getFileName().equals(staging.getFileName()) ? Files.isSameFile(seen.getParent(), staging.getParent())
                     : Files.isSameFile(seen, dataDirectory.realPath());
         } catch (IOException e) {

@@ -60,14 +60,15 @@ final class Premises {
                         + " the directory with all its content");
             }
             if (kind == PostgresStatus.DataDirectory.EMPTY) {
-                return dataDirectory.stagingObstacle();
+                return dataDirectory.staging().obstacle();
             }
             if (kind == PostgresStatus.DataDirectory.PRESENT
                     && Files.getPosixFilePermissions(directory).stream().anyMatch(TOO_OPEN::contains)) {
                 return Optional.of("the data directory " + directory + " is open to others, and PostgreSQL refuses that: chmod 0700 "
                         + directory + " (or 0750)");
             }
-            dataDirectory.asideObstacle(config.tools().basebackupOptions()).ifPresent(why -> LOG.warn("this data could not be reinitialized: {}", why));
+            dataDirectory.asides().obstacle(config.tools().basebackupOptions())
+                    .ifPresent(why -> LOG.warn("this data could not be reinitialized: {}", why));
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of("the data directory " + directory + " cannot be examined: " + e);

@@ -71,7 +71,7 @@ final class Rejoin {
         ControlFile.Contents contents = parts.control().read().orElseThrow(() -> new OperationFailedException(
                 "the control file of " + parts.dataDirectory().path() + " cannot be read"));
         ControlData data = contents.data();
-        if (parts.dataDirectory().isHalfRewound()) {
+        if (parts.dataDirectory().marks().isHalfRewound()) {
             LOG.warn("an earlier rewind was interrupted; reinitializing");
             session.close();
             replaceData(work, source, settings.get());
@@ -226,7 +226,8 @@ final class Rejoin {
      */
     void checkPlace(boolean beside) throws OperationFailedException {
         try {
-            Optional<String> place = parts.dataDirectory().asideObstacle(settings.get().tools().basebackupOptions());
+            Optional<String> place =
+                    parts.dataDirectory().asides().obstacle(settings.get().tools().basebackupOptions());
             Optional<String> obstacle = place.isPresent() || !beside ? place : CopyRoom.obstacle(parts.dataDirectory());
             if (obstacle.isPresent()) {
                 throw new OperationFailedException("this member cannot be reinitialized: " + obstacle.get());
@@ -253,7 +254,7 @@ final class Rejoin {
         checkPlace(!mayRemove);
         try {
             Path aside = mayRemove ? CopyRoom.make(parts.dataDirectory(), data -> isContained(data, source))
-                    : parts.dataDirectory().moveAside();
+                    : parts.dataDirectory().asides().moveAside();
             if (Files.exists(aside)) {
                 LOG.warn("moved the data directory to {}", aside);
             }

@@ -125,12 +125,13 @@ final class ReplicaCreation {
         try {
             List<Path> tablespaces = source.isPresent() ? source.get().tablespaces() : List.of();
             MountTable mounts = MountTable.read();
-            dataDirectory.prepareStaging();
+            dataDirectory.staging().prepare();
             dataDirectory.outer().expect(tablespaces);
             requireEmpty(); // a volume may have arrived during an earlier method
-            dataDirectory.markFounding(); // what a killed agent leaves half-made is never taken for a whole copy
+            // what a killed agent leaves half-made is never taken for a whole copy
+            dataDirectory.marks().markFounding();
             return Proof.ownCopy("it was empty before the method " + method.name() + ", which has failed", mounts)
-                    .and(dataDirectory::requireUnfinished);
+                    .and(dataDirectory.marks()::requireUnfinished);
         } catch (IOException e) {
             throw new OperationFailedException("cannot prepare " + dataDirectory.path() + ": " + e.getMessage(), e);
         }
@@ -142,19 +143,19 @@ final class ReplicaCreation {
             new OldData(dataDirectory, dataDirectory.realPath()).remove(List.of(), remains);
         } catch (IOException e) {
             LOG.warn("{}", e.getMessage());
-            LOG.warn("the unfinished copy is now in {}", dataDirectory.moveToFailed());
+            LOG.warn("the unfinished copy is now in {}", dataDirectory.asides().moveToFailed());
         }
-        dataDirectory.clearStaging();
+        dataDirectory.staging().clear();
     }
 
     private void end(boolean made, Proof remains) throws OperationFailedException {
         try {
             if (made) {
-                dataDirectory.acceptFilled();
+                dataDirectory.staging().acceptFilled();
             } else {
                 clear(remains);
             }
-            dataDirectory.unmarkFounding();
+            dataDirectory.marks().unmarkFounding();
         } catch (IOException e) {
             throw new OperationFailedException("cannot clear " + dataDirectory.path() + " after a failed try: " + e.getMessage(), e);
         }

@@ -175,7 +175,7 @@ public final class Rewind {
                 .orElse("unknown");
         try (CommonWal common = new CommonWal(dataDirectory, new WalSegments(dataDirectory.path(), before.walSegmentBytes()))) {
             common.hold(upstream.identify());
-            dataDirectory.markRewind();
+            dataDirectory.marks().markRewind();
             dataDirectory.unmarkStandby(); // single-user mode, which pg_rewind uses to recover, refuses to run with it
             if (wasStandby && mistakesTimeline(before.data())) {
                 new CrashRecovery(dataDirectory, control, files, programs).writeCheckpoint(work, settings, before);
@@ -199,7 +199,7 @@ public final class Rewind {
             arguments.add("--progress");
             Map<String, String> environment = new HashMap<>(upstream.environment());
             environment.put("LANG", "C");
-            environment.putAll(dataDirectory.stalePid()); // pg_rewind may start a server program, too
+            environment.putAll(dataDirectory.pidFile().stalePid()); // pg_rewind may start a server program, too
             Programs.Result result;
             try (RestoreGate.Loan loan = openGate(settings)) {
                 result = run(work, arguments, environment, restores ? Optional.empty() : restore);
@@ -211,7 +211,7 @@ public final class Rewind {
             boolean hasOwnRecord = wasStandby && control.read().filter(c -> wasReplica(c.data())).isEmpty();
             if (done || (!touched && !hasOwnRecord)) {
                 dataDirectory.markStandby();
-                dataDirectory.unmarkRewind();
+                dataDirectory.marks().unmarkRewind();
             }
             if (!done) {
                 throw new OperationFailedException("pg_rewind from " + upstream

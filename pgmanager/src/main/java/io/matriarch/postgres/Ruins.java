@@ -33,18 +33,19 @@ final class Ruins {
             if (dataDirectory.kind() != PostgresStatus.DataDirectory.EMPTY) {
                 dataDirectory.outer().accept(); // whoever put the data there has filled its tablespaces, too
             }
-            if (!dataDirectory.isHalfFounded()) {
+            if (!dataDirectory.marks().isHalfFounded()) {
                 return;
             }
             boolean wasMountedSince = MountTable.read().isMountPoint(dataDirectory.realPath());
             if (dataDirectory.kind() == PostgresStatus.DataDirectory.EMPTY || wasMountedSince) {
-                dataDirectory.unmarkFounding();
+                dataDirectory.marks().unmarkFounding();
                 return;
             }
             if (!server.killAll(PATIENCE)) {
                 throw new PostgresSetupException("some processes of " + dataDirectory.path() + " cannot be killed");
             }
-            LOG.warn("the bootstrap of the cluster was interrupted; its incomplete data is now in {}", dataDirectory.moveToFailed());
+            LOG.warn("the bootstrap of the cluster was interrupted; its incomplete data is now in {}",
+                    dataDirectory.asides().moveToFailed());
         } catch (IOException e) {
             throw new PostgresSetupException("cannot remove the incomplete cluster in " + dataDirectory.path() + ": " + e);
         }

@@ -77,7 +77,7 @@ public final class ServerProcess implements AutoCloseable {
             known = ProcessTable.look(started.pid());
             return known;
         }
-        known = dataDirectory.pidFilePid()
+        known = dataDirectory.pidFile().pid()
                 .filter(pid -> ProcessTable.isServerOf(pid, dataDirectory.realPath(), executables))
                 .flatMap(ProcessTable::look);
         known.ifPresent(p -> {
@@ -148,7 +148,8 @@ public final class ServerProcess implements AutoCloseable {
                 ProcessBuilder builder = new ProcessBuilder(words(arguments, primary)).directory(dataDirectory.path().toFile())
                         .redirectInput(Path.of("/dev/null").toFile()).redirectErrorStream(true);
                 programs.prepareServer(builder.environment());
-                builder.environment().putAll(dataDirectory.stalePid()); // no process of the data directory is left
+                // no process of the data directory is left
+                builder.environment().putAll(dataDirectory.pidFile().stalePid());
                 logStart = log.prepare();
                 child = builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.file().toFile())).start();
                 meantToRun = true;
@@ -198,8 +199,8 @@ public final class ServerProcess implements AutoCloseable {
             if (postmaster.isEmpty()) {
                 throw failedStart("PostgreSQL did not start: ");
             }
-            boolean mine = dataDirectory.pidFilePid().filter(pid -> pid == postmaster.get().pid()).isPresent();
-            if (mine && dataDirectory.acceptsConnections()) {
+            boolean mine = dataDirectory.pidFile().pid().filter(pid -> pid == postmaster.get().pid()).isPresent();
+            if (mine && dataDirectory.pidFile().acceptsConnections()) {
                 startFailure = Optional.empty();
                 return true;
             }

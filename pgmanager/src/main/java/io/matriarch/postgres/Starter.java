@@ -324,7 +324,7 @@ public final class Starter {
     }
 
     private void refuseHalfRewound() throws OperationFailedException {
-        if (dataDirectory.isHalfRewound()) {
+        if (dataDirectory.marks().isHalfRewound()) {
             throw new OperationFailedException("a rewind of " + dataDirectory.path()
                     + " was interrupted; the data cannot be used until it is reinitialized from another member."
                     + " If the data was replaced manually, delete " + dataDirectory.sibling("rewinding"));

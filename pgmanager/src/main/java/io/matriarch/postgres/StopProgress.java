@@ -46,7 +46,7 @@ public final class StopProgress {
     }
 
     private List<ProcessTable.Identity> children() {
-        Set<Long> pids = dataDirectory.pidFilePid().flatMap(ProcessTable::look).map(ProcessTable::children)
+        Set<Long> pids = dataDirectory.pidFile().pid().flatMap(ProcessTable::look).map(ProcessTable::children)
                 .orElse(Set.of());
         return pids.stream().map(ProcessTable::look).flatMap(Optional::stream).toList();
     }

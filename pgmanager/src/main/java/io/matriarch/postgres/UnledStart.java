@@ -23,7 +23,8 @@ public final class UnledStart {
      */
     public static Optional<Operation> of(Path dataDir, Duration patience) {
         DataDirectory data = new DataDirectory(dataDir);
-        if (data.kind() != PostgresStatus.DataDirectory.PRESENT || data.isHalfRewound() || data.isHalfFounded() || !new ConfigCache(data).saysManaged()
+        if (data.kind() != PostgresStatus.DataDirectory.PRESENT || data.marks().isHalfRewound()
+                || data.marks().isHalfFounded() || !new ConfigCache(data).saysManaged()
                 || Files.exists(new UpgradeHome(data).path())) { // the data may be of a version that the cluster has left
             return Optional.empty();
         }

@@ -59,7 +59,7 @@ final class VolumeSurvey {
 
     private boolean isServerRunning() {
         reading = data.path();
-        Optional<Long> pid = data.pidFilePid();
+        Optional<Long> pid = data.pidFile().pid();
         try {
             return pid.isPresent() && Files.isSameFile(ProcessTable.PROC.resolve(pid.get() + "/cwd"), data.path());
         } catch (IOException e) {
@@ -101,7 +101,7 @@ final class VolumeSurvey {
     /** Returns the links of the data directory, or the recorded links if there is no complete one. */
     private VolumeRecord layout(VolumeRecord known) throws IOException {
         reading = data.path();
-        if (data.kind() != PostgresStatus.DataDirectory.PRESENT || data.isHalfFounded()) {
+        if (data.kind() != PostgresStatus.DataDirectory.PRESENT || data.marks().isHalfFounded()) {
             return known.data().equals(data.path()) ? known : VolumeRecord.empty(data.path());
         }
         List<Path> tablespaces = new ArrayList<>();

@@ -56,7 +56,8 @@
  * <li>Configuration files: {@link ConfigurationFiles}, {@link SettingsFile}, {@link Parameters}, {@link KnownParameters},
  * {@link ServerSettings}, {@link ValueText}, {@link ConfigCache}, {@link SettingsTree}, {@link SettingsWriter},
  * {@link OwnConfig}
- * <li>Files: {@link DataDirectory}, {@link OldData}, {@link DurableFiles}
+ * <li>Files: {@link DataDirectory}, {@link PidFile}, {@link WorkMarks}, {@link StagingDirectory},
+ * {@link AsideDirectories}, {@link OldData}, {@link DurableFiles}
  * <li>The ports of the features: {@link Backups}, {@link BackupFiles}, {@link RestoreSite}, {@link UpgradeSite}
  * <li>What starts and rewinds need of backups and upgrades: {@link PgBackRestConfig}, {@link RestoreMark},
  * {@link CarriedFiles}, {@link VersionSettings}

@@ -358,7 +358,7 @@ public final class ArchiveAccess implements AutoCloseable {
         @Override
         public boolean hasReplayedOwnWal() {
             boolean waits = seen.filter(status -> status.closed() != Closed.NO).isPresent();
-            return parts.server.postmaster().isPresent() && (waits || parts.data.acceptsConnections());
+            return parts.server.postmaster().isPresent() && (waits || parts.data.pidFile().acceptsConnections());
         }
     }
 

@@ -117,7 +117,8 @@ public final class BacklogArchiver implements AutoCloseable {
                 return;
             }
             Optional<ProcessTable.Identity> postmaster = parts.server.postmaster();
-            if (postmaster.isEmpty() || postmaster.get().equals(idle) || !parts.dataDirectory.acceptsConnections()) {
+            if (postmaster.isEmpty() || postmaster.get().equals(idle)
+                    || !parts.dataDirectory.pidFile().acceptsConnections()) {
                 return;
             }
             Mode known = mode;

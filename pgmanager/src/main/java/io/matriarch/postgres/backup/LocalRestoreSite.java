@@ -362,7 +362,7 @@ public final class LocalRestoreSite implements RestoreSite, AutoCloseable {
         if (OldData.control(live.path()).isPresent()) {
             DurableFiles.replace(replicaControl(), Files.readAllBytes(live.path().resolve("global/pg_control")), false);
         }
-        live.unmarkRewind();
+        live.marks().unmarkRewind();
         return "the replica's data is now in " + DurableFiles.move(live.realPath(), directory().data());
     }
 
@@ -383,7 +383,7 @@ public final class LocalRestoreSite implements RestoreSite, AutoCloseable {
         if (!OuterDirectories.isVacant(live.realPath())) {
             keep(id);
         }
-        live.unmarkRewind();
+        live.marks().unmarkRewind();
         copy = Optional.empty();
         return "moved the restored data to " + DurableFiles.move(data, live.realPath());
     }

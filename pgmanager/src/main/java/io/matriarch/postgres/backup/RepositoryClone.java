@@ -72,18 +72,19 @@ public record RepositoryClone(DataDirectory dataDirectory, Programs programs, Su
     private void restore(Work work, Repository repository, BackupCatalog.Backup backup, ServerSettings settings)
             throws OperationFailedException, IOException {
         try {
-            dataDirectory.prepareStaging();
+            dataDirectory.staging().prepare();
             // pgBackRest syncs the directories at the end, during which nothing arrives
-            new WatchedCopy(dataDirectory.staging(), RestoreGate.patience(settings).multipliedBy(2)).run(() -> {
-                repository.restore(backup.label(), new Repository.Place(dataDirectory.staging(), Optional.empty()),
+            new WatchedCopy(dataDirectory.staging().path(), RestoreGate.patience(settings).multipliedBy(2)).run(() -> {
+                repository.restore(backup.label(),
+                        new Repository.Place(dataDirectory.staging().path(), Optional.empty()),
                         percent -> work.report(Optional.of(new TaskProgress(TaskProgress.Kind.CLONE, backup.bytes() * percent / 100, backup.bytes()))));
                 return null;
             });
-            dataDirectory.adoptStaging();
+            dataDirectory.staging().adopt();
             LOG.info("replica has been created using backup {}", backup.label());
         } finally {
             work.report(Optional.empty());
-            dataDirectory.clearStaging();
+            dataDirectory.staging().clear();
         }
     }
 }

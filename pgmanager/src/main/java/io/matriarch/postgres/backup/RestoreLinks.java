@@ -29,7 +29,7 @@ record RestoreLinks(PgBackRest tool, PgBackRestConfig config, Repository.Place p
     }
 
     private boolean isOverOwnData() {
-        return place.tablespaces().isEmpty() && !place.data().equals(config.dataDirectory().staging());
+        return place.tablespaces().isEmpty() && !place.data().equals(config.dataDirectory().staging().path());
     }
 
     private Path live() {

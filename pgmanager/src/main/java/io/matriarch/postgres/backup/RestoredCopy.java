@@ -108,7 +108,7 @@ final class RestoredCopy {
         recovery = new CopyRecovery(server, data, leads ? Purpose.LEAD : Purpose.READ, progress);
         try {
             server.kill();
-            Optional<String> obstacle = order.beside() ? Optional.empty() : directory.live().stagingObstacle();
+            Optional<String> obstacle = order.beside() ? Optional.empty() : directory.live().staging().obstacle();
             if (obstacle.isPresent()) {
                 throw new OperationFailedException("the data directory cannot be replaced: " + obstacle.get());
             }

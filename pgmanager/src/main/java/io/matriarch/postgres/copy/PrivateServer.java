@@ -169,7 +169,8 @@ public final class PrivateServer {
 
     /** Checks whether the server accepts connections. */
     public boolean isOpen() {
-        return new DataDirectory(data).pidFileLine(8).filter(status -> status.equals("ready") || (hotStandby && status.equals("standby"))).isPresent();
+        return new DataDirectory(data).pidFile().line(8)
+                .filter(status -> status.equals("ready") || (hotStandby && status.equals("standby"))).isPresent();
     }
 
     public Connection connect(String database) throws SQLException {

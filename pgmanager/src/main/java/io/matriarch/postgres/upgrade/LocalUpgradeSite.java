@@ -192,7 +192,8 @@ public final class LocalUpgradeSite implements UpgradeSite, AutoCloseable {
         } catch (SQLException e) {
             failures = List.of("The statistics or the extensions could not be updated: " + e.getMessage());
         }
-        if (failures.isEmpty() || (parts.server().postmaster().equals(server) && home.live().acceptsConnections())) {
+        if (failures.isEmpty()
+                || (parts.server().postmaster().equals(server) && home.live().pidFile().acceptsConnections())) {
             List<String> all = new ArrayList<>(failures);
             if (Files.exists(home.warnings())) {
                 all.addAll(Files.readAllLines(home.warnings()));

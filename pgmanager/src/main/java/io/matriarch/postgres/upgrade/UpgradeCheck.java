@@ -126,7 +126,7 @@ final class UpgradeCheck {
 
     private void place(UpgradeInventory has) throws IOException, OperationFailedException {
         Path data = home.live().realPath();
-        home.live().stagingObstacle().ifPresent(why -> found.obstacle(why + "."));
+        home.live().staging().obstacle().ifPresent(why -> found.obstacle(why + "."));
         for (Path entry : DataDirectory.entries(data)) {
             if (Mounts.isMountPoint(entry)) {
                 found.obstacle(entry + " is a mount point, and cannot move with the data. Use a symbolic link.");

@@ -196,7 +196,7 @@ record UpgradeSteps(UpgradeHome home, Operations.Parts parts, Programs programs,
 
     private Optional<String> obstacleToKeeping() throws IOException {
         Files.deleteIfExists(home.live().path().resolve(CatalogPack.FILE)); // only a follower needed it
-        Optional<String> place = home.live().asideObstacle(settings.tools().basebackupOptions());
+        Optional<String> place = home.live().asides().obstacle(settings.tools().basebackupOptions());
         return place.isPresent() ? place : CopyRoom.obstacle(home.live());
     }
 
@@ -210,6 +210,6 @@ record UpgradeSteps(UpgradeHome home, Operations.Parts parts, Programs programs,
         }
         new CarriedFiles(home.live()).save();
         new OwnTimelineFile(home.live()).delete();
-        return "moved the data that the cluster has given up to " + home.live().moveAside();
+        return "moved the data that the cluster has given up to " + home.live().asides().moveAside();
     }
 }

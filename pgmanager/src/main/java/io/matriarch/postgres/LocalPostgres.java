@@ -29,14 +29,12 @@ import io.matriarch.postgres.backup.LocalBackups;
 import io.matriarch.postgres.backup.LocalRestoreSite;
 import io.matriarch.postgres.backup.RepositoryClone;
 import io.matriarch.postgres.upgrade.LocalUpgradeSite;
-import java.io.IOException;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,100 +43,55 @@ public final class LocalPostgres implements Postgres {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalPostgres.class);
 
-    private final AtomicReference<ServerSettings> settings;
-    private final DataDirectory dataDirectory;
-    private final ConfigCache cache;
-    private final OwnConfig ownConfig;
-    private final ConfigurationFiles files;
-    private final ControlFile control;
-    private final Programs programs;
-    private final ExitWatch exits = new ExitWatch();
-    private final ServerLog log;
-    private final Guard guard;
-    private final ServerProcess server;
-    private final Premises premises;
-    private final LocalSql sql;
-    private final FollowedSource followed;
-    private final Slots slots;
-    private final Heartbeat heartbeat;
-    private final Monitor monitor;
+    private final ServerParts core;
+    private final AppliedSettings applied;
     private final OperationRunner runner;
     private final Cut cut;
-    private final Hooks hooks;
-    private final Drain drain;
-    private final HbaReader hba;
     private final BacklogArchiver archiver;
     private final ArchiveAccess archive;
     private final Operations operations;
     private final DivergedWal diverged;
-    private final WaitingCommits waitingCommits;
     private final PostgresFactFinder facts;
     private final LocalRestoreSite restores;
     private final LocalUpgradeSite upgrades;
     private final Backups.Source backups;
     private volatile Timeline timeline = Timeline.UNKNOWN;
-    private boolean applied;
-    private boolean reloadWanted;
     private long looks;
 
-    private LocalPostgres(ServerSettings initial, BootstrapConfig bootstrap, Programs programs, GuardSetup guarding) {
-        this.programs = programs;
-        programs.configure(initial.local().privateSettings().environment());
-        settings = new AtomicReference<>(initial);
-        PostgresqlConfig local = initial.local();
-        dataDirectory = new DataDirectory(local.dataDir());
-        cache = new ConfigCache(dataDirectory);
-        ownConfig = new OwnConfig(dataDirectory, initial.scope(), local.connectAddress(), bootstrap.dcs());
-        files = ConfigurationFiles.judgedBy(programs, dataDirectory, local.configDir().toAbsolutePath().normalize());
-        files.renameAsStarted(initial.configBaseName());
-        settings.set(files.withStandbysOnDisk(initial));
-        control = new ControlFile(dataDirectory.path(), programs);
-        log = new ServerLog(dataDirectory);
-        guard = Guard.of(guarding, dataDirectory, programs, log, settings::get, exits::tell);
-        server = new ServerProcess(dataDirectory, control, programs, log, exits, guard);
-        PortCheck ports = new PortCheck(programs);
-        premises = new Premises(dataDirectory, ports);
-        LocalAddress address = new LocalAddress(dataDirectory, settings::get);
-        heartbeat = new Heartbeat(address::ordinary, dataDirectory.pidFile()::refusesConnections, dataDirectory.path());
-        sql = new LocalSql(address::ordinary, heartbeat);
-        hba = new HbaReader(heartbeat);
-        waitingCommits = new WaitingCommits(sql);
-        PgPass pgpass = new PgPass(local.pgpass().orElse(dataDirectory.sibling("pgpass")));
-        followed = new FollowedSource(files, server, sql, pgpass);
-        SlotProofs proofs = new SlotProofs(upstream -> new UpstreamServer(upstream, settings.get(), pgpass));
-        slots = new Slots(sql, proofs);
-        monitor = new Monitor(dataDirectory, control, server, heartbeat, proofs, exits, settings::get);
-        RecoverySync sync = new RecoverySync(() -> programs.binaries().majorVersion(), name -> files.mention(settings.get(), name));
-        Starter starter = new Starter(dataDirectory, files, control, server, sql, sync, settings::get);
-        Founding founding = new Founding(dataDirectory, programs, files, starter, bootstrap,
-                new Founding.Tools(settings::get, address, sql, pgpass));
-        hooks = new Hooks(settings::get, programs);
-        drain = new Drain(new ClientSessions(sql, server), guard, exits::tell);
-        restores = new LocalRestoreSite(dataDirectory, programs, settings::get, exits::tell);
-        Operations.Parts parts = new Operations.Parts(dataDirectory, files, control, server, sql, starter,
-                new ReplicaCreation(dataDirectory, programs, new BaseBackup(dataDirectory, programs), ports,
-                        new RepositoryClone(dataDirectory, programs, restores::unusableBackups)::run),
-                new Rewind(dataDirectory, control, files, programs), founding, hooks);
-        diverged = new DivergedWal(dataDirectory, sql, new OwnThread("keep-wal"));
-        operations = new Operations(parts, settings::get, pgpass, drain, diverged);
-        upgrades = new LocalUpgradeSite(parts, programs, settings::get, pgpass, exits::tell);
-        backups = dynamic -> LocalBackups.of(settings.get().withDynamic(dynamic), programs, address::ordinary, restores);
-        archive = new ArchiveAccess(new ArchiveAccess.Parts(dataDirectory, files, control, server, pgpass), settings::get);
+    private LocalPostgres(ServerParts core) {
+        this.core = core;
+        DataDirectory data = core.dataDirectory;
+        Programs programs = core.programs;
+        Supplier<ServerSettings> settings = core.settings::get;
+        restores = new LocalRestoreSite(data, programs, settings, core.exits::tell);
+        ReplicaCreation creation = new ReplicaCreation(data, programs, new BaseBackup(data, programs), core.ports,
+                new RepositoryClone(data, programs, restores::unusableBackups)::run);
+        Operations.Parts parts = new Operations.Parts(data, core.files, core.control, core.server, core.sql,
+                core.starter, creation, new Rewind(data, core.control, core.files, programs), core.founding,
+                core.hooks);
+        diverged = new DivergedWal(data, core.sql, new OwnThread("keep-wal"));
+        operations = new Operations(parts, settings, core.pgpass, core.drain, diverged);
+        upgrades = new LocalUpgradeSite(parts, programs, settings, core.pgpass, core.exits::tell);
+        backups = dynamic -> LocalBackups.of(settings.get().withDynamic(dynamic), programs, core.address::ordinary,
+                restores);
+        archive = new ArchiveAccess(new ArchiveAccess.Parts(data, core.files, core.control, core.server, core.pgpass),
+                settings);
         runner = new OperationRunner(work -> {
-            premises.prepare(work.operation(), server, programs, settings.get());
+            core.premises.prepare(work.operation(), core.server, programs, settings.get());
             if (work.operation() instanceof Operation.UpgradeStep step) {
                 return upgrades.run(work, step);
             }
             String outcome = work.operation() instanceof Operation.RestoreStep step ? restores.run(work, step, parts)
                     : archive.during(work, operations::run);
-            ownConfig.renew();
+            core.ownConfig.renew();
             return outcome;
-        }, exits::tell);
-        archiver = new BacklogArchiver(new BacklogArchiver.Parts(dataDirectory, control, server, sql, new ReadyWal(dataDirectory.path(), files, programs),
-                new PredecessorWal(dataDirectory, sql, upstream -> new UpstreamServer(upstream, settings.get(), pgpass)),
-                () -> runner.running().map(Work::operation)), settings::get);
-        facts = new PostgresFactFinder(settings::get, address::ordinary, programs, pgpass, parts, archiver::facts);
-        cut = new Cut(new Cut.Parts(dataDirectory, files, control, server, sql), settings::get);
+        }, core.exits::tell);
+        archiver = new BacklogArchiver(new BacklogArchiver.Parts(data, core.control, core.server, core.sql,
+                new ReadyWal(data.path(), core.files, programs), new PredecessorWal(data, core.sql, core::upstream),
+                () -> runner.running().map(Work::operation)), settings);
+        facts = new PostgresFactFinder(settings, core.address::ordinary, programs, core.pgpass, parts, archiver::facts);
+        cut = new Cut(new Cut.Parts(data, core.files, core.control, core.server, core.sql), settings);
+        applied = new AppliedSettings(core, cut, () -> runner.running().isPresent(), LOG);
     }
 
     /**
@@ -161,7 +114,8 @@ public final class LocalPostgres implements Postgres {
         ServerSettings known = new ConfigCache(dataDirectory).latest(settings);
         PostgresBinaries binaries = FittingPrograms.of(dataDirectory, known.tools());
         known.parameters().warnings().forEach(LOG::warn);
-        return new LocalPostgres(known, bootstrap, new Programs(binaries, prefix, known.exported()), guarding);
+        Programs programs = new Programs(binaries, prefix, known.exported());
+        return new LocalPostgres(new ServerParts(known, bootstrap, programs, guarding));
     }
 
     /**
@@ -171,7 +125,8 @@ public final class LocalPostgres implements Postgres {
      * @param port whether that has to be free, too
      */
     public Optional<String> obstacle(boolean port) {
-        return server.postmaster().isPresent() ? Optional.empty() : premises.obstacle(settings.get(), port);
+        return core.server.postmaster().isPresent() ? Optional.empty()
+                : core.premises.obstacle(core.settings.get(), port);
     }
 
     /**
@@ -183,7 +138,7 @@ public final class LocalPostgres implements Postgres {
      */
     public void clearRuins() {
         diverged.resume();
-        premises.clearRuins(server, programs, settings.get());
+        core.premises.clearRuins(core.server, core.programs, core.settings.get());
     }
 
     /** Why the server cannot be run by the present operating system user; empty when it can. */
@@ -194,14 +149,15 @@ public final class LocalPostgres implements Postgres {
     @Override
     public PostgresStatus observe(Duration timeout) {
         if (looks++ % 64 == 0) {
-            log.bound();
+            core.log.bound();
             archiver.start();
         }
-        PostgresStatus status = monitor.look(timeout, runner.running());
+        PostgresStatus status = core.monitor.look(timeout, runner.running());
         timeline = status.timeline();
         archive.observed(status);
-        waitingCommits.observed(status);
-        return status.withSync(settings.get().standbysOf(status), cut.epoch()).withGuard(guard.state(status.alive()));
+        core.waitingCommits.observed(status);
+        return status.withSync(core.settings.get().standbysOf(status), cut.epoch())
+                .withGuard(core.guard.state(status.alive()));
     }
 
     @Override
@@ -246,7 +202,7 @@ public final class LocalPostgres implements Postgres {
 
     @Override
     public Optional<Drained> takeDrained() {
-        return drain.take();
+        return core.drain.take();
     }
 
     @Override
@@ -261,43 +217,42 @@ public final class LocalPostgres implements Postgres {
 
     @Override
     public boolean fence(Duration timeout) {
-        return server.fence(runner.running(), timeout);
+        return core.server.fence(runner.running(), timeout);
     }
 
     @Override
     public void nudge() {
-        server.nudge();
+        core.server.nudge();
     }
 
     @Override
     public Optional<WalStreams> streams() {
-        return Optional.of(new LocalWalStreams(sql, server));
+        return Optional.of(new LocalWalStreams(core.sql, core.server));
     }
 
     @Override
     public boolean resumeReplay() {
-        return PausedReplay.resume(sql);
+        return PausedReplay.resume(core.sql);
     }
 
     @Override
     public boolean unblockReplay() {
-        return Starter.RecoveryConflicts.resolve(sql, server);
+        return Starter.RecoveryConflicts.resolve(core.sql, core.server);
     }
 
     @Override
     public boolean changeSlots(List<SlotStep> steps) {
-        return slots.change(steps);
+        return core.slots.change(steps);
     }
 
     @Override
     public Map<String, Object> cachedConfig() {
-        return ownConfig.read();
+        return core.ownConfig.read();
     }
 
     @Override
     public boolean applySettings(Map<String, Object> dynamicConfig) {
-        ownConfig.store(dynamicConfig);
-        return apply(settings.get().withDynamic(dynamicConfig));
+        return applied.setDynamic(dynamicConfig);
     }
 
     /**
@@ -306,74 +261,27 @@ public final class LocalPostgres implements Postgres {
      * configuration directory and programs stay as they were.
      */
     public boolean reconfigure(PostgresqlConfig config) {
-        reloadWanted = true;
-        programs.configure(config.privateSettings().environment());
-        return apply(settings.get().withLocal(config));
-    }
-
-    private boolean apply(ServerSettings wanted) {
-        boolean ofThisRole = !wanted.dependOnRole() || files.areOfReplica() == dataDirectory.isMarkedStandby();
-        if (wanted.equals(settings.get()) && applied && !reloadWanted && ofThisRole) {
-            return true;
-        }
-        settings.set(wanted);
-        applied = true;
-        wanted.warnings().forEach(LOG::warn);
-        if (runner.running().isPresent() || dataDirectory.kind() != PostgresStatus.DataDirectory.PRESENT) {
-            return true; // the next start writes the files
-        }
-        try {
-            new SettingsWriter(dataDirectory, files, control, server, followed, cut, hooks).write(wanted, reloadWanted);
-            reloadWanted = false;
-            return true;
-        } catch (IOException | SQLException | OperationFailedException e) {
-            applied = false;
-            LOG.warn("cannot apply the settings: {}", e.getMessage());
-            return false;
-        }
+        return applied.setLocal(config);
     }
 
     @Override
     public boolean setStandbyNames(String names) {
-        return setStandbyNames(names, settings.get().standbySlots());
+        return setStandbyNames(names, core.settings.get().standbySlots());
     }
 
     @Override
     public boolean setStandbyNames(String names, List<String> standbySlots) {
-        return standbyNames(Optional.of(names), standbySlots);
+        return applied.setStandbyNames(Optional.of(names), standbySlots);
     }
 
     @Override
     public boolean setStandbySlots(List<String> standbySlots) {
-        ServerSettings old = settings.get();
-        LOG.info("Assigning synchronized_standby_slots to {}", standbySlots);
-        reloadWanted = true; // an earlier attempt may have written the file, and failed to reload
-        boolean done = apply(old.withStandbySlots(standbySlots));
-        settings.updateAndGet(now -> done ? now : old); // the next round repeats a failed attempt
-        return done;
+        return applied.setStandbySlots(standbySlots);
     }
 
     @Override
     public boolean releaseStandbyNames() {
-        return standbyNames(Optional.empty(), List.of());
-    }
-
-    /** Writes and reloads even when nothing changed: the server may have missed it before. */
-    private boolean standbyNames(Optional<String> names, List<String> standbySlots) {
-        try {
-            if (names.isPresent() && dataDirectory.kind() == PostgresStatus.DataDirectory.PRESENT) {
-                files.stripStandbyNames();
-            }
-            boolean same = settings.get().standbyNames().equals(names) && applied;
-            boolean done = apply(settings.get().withStandbyNames(names).withStandbySlots(standbySlots));
-            if (done && same && server.postmaster().isPresent()) {
-                server.reload();
-            }
-            return done;
-        } catch (IOException | OperationFailedException e) {
-            LOG.warn("cannot set synchronous_standby_names: {}", e.getMessage());
-            return false;
-        }
+        return applied.setStandbyNames(Optional.empty(), List.of());
     }
 
     @Override
@@ -393,42 +301,42 @@ public final class LocalPostgres implements Postgres {
 
     @Override
     public Optional<TimelineHistory> timelineHistory() {
-        return dataDirectory.history(timeline);
+        return core.dataDirectory.history(timeline);
     }
 
     @Override
     public void feed(LeaderLock lock, Tick deadline) {
-        guard.feed(lock, deadline);
+        core.guard.feed(lock, deadline);
     }
 
     @Override
     public void spare(LeaderLock lock, Tick until) {
-        guard.spare(lock, until);
+        core.guard.spare(lock, until);
     }
 
     @Override
     public void continues(LeaderLock from, LeaderLock to) {
-        guard.continues(from, to);
+        core.guard.continues(from, to);
     }
 
     @Override
     public GuardSight guardSight(Duration patience) {
-        return guard.sight(patience);
+        return core.guard.sight(patience);
     }
 
     @Override
     public boolean arm(LeaseId lease, Revision epoch) {
-        return guard.arm(epoch, server.postmaster());
+        return core.guard.arm(epoch, core.server.postmaster());
     }
 
     @Override
     public boolean disarm() {
-        return guard.disarm();
+        return core.guard.disarm();
     }
 
     /** Who gets in how; empty while the server does not tell. For one thread, and may take seconds. */
     public Optional<HbaRules> hbaRules() {
-        return hba.read();
+        return core.hba.read();
     }
 
     @Override
@@ -453,32 +361,32 @@ public final class LocalPostgres implements Postgres {
 
     /** Whether a server of the data directory runs, in whatever state. */
     public boolean isRunning() {
-        return server.postmaster().isPresent();
+        return core.server.postmaster().isPresent();
     }
 
     /** Whether the running server is unguarded, and its last agent, ours or Patroni's, exited during a pause. */
     public boolean isLeftInPause() {
-        return isRunning() && cache.saysPaused() && guard.isOff();
+        return isRunning() && core.cache.saysPaused() && core.guard.isOff();
     }
 
     /** Whether a guard that runs says that it watches PostgreSQL under this lock; asked by an agent that comes back. */
     public boolean isWatchedUnder(Revision epoch) {
-        return guard.isWatching(epoch);
+        return core.guard.isWatching(epoch);
     }
 
     /** Whether a guard runs PostgreSQL and kills it when its time has ended. */
     public boolean isGuarded() {
-        return guard.isUsed();
+        return core.guard.isUsed();
     }
 
     @Override
     public void call(CallbackAction action, PostgresRole role) {
-        hooks.call(action, role);
+        core.hooks.call(action, role);
     }
 
     @Override
     public void onExit(Runnable listener) {
-        exits.add(listener);
+        core.exits.add(listener);
     }
 
     @Override
@@ -489,12 +397,12 @@ public final class LocalPostgres implements Postgres {
         archiver.close();
         diverged.close();
         archive.close();
-        waitingCommits.close();
-        hooks.close();
-        slots.close();
-        heartbeat.close();
-        guard.close();
-        server.close();
-        exits.close();
+        core.waitingCommits.close();
+        core.hooks.close();
+        core.slots.close();
+        core.heartbeat.close();
+        core.guard.close();
+        core.server.close();
+        core.exits.close();
     }
 }

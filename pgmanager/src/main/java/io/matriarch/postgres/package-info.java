@@ -7,7 +7,7 @@
  * <p>Where things are:
  * <ul>
  * <li>The port (and who stands behind it): {@link Postgres}, {@link LocalPostgres}, {@link UnusablePostgres},
- * {@link SurvivingPrimary}, {@link UnledStart}, {@link PostgresSetupException}
+ * {@link ServerParts}, {@link SurvivingPrimary}, {@link UnledStart}, {@link PostgresSetupException}
  * <li>What is seen (of the server, without a new session for each look): {@link Monitor}, {@link Heartbeat},
  * {@link HeartbeatProgress}, {@link StatusDelay},
  * {@link CommitSettings},
@@ -55,7 +55,7 @@
  * {@link UnixSocketFactory}, {@link EncryptedKeyFactory}
  * <li>Configuration files: {@link ConfigurationFiles}, {@link SettingsFile}, {@link Parameters}, {@link KnownParameters},
  * {@link ServerSettings}, {@link ValueText}, {@link ConfigCache}, {@link SettingsTree}, {@link SettingsWriter},
- * {@link OwnConfig}
+ * {@link AppliedSettings}, {@link OwnConfig}
  * <li>Files: {@link DataDirectory}, {@link PidFile}, {@link WorkMarks}, {@link StagingDirectory},
  * {@link AsideDirectories}, {@link OldData}, {@link DurableFiles}
  * <li>The ports of the features: {@link Backups}, {@link BackupFiles}, {@link RestoreSite}, {@link UpgradeSite}

@@ -33,7 +33,7 @@ class TidyTest {
             Map.entry("pressure", Set.of()),
             Map.entry("identity", Set.of("cluster", "config")),
             Map.entry("dcs", Set.of("cluster", "store", "config")),
-            Map.entry("raft", Set.of("pressure", "removal", "tls", "dcs", "store", "cluster", "config")),
+            Map.entry("raft", Set.of("identity", "pressure", "removal", "tls", "dcs", "store", "cluster", "config")),
             Map.entry("etcd", Set.of("identity", "tls", "dcs", "store", "cluster", "config")),
             Map.entry("backup", Set.of("cluster", "config")),
             Map.entry("ha", Set.of("backup", "cluster", "config")),

@@ -25,11 +25,16 @@ public record MountTable(String text) {
     public static MountTable read() throws IOException {
         StringBuilder points = new StringBuilder();
         if (System.getProperty("os.name").equals("Linux")) {
-            new String(Files.readAllBytes(KERNEL), StandardCharsets.UTF_8).lines().map(line -> line.split(" ", -1))
+            mountinfo().lines().map(line -> line.split(" ", -1))
                     .filter(fields -> fields.length > POINT)
                     .forEach(fields -> points.append(fields[POINT]).append('\n'));
         }
         return new MountTable(points.toString());
+    }
+
+    /** Returns the table of the Linux kernel, with all its fields. */
+    public static String mountinfo() throws IOException {
+        return new String(Files.readAllBytes(KERNEL), StandardCharsets.UTF_8);
     }
 
     /** Returns all mount points. They are strings, since the locale may be unable to make a path of one. */

@@ -2,8 +2,8 @@ package io.matriarch.doctor;
 
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.MemberSlots;
 import io.matriarch.cluster.SyncState;
-import io.matriarch.ha.SlotName;
 import io.matriarch.ha.SlotSettings;
 import java.util.List;
 import java.util.Locale;
@@ -60,6 +60,6 @@ final class ConsumerChecks {
     /** Checks that every election includes a listed standby. */
     private static boolean covers(String list, SyncState key) {
         List<String> listed = List.of(list.toLowerCase(Locale.ROOT).split("\\W+", -1));
-        return key.standbys().stream().filter(name -> !listed.contains(SlotName.of(name))).count() <= key.quorum();
+        return MemberSlots.coverElections(listed, key);
     }
 }

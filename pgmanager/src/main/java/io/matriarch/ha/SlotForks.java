@@ -6,6 +6,7 @@ import io.matriarch.cluster.LogicalSlots.Primary;
 import io.matriarch.cluster.LogicalSlots.Slot;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.MemberSlots;
 import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.SlotFork;
 import io.matriarch.cluster.SyncState;
@@ -129,8 +130,7 @@ final class SlotForks {
         ClusterView view = f.view().orElseThrow();
         Optional<SyncState> key = Election.key(f);
         Set<MemberName> voters = key.map(SyncState::standbys).orElse(Set.of());
-        long notAwaited = voters.stream().filter(voter -> !awaited.contains(SlotName.of(voter))).count();
-        boolean coversElections = key.isPresent() && notAwaited <= key.get().quorum();
+        boolean coversElections = key.isPresent() && MemberSlots.coverElections(awaited, key.get());
         return view.members().keySet().stream()
                 .filter(name -> awaited.contains(SlotName.of(name)) || (coversElections && voters.contains(name)))
                 .toList();

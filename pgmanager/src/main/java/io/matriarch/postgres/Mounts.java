@@ -3,7 +3,6 @@ package io.matriarch.postgres;
 import io.matriarch.config.Internal;
 import io.matriarch.removal.MountTable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import java.util.TreeSet;
 @Internal
 public final class Mounts {
 
-    private static final Path TABLE = Path.of("/proc/self/mountinfo");
     private static final int PLACE = 4;
     private static final int MOST_LINKS = 40;
 
@@ -30,7 +28,7 @@ public final class Mounts {
 
     /** Returns the mount points of volumes other than the root. Touches none of them. */
     static Set<Path> volumes() throws IOException {
-        return volumes(new String(Files.readAllBytes(TABLE), StandardCharsets.UTF_8));
+        return volumes(MountTable.mountinfo());
     }
 
     /**

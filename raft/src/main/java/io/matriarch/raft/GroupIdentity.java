@@ -2,15 +2,14 @@ package io.matriarch.raft;
 
 import io.matriarch.cluster.ForeignAnswer;
 import io.matriarch.config.HostPort;
+import io.matriarch.identity.ForeignAnswers;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -21,20 +20,16 @@ import org.slf4j.event.Level;
 final class GroupIdentity {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupIdentity.class);
-    private static final long REPORTED_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final Duration REPORTED = Duration.ofSeconds(30);
 
     /** Chooses the group of a process that is no member. The greeting is judged when the future completes. */
     interface Chooser {
         CompletableFuture<Void> heard(HostPort address, Hello hello);
     }
 
-    private record Sighting(ForeignAnswer answer, long nanos) {
-    }
-
     private final String name;
-    private final LongSupplier nanoTime;
     private final AtomicReference<Lineage> known = new AtomicReference<>(Lineage.NONE);
-    private final Map<String, Sighting> sightings = new ConcurrentSkipListMap<>();
+    private final ForeignAnswers sightings;
     private volatile Chooser chooser = (address, hello) -> CompletableFuture.completedFuture(null);
     private volatile boolean isLed;
     private volatile Level level = Level.ERROR;
@@ -42,7 +37,7 @@ final class GroupIdentity {
 
     GroupIdentity(String name, LongSupplier nanoTime) {
         this.name = name;
-        this.nanoTime = nanoTime;
+        this.sightings = new ForeignAnswers(nanoTime, REPORTED);
     }
 
     Lineage known() {
@@ -57,7 +52,7 @@ final class GroupIdentity {
     boolean replace(Lineage former, Lineage next) {
         boolean replaced = known.compareAndSet(former, next);
         if (replaced) {
-            sightings.clear();
+            sightings.clearAll();
         }
         return replaced;
     }
@@ -112,7 +107,7 @@ final class GroupIdentity {
         if (isOutsider && !hello.address().equals(address)) {
             return Optional.of(report(address, "the Raft peer " + address, sender));
         }
-        sightings.remove(address.toString());
+        sightings.clear(address.toString());
         if (own.isSame(found)) {
             known.updateAndGet(now -> now.isSame(found) ? now.with(found) : now);
         }
@@ -130,19 +125,14 @@ final class GroupIdentity {
 
     private String report(HostPort address, String expected, String found) {
         ForeignAnswer answer = new ForeignAnswer(address.toString(), expected, found);
-        Sighting before = sightings.put(answer.address(), new Sighting(answer, nanoTime.getAsLong()));
-        if (before == null || !isRecent(before) || !before.answer().equals(answer)) {
+        if (sightings.remember(answer.address(), answer)) {
             LOG.atLevel(level).log("Raft: {}. {}.", describe(answer), advice());
         }
         return describe(answer);
     }
 
-    private boolean isRecent(Sighting sighting) {
-        return nanoTime.getAsLong() - sighting.nanos() < REPORTED_NANOS;
-    }
-
     List<ForeignAnswer> foreignAnswers() {
-        return sightings.values().stream().filter(this::isRecent).map(Sighting::answer).toList();
+        return sightings.recent();
     }
 
     /** Describes the foreign answers and their fix, if there are any. */

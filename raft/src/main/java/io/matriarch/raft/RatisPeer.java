@@ -358,11 +358,6 @@ public final class RatisPeer implements AutoCloseable {
         return lookout.ended();
     }
 
-    /** For tests that look at it. */
-    Formation formation() {
-        return formation;
-    }
-
     /** The server inside, for tests that break it. */
     EmbeddedServer server() {
         return server;

@@ -1,6 +1,7 @@
 package io.matriarch.cluster;
 
 import io.matriarch.config.Internal;
+import java.util.Collection;
 import java.util.Locale;
 
 /** Names the replication slots of members, as Patroni does. */
@@ -24,5 +25,10 @@ public final class MemberSlots {
             }
         });
         return name.length() > LONGEST ? name.substring(0, LONGEST) : name.toString();
+    }
+
+    /** Checks that every election hears a standby that has one of these slots. An election hears quorum + 1 voters. */
+    public static boolean coverElections(Collection<String> slots, SyncState key) {
+        return key.standbys().stream().filter(voter -> !slots.contains(name(voter.value()))).count() <= key.quorum();
     }
 }

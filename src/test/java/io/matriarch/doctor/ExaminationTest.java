@@ -236,6 +236,8 @@ class ExaminationTest {
                 p.plant(member, "server.programs", "99.1");
             }
         }));
+        all.put(Check.WAL_FORMAT_UNKNOWN, new Fault(WARNING, "the unknown magic number 0xD11F",
+                p -> p.plant("b", "disks.unknown_magic", "0xD11F")));
         all.put(Check.PG_BINARY_NEWER, new Fault(WARNING, "PostgreSQL 15.4 is running, but the installed binaries are version 15.6",
                 p -> p.plant("a", "server.programs", "15.6")));
         all.put(Check.PASSWORD_REJECTED, new Fault(CRITICAL, "rejects the password of the replication user (b to a)", p -> rejectPassword(p, "b")));

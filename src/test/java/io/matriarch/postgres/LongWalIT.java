@@ -1,6 +1,8 @@
 package io.matriarch.postgres;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.Lsn;
@@ -11,7 +13,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
@@ -27,6 +31,21 @@ class LongWalIT extends TwoMembers {
         assertTrue(a.postgres.fence(START));
         return ControlLayout.read(Files.readAllBytes(a.config.dataDir().resolve("global/pg_control")))
                 .flatMap(new WalOnDisk(a.config.dataDir())::find).map(WalOnDisk.End::position);
+    }
+
+    /** Makes all pages look as if another build of PostgreSQL had written them. */
+    static void giveUnknownMagic(Path dataDir) throws IOException {
+        ByteBuffer magic = ByteBuffer.allocate(2).order(ByteOrder.nativeOrder()).putShort((short) 0xD11F);
+        Path wal = dataDir.resolve("pg_wal");
+        try (DirectoryStream<Path> segments = Files.newDirectoryStream(wal, "[0-9A-F]".repeat(24))) {
+            for (Path segment : segments) {
+                try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+                    for (long page = 0; page < SEGMENT; page += 8192) {
+                        file.write(magic.clear(), page);
+                    }
+                }
+            }
+        }
     }
 
     @Test
@@ -90,6 +109,36 @@ class LongWalIT extends TwoMembers {
         }
 
         assertEquals(Lsn.ZERO, a.look().walEnd());
+    }
+
+    @Test
+    void walInAnUnknownFormatIsNeitherAbsentNorDamaged() throws Exception {
+        a.mustRun(new Operation.Bootstrap());
+        a.sql("CREATE TABLE t (); SELECT pg_switch_wal(); DROP TABLE t");
+        Lsn end = endOfWal().orElseThrow();
+        Path data = a.config.dataDir();
+        ControlFile.Contents control = ControlLayout.read(Files.readAllBytes(data.resolve("global/pg_control")))
+                .orElseThrow();
+        WalOnDisk wal = new WalOnDisk(data);
+        WalSegments segments = new WalSegments(data, SEGMENT);
+        Path last = segments.wal().resolve(segments.nameAt(new Timeline(1), end));
+        try (FileChannel file = FileChannel.open(last, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(new byte[] {1, 2}), 0);
+        }
+        assertEquals(Optional.empty(), wal.unknownMagic(), "one damaged segment is no other format");
+
+        giveUnknownMagic(data);
+        assertEquals(Optional.of("0xD11F"), wal.unknownMagic());
+        assertEquals(Optional.empty(), wal.find(control));
+        assertFalse(wal.isAbsent(control));
+        assertThrows(IOException.class,
+                () -> DamagedWal.between(segments, control.data().checkpoint(), end, () -> true));
+
+        for (long segment : segments.filled().keySet()) {
+            Files.write(segments.wal().resolve(segments.nameAt(new Timeline(1), segments.lastByteOf(segment))),
+                    new byte[0]);
+        }
+        assertTrue(wal.isAbsent(control));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.agent.doctor.ConfigurationRemarks;
 import io.matriarch.agent.doctor.MemberDoctor;
@@ -138,6 +139,16 @@ class MemberDoctorIT extends TwoMembers {
             assertEquals(Set.of(), ids(diagnosis(doctor)));
             Files.writeString(b.postgres.facts().pgpass(), "other:5432:*:user:password\n");
             TestMember.await("the other writer is found", () -> ids(diagnosis(doctor)).contains("pgpass-shared"));
+        });
+    }
+
+    @Test
+    void walWithAnUnknownMagicNumberIsAFinding() throws Throwable {
+        withReplica(withoutPrimary(view()), Duration.ZERO, doctor -> {
+            assertEquals(Set.of(), ids(diagnosis(doctor)));
+            assertTrue(b.postgres.fence(START)); // a running standby would fetch the WAL again
+            LongWalIT.giveUnknownMagic(b.config.dataDir());
+            TestMember.await("the format is reported", () -> ids(diagnosis(doctor)).contains("wal-format-unknown"));
         });
     }
 

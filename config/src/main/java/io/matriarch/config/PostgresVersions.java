@@ -7,6 +7,9 @@ public final class PostgresVersions {
     public static final int NEWEST = 19;
     /** The option with which a command accepts a later version. */
     public static final String ALLOW_OPTION = "--allow-unknown-version";
+    /** What follows if the agent cannot read the WAL. */
+    public static final String WITHOUT_WAL = "a diverged standby may go undetected, a crashed primary cannot hand over"
+            + " its last commits, a stopped standby cannot vote, and a stopped primary returns only by a promotion";
 
     private PostgresVersions() {
     }
@@ -18,8 +21,7 @@ public final class PostgresVersions {
     /** Returns a sentence, without its period, on the guarantees that an unknown version lacks. */
     public static String missingGuarantees(int major) {
         return "Matriarch knows PostgreSQL " + OLDEST + " to " + NEWEST + " and cannot read the WAL of " + major
-                + ", so a diverged standby may go undetected, a crashed primary cannot hand over its last commits,"
-                + " a stopped standby cannot vote, and a stopped primary returns only by a promotion";
+                + ", so " + WITHOUT_WAL;
     }
 
     /** Returns the error of a command that meets an unknown version without {@link #ALLOW_OPTION}. */

@@ -218,6 +218,8 @@ public enum Check {
      * guarantees.
      */
     PG_VERSION_UNKNOWN,
+    /** Warning: The agent does not know the [magic number of the WAL](support.md#postgresql), so it cannot read it. */
+    WAL_FORMAT_UNKNOWN,
     /**
      * Warning: A clone could not keep the [link {@code pg_wal}](volumes.md#wal-on-another-volume). Hint: The next clone
      * cannot keep it.

@@ -14,13 +14,21 @@ import java.util.Optional;
  * @param emptyLinks    the directories that are missing behind the links in {@code pg_tblspc}
  * @param walLink       present if a clone does not keep the link {@code pg_wal}
  * @param room          absent without data, and in the looks of every minute
+ * @param unknownMagic  the magic number of the WAL, if the agent cannot read that format
  */
 public record DiskFacts(List<Volume> volumes, String oldestSegment, String unwritable, Optional<Long> syncMillis,
-        Optional<AbsentVolumes> absent, List<String> emptyLinks, Optional<WalLink> walLink, Optional<CloneRoom> room) {
+        Optional<AbsentVolumes> absent, List<String> emptyLinks, Optional<WalLink> walLink, Optional<CloneRoom> room,
+        Optional<String> unknownMagic) {
 
     public static final String DATA = "data";
     public static final String WAL = "WAL";
     public static final String RAFT = "the Raft log";
+
+    public DiskFacts(List<Volume> volumes, String oldestSegment, String unwritable, Optional<Long> syncMillis,
+            Optional<AbsentVolumes> absent, List<String> emptyLinks, Optional<WalLink> walLink,
+            Optional<CloneRoom> room) {
+        this(volumes, oldestSegment, unwritable, syncMillis, absent, emptyLinks, walLink, room, Optional.empty());
+    }
 
     public DiskFacts(List<Volume> volumes, String oldestSegment, String unwritable, Optional<Long> syncMillis,
             Optional<AbsentVolumes> absent, List<String> emptyLinks, Optional<WalLink> walLink) {

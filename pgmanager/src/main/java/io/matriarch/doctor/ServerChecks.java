@@ -46,6 +46,15 @@ final class ServerChecks {
         libraries(cluster, found);
         versions(cluster, found);
         unknownVersions(cluster, found);
+        cluster.each(MemberFacts::disks,
+                (name, disks) -> disks.unknownMagic().ifPresent(magic -> unknownWalFormat(name, magic, found)));
+    }
+
+    private static void unknownWalFormat(MemberName name, String magic, Findings found) {
+        found.add(Check.WAL_FORMAT_UNKNOWN, Severity.WARNING, name, "The WAL has the unknown magic number " + magic
+                + ", as that of a newer, prerelease or modified PostgreSQL has. The agent cannot read it, so "
+                + PostgresVersions.WITHOUT_WAL + ".", "Upgrade Matriarch to a version that knows this build of"
+                + " PostgreSQL. If the build is a supported one, check pg_wal for damage with pg_waldump");
     }
 
     private static void unknownVersions(ClusterFacts cluster, Findings found) {

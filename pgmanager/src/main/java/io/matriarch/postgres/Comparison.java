@@ -128,7 +128,8 @@ record Comparison(DataDirectory dataDirectory, ControlFile control, LocalSql sql
 
     /** Checks whether the data is a copy without WAL. It has no position to report, and cannot start by itself. */
     boolean hasNoWal() {
-        return dataDirectory.isFreshCopy() && control.read().flatMap(this::onDisk).isEmpty();
+        return dataDirectory.isFreshCopy()
+                && control.read().map(new WalOnDisk(dataDirectory.path())::isAbsent).orElse(true);
     }
 
     /** Checks whether a stopped standby has WAL outside the other's history, even if it has not replayed that WAL. */

@@ -5,9 +5,19 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.config.Internal;
 import io.matriarch.ha.ControlData;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +30,9 @@ import org.slf4j.LoggerFactory;
 public final class WalOnDisk {
 
     private static final Logger LOG = LoggerFactory.getLogger(WalOnDisk.class);
+    private static final String SEGMENTS = "[0-9A-F]".repeat(24);
+    /** The unknown magic numbers that are in the log. The WAL of a stopped server is read in every cycle. */
+    private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
     private final Path dataDir;
 
@@ -45,12 +58,59 @@ public final class WalOnDisk {
             OptionalLong first = segments.first(newest, data.checkpoint());
             boolean endsWithCheckpoint = data.clusterState().equals("shut down")
                     && newest.equals(data.checkpointTimeline());
-            return first.isEmpty() ? Optional.empty() : find(segments, newest, first.getAsLong(),
+            Optional<End> end = first.isEmpty() ? Optional.empty() : find(segments, newest, first.getAsLong(),
                     endsWithCheckpoint ? data.checkpoint() : Lsn.ZERO);
+            if (end.isEmpty()) {
+                unknownMagic().filter(REPORTED::add).ifPresent(magic -> LOG.warn("cannot read the WAL in {}: its magic"
+                        + " number {} is unknown; run 'matriarch doctor' for the effects", segments.wal(), magic));
+            }
+            return end;
         } catch (IOException e) {
             LOG.warn("cannot find the end of the WAL in {}: {}", segments.wal(), e.toString());
             return Optional.empty();
         }
+    }
+
+    /** Checks whether no WAL record is found. WAL in an unknown format is there, although its end is unknown. */
+    public boolean isAbsent(ControlFile.Contents control) {
+        try {
+            return find(control).isEmpty() && unknownMagic().isEmpty();
+        } catch (IOException e) {
+            LOG.warn("cannot read the format of the WAL in {}: {}", dataDir, e.toString());
+            return true;
+        }
+    }
+
+    /**
+     * Returns the magic number of the WAL, such as {@code 0xD11F}, if no segment begins with a known one. A server
+     * writes only one number, so an odd segment among readable ones is damaged, and not of another format.
+     */
+    public Optional<String> unknownMagic() throws IOException {
+        Optional<String> unknown = Optional.empty();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(dataDir.resolve("pg_wal"), SEGMENTS)) {
+            for (Path file : files) {
+                ByteBuffer magic = magicOf(file);
+                if (WalFormat.of(magic).isPresent()) {
+                    return Optional.empty();
+                }
+                boolean isWritten = magic.getShort(0) != 0;
+                if (isWritten) {
+                    unknown = Optional.of(String.format(Locale.ROOT, "0x%04X", magic.getShort(0)));
+                }
+            }
+        }
+        return unknown;
+    }
+
+    /** Returns zero for a segment that is empty, or that the server has just recycled or removed. */
+    private static ByteBuffer magicOf(Path segment) throws IOException {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(segment)) {
+            bytes = Arrays.copyOf(in.readNBytes(Short.BYTES), Short.BYTES);
+        } catch (NoSuchFileException e) {
+            bytes = new byte[Short.BYTES];
+        }
+        return ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
     }
 
     /** Returns the newest timeline that the control file names or whose local WAL passes its fork. */

@@ -7,6 +7,7 @@ import io.matriarch.doctor.FillRate;
 import io.matriarch.loop.Ticker;
 import io.matriarch.postgres.Tablespaces;
 import io.matriarch.postgres.WalLocation;
+import io.matriarch.postgres.WalOnDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -61,7 +62,8 @@ final class DiskLook {
         }
         return new DiskFacts(volumes, founded ? oldest(data.resolve("pg_wal")) : "", "", raft.isPresent() ? syncMillis(raft.get()) : Optional.empty(),
                 Optional.empty(), Tablespaces.missing(data).stream().map(Path::toString).toList(),
-                WalLocation.problem(data));
+                WalLocation.problem(data), Optional.empty(),
+                founded ? new WalOnDisk(data).unknownMagic() : Optional.empty());
     }
 
     private Volume volume(String holds, Path directory) throws IOException {

@@ -263,7 +263,8 @@ public final class MemberDoctor implements AutoCloseable {
         return new MemberFacts(means.program(), server.await(PATIENCE, unknown), measured.await(PATIENCE, unknown)
                 .map(found -> new DiskFacts(found.volumes(), found.oldestSegment(), unwritable, found.syncMillis(),
                         found.absent(), found.emptyLinks(), found.walLink(),
-                        room.flatMap(look -> look.await(PATIENCE, late)).flatMap(known -> known))),
+                        room.flatMap(look -> look.await(PATIENCE, late)).flatMap(known -> known),
+                        found.unknownMagic())),
                 machine.await(PATIENCE, unknown),
                 now.raft().flatMap(raft -> group.map(
                         g -> PeerLook.of(raft, g, raftOpen.await(PATIENCE, unknown).orElse(false)))),

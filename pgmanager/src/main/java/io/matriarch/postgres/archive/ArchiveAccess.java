@@ -363,7 +363,7 @@ public final class ArchiveAccess implements AutoCloseable {
     }
 
     private boolean hasNoWal() {
-        return parts.control.read().flatMap(new WalOnDisk(parts.data.path())::find).isEmpty();
+        return parts.control.read().map(new WalOnDisk(parts.data.path())::isAbsent).orElse(true);
     }
 
     /** The store of a standby cluster does not know the timelines of the remote cluster. */

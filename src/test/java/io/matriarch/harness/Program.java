@@ -28,6 +28,7 @@ public enum Program {
     ETCDCTL("etcdctl", "etcd-client"),
     GCC_AARCH64("aarch64-linux-gnu-gcc", "gcc-aarch64-linux-gnu libc6-dev-arm64-cross"),
     HAPROXY("haproxy", "haproxy"),
+    INSMOD("insmod", "kmod"),
     IP("ip", "iproute2"),
     MKDOCS("mkdocs", "mkdocs mkdocs-material"),
     MMDEBSTRAP("mmdebstrap", "mmdebstrap"),
@@ -51,6 +52,7 @@ public enum Program {
     SUDO("sudo", "sudo"),
     SYSTEMD_ANALYZE("systemd-analyze", "systemd"),
     SYSTEMD_NSPAWN("systemd-nspawn", "systemd-container"),
+    USER_MODE_LINUX("linux.uml", "user-mode-linux"),
     XZ("xz", "xz-utils");
 
     private static final boolean STRICT = Boolean.getBoolean("matriarch.test.strict");

@@ -1,19 +1,21 @@
 package io.matriarch.beside;
 
 import io.matriarch.etcd.RealEtcd;
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Whose agents and commands they are. */
@@ -26,9 +28,8 @@ enum Product {
 
     private static final Optional<Path> PATRONI_DIRECTORY = Optional.ofNullable(System.getProperty("matriarch.beside.patroni")).map(Path::of);
 
-    /** As short as both let them be. */
-    private static final String TIMES = "    ttl: 20\n    loop_wait: 1\n    retry_timeout: 3\n";
-    private static final String USUAL_TIMES = "    ttl: 30\n    loop_wait: 10\n    retry_timeout: 10\n";
+    /** As short as both let it be. */
+    private static final int RETRY_SECONDS = 3;
 
     /** A command that comes with it, such as {@code patronictl}. */
     Path program(String name) {
@@ -51,20 +52,19 @@ enum Product {
 
     /** Writes the configurations of members whose callbacks are written down; starts nothing. */
     LocalCluster create(int size, Path dir, RealEtcd etcd) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(size, dir);
-        ServerAccount account = usual.account();
+        ClusterBuilder builder = ClusterBuilder.in(dir).size(size).replication(Replication.ASYNC);
+        ServerAccount account = builder.account();
         account.own(dir);
-        LocalCluster cluster = LocalCluster.create(new LocalCluster.Plan(size, dir, usual.binDir(), account, launch(dir, account),
-                LocalNetwork.loopback(), Replication.ASYNC, ""));
+        builder.launch(launch(dir, account)).everyNode(ClusterSettings::cloneFast)
+                .everyNode(settings -> ClusterSettings.tickFast(settings, RETRY_SECONDS));
+        if (this == PATRONI) {
+            builder.everyNode(settings -> ClusterSettings.useEtcd(settings, etcd.address(0).toString()));
+        }
+        LocalCluster cluster = builder.create();
         for (LocalAgent agent : cluster.agents()) {
             Path callback = script(agent.site().dir().resolve("callback.sh"), "echo \"$1 $2\" >> " + callbacks(agent), account);
-            StringBuilder section = new StringBuilder("\npostgresql:\n  basebackup:\n  - checkpoint: fast\n  callbacks:\n");
-            for (String event : List.of("on_start", "on_stop", "on_restart", "on_reload", "on_role_change")) {
-                section.append("    ").append(event).append(": ").append(callback).append('\n');
-            }
-            String text = Files.readString(agent.site().configFile()).replace("\npostgresql:\n", section).replace(USUAL_TIMES, TIMES);
-            Files.writeString(agent.site().configFile(), this == MATRIARCH ? text : text.substring(0, text.indexOf("raft:\n"))
-                    + "etcd3:\n  hosts: " + etcd.address(0) + "\n\n" + text.substring(text.indexOf("bootstrap:\n")));
+            YamlSettings.edit(agent, settings -> settings.add("postgresql.callbacks", Map.of("on_start", callback,
+                    "on_stop", callback, "on_restart", callback, "on_reload", callback, "on_role_change", callback)));
         }
         return cluster;
     }

@@ -3,6 +3,7 @@ package io.matriarch.beside;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.matriarch.etcd.RealEtcd;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.RestDoor;
@@ -29,14 +30,14 @@ final class Site implements AutoCloseable {
     private final Product product;
     private final RealEtcd etcd;
     private final LocalCluster cluster;
-    private final LocalCluster.Plan plan;
+    private final ClusterBuilder defaults;
     private final Map<LocalAgent, String> files = new HashMap<>();
     private Map<String, Object> config = Map.of();
 
     /** Writes its files; starts etcd and nothing else. */
     Site(Product product, int size, Path dir, Path store) throws Exception {
         this.product = product;
-        plan = LocalCluster.Plan.usual(size, dir);
+        defaults = ClusterBuilder.in(dir);
         etcd = product == Product.PATRONI ? RealEtcd.start(store, 1) : null;
         cluster = product.create(size, dir, etcd);
     }
@@ -61,11 +62,11 @@ final class Site implements AutoCloseable {
     }
 
     ServerAccount account() {
-        return plan.account();
+        return defaults.account();
     }
 
     Path binDir() {
-        return plan.binDir();
+        return defaults.binDir();
     }
 
     void await(String what, BooleanSupplier condition) {

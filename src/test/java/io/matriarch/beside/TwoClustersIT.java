@@ -2,9 +2,11 @@ package io.matriarch.beside;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Part;
 import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,9 +15,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +35,6 @@ class TwoClustersIT {
 
     static final List<String> SEQUENCES = List.of(PROMOTED_FIRST, DEMOTED_FIRST, RESTORE, RESTORE_KEEPING);
 
-    private static final Pattern LOGINS = Pattern.compile("(?s)  authentication:\n    superuser:.*?  parameters:\n");
     private static final Outcomes OUTCOMES = new Outcomes(Path.of("target", "two-clusters.txt"));
 
     @TempDir
@@ -78,34 +77,38 @@ class TwoClustersIT {
     }
 
     /** The second cluster may have got the roles of the first, so its superuser, whom the test is, needs no password. */
-    private Played found(String name, int size, Path dir, UnaryOperator<String> file) throws Exception {
+    private Played found(String name, int size, Path dir, Consumer<YamlSettings> change) throws Exception {
         Site site = new Site(Outcomes.product(), size, dir, Files.createDirectory(stores.resolve(name)));
         sites.push(site);
         for (LocalAgent agent : site.cluster().agents()) {
-            Path path = agent.site().configFile();
-            Files.writeString(path, file.apply(site.product() == Product.MATRIARCH ? LongLease.in(Files.readString(path)) : Files.readString(path))
-                    .replace("  pg_hba:\n", "  pg_hba:\n  - host all postgres 127.0.0.1/32 trust\n  - host replication postgres 127.0.0.1/32 trust\n"));
+            if (site.product() == Product.MATRIARCH) {
+                YamlSettings.edit(agent, LongLease::add);
+            }
+            YamlSettings.edit(agent, change.andThen(TwoClustersIT::trustSuperuser));
         }
         site.start();
         Picture picture = site.picture();
         return new Played(name, site, picture, new Steps(site, picture, false));
     }
 
-    private static String dynamic(String file, String yaml) {
-        return file.replace("  dcs:\n", "  dcs:\n    " + yaml + "\n");
+    private static void trustSuperuser(YamlSettings settings) {
+        List<String> rules = new ArrayList<>(
+                List.of("host all postgres 127.0.0.1/32 trust", "host replication postgres 127.0.0.1/32 trust"));
+        rules.addAll(settings.items("postgresql.pg_hba"));
+        settings.change("postgresql.pg_hba", rules);
     }
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {PROMOTED_FIRST, DEMOTED_FIRST})
     void sitesChangeTheirRoles(String name) throws Exception {
         assumeTrue(Outcomes.isWanted(name, false), "done with -Dmatriarch.beside=all");
-        String slots = "slots: {other_site: {type: physical}}";
-        Played first = found("first", 2, firstDir, file -> dynamic(file, slots));
+        YamlSettings slots = YamlSettings.parse("other_site: {type: physical}");
+        Played first = found("first", 2, firstDir, settings -> settings.add("bootstrap.dcs.slots", slots));
         first.run("psql $a create table written (n int)", "psql $a insert into written values (1)");
-        Matcher logins = LOGINS.matcher(Files.readString(first.picture().member("a").site().configFile()));
-        String theirs = logins.results().map(found -> found.group()).findFirst().orElseThrow();
-        Played second = found("second", 2, secondDir, file -> dynamic(dynamic(LOGINS.matcher(file).replaceFirst(Matcher.quoteReplacement(theirs)), slots),
-                "standby_cluster: {host: 127.0.0.1, port: " + first.port() + ", primary_slot_name: other_site}"));
+        Played second = found("second", 2, secondDir, settings -> ClusterSettings
+                .copyLogins(settings, first.picture().member("a")).add("bootstrap.dcs.slots", slots)
+                .add("bootstrap.dcs.standby_cluster",
+                        Map.of("host", "127.0.0.1", "port", first.port(), "primary_slot_name", "other_site")));
 
         if (name.equals(PROMOTED_FIRST)) {
             promote(second);
@@ -141,7 +144,7 @@ class TwoClustersIT {
     @CsvSource({RESTORE + ", false", RESTORE_KEEPING + ", true"})
     void aBackupBecomesANewCluster(String name, boolean keeps) throws Exception {
         assumeTrue(Outcomes.isWanted(name, false), "done with -Dmatriarch.beside=all");
-        Played first = found("first", 1, firstDir, file -> file);
+        Played first = found("first", 1, firstDir, settings -> { });
         first.run("psql $a create table written (n int)", "psql $a insert into written values (1)");
         Path backup = firstDir.resolve("backup");
         List<String> command = new ArrayList<>(first.site().account().prefix());
@@ -157,10 +160,10 @@ class TwoClustersIT {
                 + backup.resolve("base.tar") + " -C $data\n" + (keeps ? "touch $data/recovery.signal\ncat >> $data/postgresql.auto.conf <<END\n"
                 + recovery.entrySet().stream().map(e -> e.getKey() + " = '" + e.getValue() + "'\n").collect(Collectors.joining()) + "END\n" : "");
         Path script = Product.script(firstDir.resolve("unpack.sh"), unpack, first.site().account());
-        String settings = keeps ? "    keep_existing_recovery_conf: true\n" : "    recovery_conf:\n" + recovery.entrySet().stream()
-                .map(e -> "      " + e.getKey() + ": " + e.getValue() + "\n").collect(Collectors.joining());
+        Map<String, Object> method = keeps ? Map.of("command", script, "keep_existing_recovery_conf", true)
+                : Map.of("command", script, "recovery_conf", recovery);
         Played second = found("second", 2, secondDir,
-                file -> file.replace("bootstrap:\n", "bootstrap:\n  method: unpack\n  unpack:\n    command: " + script + "\n" + settings));
+                settings -> settings.add("bootstrap.method", "unpack").add("bootstrap.unpack", method));
         second.run("psql $a insert into written values (4)");
         judge(name, second);
     }

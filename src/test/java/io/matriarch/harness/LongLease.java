@@ -1,12 +1,8 @@
 package io.matriarch.harness;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalCluster;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.matriarch.tools.drill.YamlSettings;
 import java.time.Duration;
 
 /**
@@ -18,30 +14,16 @@ public final class LongLease {
     /** Enough for a saturated machine. Every failover in a test takes this long. */
     public static final Duration LENGTH = Duration.ofSeconds(10);
 
-    private static final String SECTION = "(?m)^raft:\n";
-
     private LongLease() {
     }
 
-    /** Returns a configuration with the long lease added to its {@code raft} section. */
-    public static String in(String yaml) {
-        String changed = yaml.replaceFirst(SECTION, "$0  leader_lease: " + LENGTH.toSeconds() + "\n");
-        assertTrue(changed.length() > yaml.length(), "the configuration has no raft section for the lease");
-        return changed;
-    }
-
-    /** Adds the long lease to the configuration file of an agent that has not started yet. */
-    public static void give(LocalAgent agent) throws IOException {
-        Path file = agent.site().configFile();
-        Files.writeString(file, in(Files.readString(file)));
+    /** Adds the long lease to the {@code raft} section. */
+    public static YamlSettings add(YamlSettings settings) {
+        return settings.add("raft.leader_lease", LENGTH.toSeconds());
     }
 
     /** Writes the configuration files of a cluster whose agents have the long lease. Starts nothing. */
-    public static LocalCluster cluster(LocalCluster.Plan plan) throws IOException {
-        LocalCluster cluster = LocalCluster.create(plan);
-        for (LocalAgent agent : cluster.agents()) {
-            give(agent);
-        }
-        return cluster;
+    public static LocalCluster cluster(ClusterBuilder builder) {
+        return builder.everyNode(LongLease::add).create();
     }
 }

@@ -6,12 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Program;
 import io.matriarch.tools.InProcess;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
-import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -55,8 +54,8 @@ final class BackedUpCluster implements AutoCloseable {
     /**
      * Starts a cluster and waits for its replicas.
      *
-     * @param backup the dynamic section, in YAML's flow style
-     * @param local  further lines of the section in each node's file
+     * @param backup the dynamic section, in YAML's flow style, or null
+     * @param local  further keys, as YAML, of the section in each node's file
      */
     static BackedUpCluster start(Path directory, int size, String backup, String local) throws IOException {
         return start(directory, size, backup, local, List.of(), agent -> { });
@@ -69,11 +68,8 @@ final class BackedUpCluster implements AutoCloseable {
 
     /** Starts a cluster whose agents have these further variables. */
     static BackedUpCluster start(Path directory, int size, String backup, String local, List<String> variables, Preparation preparation) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(size, directory);
-        AgentLaunch launch = new AgentLaunch(Stream.of(List.of("env"), variables, AgentLaunch.find(usual.account(), directory, text -> { }).command())
-                .flatMap(List::stream).toList());
-        return start(new LocalCluster.Plan(size, directory, usual.binDir(), usual.account(), launch, LocalNetwork.loopback(), Replication.QUORUM, ""),
-                backup, local, preparation);
+        List<String> env = Stream.concat(Stream.of("env"), variables.stream()).toList();
+        return start(ClusterBuilder.in(directory).size(size).launchThrough(env), backup, local, preparation);
     }
 
     /** Starts agents whose files are complete, to drive them through the command line. */
@@ -94,9 +90,10 @@ final class BackedUpCluster implements AutoCloseable {
         }
     }
 
-    static BackedUpCluster start(LocalCluster.Plan plan, String backup, String local, Preparation preparation) throws IOException {
-        int size = plan.size();
-        BackedUpCluster started = new BackedUpCluster(LongLease.cluster(plan));
+    static BackedUpCluster start(ClusterBuilder builder, String backup, String local, Preparation preparation)
+            throws IOException {
+        int size = builder.size();
+        BackedUpCluster started = new BackedUpCluster(LongLease.cluster(builder));
         try {
             for (LocalAgent agent : started.cluster.agents()) {
                 preparation.apply(agent);
@@ -104,11 +101,13 @@ final class BackedUpCluster implements AutoCloseable {
                         + block(agent, "") + "'$word; while test -s \"$f\"; do rm -f \"$f.unseen\"; sleep 1; done; test ! -e \"$f\" || exit 1;"
                         + " done\nexec " + Program.PGBACKREST.command() + " \"$@\"\n");
                 Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
-                Files.writeString(agent.site().configFile(), Files.readString(agent.site().configFile()).replace("  dcs:\n", "  dcs:\n    backup: " + backup + "\n")
-                        + "backup:\n  passphrase: " + PASSPHRASE + "\n  program: " + program + "\n" + local);
+                YamlSettings section = YamlSettings.parse(local.isEmpty() ? "{}" : local)
+                        .add("passphrase", PASSPHRASE).add("program", program);
+                YamlSettings.edit(agent, settings -> settings.add("backup", section)
+                        .add("bootstrap.dcs.backup", backup == null ? null : YamlSettings.parse(backup)));
             }
             started.cluster.startAll();
-            if (plan.replication().losesNothing()) {
+            if (builder.replication().losesNothing()) {
                 started.awaitReplicas(size - 1);
             } else {
                 started.cluster.awaitStreaming(size - 1, TIMEOUT);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,10 +84,8 @@ class BackupAmcheckIT {
             }
         }
         return BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 1,
-                "{repository: {path: " + repository + "}, test: 'off'}", "", List.of(), agent -> {
-                    Path file = agent.site().configFile();
-                    Files.writeString(file, Files.readString(file).replaceFirst("bin_dir: .*", "bin_dir: " + bin));
-                });
+                "{repository: {path: " + repository + "}, test: 'off'}", "", List.of(),
+                agent -> YamlSettings.edit(agent, settings -> settings.change("postgresql.bin_dir", bin)));
     }
 
     private static void script(Path file, String text) throws IOException {

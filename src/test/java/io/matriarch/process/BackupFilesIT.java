@@ -13,6 +13,7 @@ import io.matriarch.harness.Program;
 import io.matriarch.harness.S3Server;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -211,8 +212,11 @@ class BackupFilesIT {
                 .contains("2.45");
         try (S3Server s3 = S3Server.start(BackedUpCluster.directory(temp, "s3"))) {
             stanza = temp.resolve("s3/buckets/backups/main/backup/demo");
-            String options = "options: {job-retry: 0, unknown: 1, " + (hasBlocks ? "repo1-block: 'y', " : "");
-            String full = start(1, s3.repository(), s3.access().replace("options: {", options));
+            YamlSettings local = YamlSettings.parse(s3.access()).add("options.job-retry", 0).add("options.unknown", 1);
+            if (hasBlocks) {
+                local.add("options.repo1-block", "y");
+            }
+            String full = start(1, s3.repository(), local.text());
             cluster.sql("INSERT INTO orders VALUES (0)");
             String sound = backUp();
             cluster.sql("INSERT INTO orders SELECT generate_series(1, 10000)");

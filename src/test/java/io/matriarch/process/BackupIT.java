@@ -8,6 +8,7 @@ import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.harness.S3Server;
 import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -140,7 +141,7 @@ class BackupIT {
             Files.write(bundle, intact);
 
             LocalAgent replica = backedUp.replicas().get(0);
-            Files.writeString(replica.site().configFile(), Files.readString(replica.site().configFile()).replace(BackedUpCluster.PASSPHRASE, "wrong"));
+            YamlSettings.edit(replica, settings -> settings.change("backup.passphrase", "wrong"));
             assertEquals(202, replica.rest().post("/reload", Map.of()).orElseThrow().status());
             backedUp.fail("backup.passphrase", "backup", "test");
             assertEquals(List.of(), backedUp.leftovers());

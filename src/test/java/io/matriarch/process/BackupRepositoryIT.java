@@ -12,6 +12,7 @@ import io.matriarch.harness.Program;
 import io.matriarch.harness.S3Server;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -172,7 +173,8 @@ class BackupRepositoryIT {
     void anErrorHasTheCodeOfTheServerOrTheCauseOfTheRetries() throws Exception {
         try (S3Server s3 = S3Server.start(BackedUpCluster.directory(temp, "s3"))) {
             cluster = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 1,
-                    "{repository: " + s3.repository() + "}", s3.access().replace("secret: secret", "secret: hunter2"));
+                    "{repository: " + s3.repository() + "}",
+                    YamlSettings.parse(s3.access()).change("s3.secret", "hunter2").text());
             cluster.fail("SignatureDoesNotMatch", "backup", "now");
             assertFalse(cluster.logs().contains("hunter2"));
             assertFalse(cluster.attempt("doctor").output().contains("mount"));
@@ -372,7 +374,7 @@ class BackupRepositoryIT {
     void anUnknownCertificateIsNotBlamedOnThePassphrase() throws Exception {
         try (S3Server s3 = S3Server.start(BackedUpCluster.directory(temp, "s3"))) {
             cluster = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 1,
-                    "{repository: " + s3.repository() + "}", s3.access().replaceFirst(" *options:.*", ""));
+                    "{repository: " + s3.repository() + "}", YamlSettings.parse(s3.access()).remove("options").text());
             cluster.fail("repo1-storage-ca-file", "backup", "now");
         }
     }

@@ -12,6 +12,7 @@ import io.matriarch.harness.S3Server;
 import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tools.drill.FreePorts;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -125,8 +126,7 @@ class BackupStorageIT {
             cluster.fail("cannot write there", "setup", "--check");
 
             cluster.cluster().agent(0).killNode();
-            Path file = cluster.cluster().agent(0).site().configFile();
-            Files.writeString(file, Files.readString(file).replace(BackedUpCluster.PASSPHRASE, "wrong"));
+            YamlSettings.edit(cluster.cluster().agent(0), settings -> settings.change("backup.passphrase", "wrong"));
             cluster.fail("check backup.passphrase", "setup", "--check");
             run("kill", "-STOP", Long.toString(s3.process().pid()));
             cluster.fail("/backups/main cannot be used", "setup", "--check");
@@ -136,8 +136,7 @@ class BackupStorageIT {
     @Test
     void anEmptyPassphraseCreatesNoRepository() throws Exception {
         try (BackedUpCluster cluster = start(1, "{path: /dev/null/main}", "")) {
-            Path file = cluster.primary().site().configFile();
-            Files.writeString(file, Files.readString(file).replace(BackedUpCluster.PASSPHRASE, ""));
+            YamlSettings.edit(cluster.primary(), settings -> settings.change("backup.passphrase", null));
             cluster.succeed("reload", "demo", "--force");
             cluster.succeed("edit-config", "--force", "-s",
                     "backup.repository.path=" + BackedUpCluster.directory(temp, "repository"));

@@ -76,7 +76,7 @@ class BadInputIT {
 
     @Test
     void aWrongValueIsNamedWithFileLinePathAndWhatIsAllowed(TestInfo test) throws IOException {
-        TriedAgent agent = agent(test).edit(text -> text.replace("\npostgresql:\n", "\npostgresql:\n  pg_ctl_timeout: soon\n"));
+        TriedAgent agent = agent(test).edit(settings -> settings.add("postgresql.pg_ctl_timeout", "soon"));
         long line = 1 + Files.readString(agent.site().configFile()).lines().takeWhile(l -> !l.contains("pg_ctl_timeout:")).count();
         assertRefused(agent, agent.site().configFile() + ":" + line + ": postgresql.pg_ctl_timeout: 'soon' is not valid; allowed: ");
         assertNothingBegun(agent);
@@ -84,7 +84,8 @@ class BadInputIT {
 
     @Test
     void anExternalEtcdThatIsNotThereIsNamedAndWaitedFor(TestInfo test) throws IOException {
-        TriedAgent agent = agent(test).edit(text -> text.replaceFirst("(?m)^raft:\n( .*\n)+", "etcd:\n  hosts: [127.0.0.1:1, 127.0.0.1:2]\n"));
+        TriedAgent agent = agent(test).edit(settings -> settings.remove("raft")
+                .add("etcd", Map.of("hosts", List.of("127.0.0.1:1", "127.0.0.1:2"))));
         agent.start().awaitWords("etcd: the etcd v2 API is not supported, so v3 is used");
         agent.awaitWords("etcd does not answer: ");
         agent.awaitWords("not reachable; tried: [http://127.0.0.1:");
@@ -95,7 +96,7 @@ class BadInputIT {
 
     @Test
     void missingServerProgramsAreNamedWithThePlaceTheyWereLookedForIn(TestInfo test) throws IOException {
-        TriedAgent agent = agent(test).edit(text -> text.replaceFirst("bin_dir: .*", "bin_dir: /nowhere/bin"));
+        TriedAgent agent = agent(test).edit(settings -> settings.change("postgresql.bin_dir", "/nowhere/bin"));
         assertRefused(agent, "/nowhere/bin (no postgres, initdb", "set postgresql.bin_dir");
         assertNothingBegun(agent);
     }
@@ -104,7 +105,7 @@ class BadInputIT {
     void aPlaceForTheDataThatCannotBeWrittenTo(TestInfo test) throws IOException {
         TriedAgent agent = agent(test);
         Path closed = closedDirectory(agent.site().dir().resolve("closed"), "r-x------");
-        agent.edit(text -> text.replace(agent.site().dataDir().toString(), closed + "/data"));
+        agent.edit(settings -> settings.change("postgresql.data_dir", closed.resolve("data")));
         assertRefused(agent, "no permission to write to " + closed, "set postgresql.data_dir");
         assertNothingBegun(agent);
     }
@@ -152,7 +153,8 @@ class BadInputIT {
 
     @Test
     void partnersThatDoNotAnswerAreNamedAndWaitedForUntilItIsToldToEnd(TestInfo test) throws IOException {
-        TriedAgent agent = agent(test).edit(text -> text.replace("  partner_addrs:\n", "  partner_addrs: ['127.0.0.1:9', '127.0.0.2:9']\n"));
+        TriedAgent agent = agent(test)
+                .edit(settings -> settings.change("raft.partner_addrs", List.of("127.0.0.1:9", "127.0.0.2:9")));
         agent.start().awaitWords("Can not get cluster from dcs: ");
         agent.awaitWords("missing: 127.0.0.1:9 (not reachable), 127.0.0.2:9 (not reachable)");
         agent.terminate();
@@ -169,7 +171,7 @@ class BadInputIT {
         OtherCluster.in(foreign.site(), account);
         first.awaitPrimary();
 
-        sameDirectory.edit(text -> text.replace(sameDirectory.raftDir().toString(), first.raftDir().toString()));
+        sameDirectory.edit(settings -> settings.change("raft.data_dir", first.raftDir()));
         assertRefused(sameDirectory, "The Raft data directory " + first.raftDir() + " is in use by another process",
                 "give this node its own raft.data_dir");
 
@@ -196,14 +198,14 @@ class BadInputIT {
 
         TriedAgent data = agent(test);
         Path disk = data.site().dir().resolve("disk");
-        data.edit(text -> text.replace(data.site().dataDir().toString(), disk + "/data"));
+        data.edit(settings -> settings.change("postgresql.data_dir", disk.resolve("data")));
         withSmallDisk(disk, "12m", () -> {
             assertRefused(data, "No space left on device", "CRITICAL: Failed to bootstrap cluster");
             try (Stream<Path> left = Files.list(disk)) {
                 assertEquals(List.of(), left.toList(), "what was half made is removed");
             }
         });
-        data.edit(text -> text.replace(disk + "/data", data.site().dataDir().toString())).start().awaitPrimary();
+        data.edit(settings -> settings.change("postgresql.data_dir", data.site().dataDir())).start().awaitPrimary();
     }
 
     /** What is done while a small disk is mounted. */

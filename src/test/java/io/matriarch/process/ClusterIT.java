@@ -19,6 +19,7 @@ import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.PatientSql;
 import io.matriarch.tools.drill.RestDoor;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
@@ -140,8 +142,8 @@ class ClusterIT {
         LocalAgent primary = running.primary();
         int timeline = timeline(primary);
         long postmaster = primary.postmaster().orElseThrow();
-        String config = Files.readString(primary.site().configFile());
-        restartWith(primary, LongLease.in(config), LongLease.LENGTH); // a JVM may need longer to start than the production lease lasts
+        // A JVM may need longer to start than the production lease lasts.
+        restartWith(primary, LongLease::add, LongLease.LENGTH);
         try (Connection session = DriverManager.getConnection(running.cluster().jdbcUrl(), running.cluster().login())) {
             primary.kill9();
             assertTrue(primary.sql().isWritable(), "PostgreSQL outlives its agent for as long as the lease does");
@@ -155,14 +157,14 @@ class ClusterIT {
         }
         running.awaitWrites();
         running.assertNothingLost();
-        restartWith(primary, config, PRODUCTION_LEASE);
+        restartWith(primary, settings -> settings.remove("raft.leader_lease"), PRODUCTION_LEASE);
     }
 
     /** Restarts the primary's agent with another configuration while PostgreSQL keeps running. */
-    private void restartWith(LocalAgent primary, String config, Duration lease) throws IOException {
+    private void restartWith(LocalAgent primary, Consumer<YamlSettings> change, Duration lease) {
         primary.leave();
         assertTrue(primary.awaitExit(STOP_MILLIS), primary::lastWords);
-        Files.writeString(primary.site().configFile(), config);
+        YamlSettings.edit(primary, change);
         primary.start();
         running.await("the lock has a lease of " + lease, () -> primary.rest().object("/primary").map(status -> status.get("matriarch"))
                 .filter(ours -> ours instanceof Map<?, ?> fields && fields.get("leader_lease") instanceof Number seconds

@@ -1,10 +1,8 @@
 package io.matriarch.process;
 
 import io.matriarch.harness.LoopVolume;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,12 +23,9 @@ final class ClusterOnVolumes implements AutoCloseable {
     static ClusterOnVolumes start(Path temp, Replication replication) throws IOException {
         LoopVolume.assumeAvailable();
         Path dir = temp.toRealPath();
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        AgentLaunch launch = AgentLaunch.find(usual.account(), dir, text -> { });
         ClusterOnVolumes cluster = new ClusterOnVolumes();
         try {
-            cluster.running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(),
-                    launch, LocalNetwork.loopback(), replication, ""), cluster::mount);
+            cluster.running = RunningCluster.start(ClusterBuilder.in(dir).replication(replication), cluster::mount);
         } finally {
             if (cluster.running == null) {
                 cluster.close();

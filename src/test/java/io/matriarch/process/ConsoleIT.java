@@ -9,23 +9,20 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.PatientSql;
-import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,9 +59,9 @@ class ConsoleIT {
         Path dir = temp.toRealPath();
         delay = dir.resolve("delay");
         network = NamespaceNetwork.create(3);
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }), network, Replication.QUORUM,
-                "  before_stop: sh -c 'while test -e " + delay + "; do sleep 0.05; done'\nconsole:\n  actions: true\n"), agent -> { });
+        running = RunningCluster.start(ClusterBuilder.in(dir).network(network).everyNode(settings -> settings
+                .add("postgresql.before_stop", "sh -c 'while test -e " + delay + "; do sleep 0.05; done'")
+                .add("console", Map.of("actions", true))));
         running.writeSlowly();
         browser = new Browser(dir.resolve("browser"), Path.of("target/console"), List.of("127.0.0.1", network.host(0), network.host(1), network.host(2)));
     }
@@ -88,8 +85,8 @@ class ConsoleIT {
         browser.run("open", agent.site().restUrl() + "/console");
     }
 
-    private String password() throws IOException {
-        return Pattern.compile("password: (\\S+)").matcher(Files.readString(running.cluster().agent(0).site().configFile())).results().findFirst().orElseThrow().group(1);
+    private String password() {
+        return YamlSettings.of(running.cluster().agent(0)).get("restapi.authentication.password");
     }
 
     private List<LocalAgent> others(LocalAgent... these) {
@@ -270,7 +267,7 @@ class ConsoleIT {
         List<LocalAgent> replicas = others(primary);
         open(replicas.get(0));
         for (LocalAgent replica : replicas) {
-            Files.writeString(replica.site().configFile(), "tags: {nofailover: true, note: '" + MARKUP + "'}\n", StandardOpenOption.APPEND);
+            YamlSettings.edit(replica, settings -> settings.add("tags", Map.of("nofailover", true, "note", MARKUP)));
             assertEquals(202, replica.rest().post("/reload", Map.of()).orElseThrow().status());
             browser.run("see", "tag nofailover on " + replica.name());
         }

@@ -9,9 +9,8 @@ import io.matriarch.harness.OnDisk;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.PatientSql;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.RestDoor;
@@ -92,9 +91,8 @@ class CrashHandoverIT {
     }
 
     private RunningCluster start(AgentLaunch launch, RunningCluster.Preparation prepared) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, temp.toRealPath());
-        RunningCluster running = RunningCluster.start(new LocalCluster.Plan(3, usual.dir(), usual.binDir(), usual.account(), launch, LocalNetwork.loopback(),
-                Replication.ASYNC, ""), prepared);
+        RunningCluster running = RunningCluster.start(
+                ClusterBuilder.in(temp.toRealPath()).launch(launch).replication(Replication.ASYNC), prepared);
         running.writeSlowly();
         return running;
     }

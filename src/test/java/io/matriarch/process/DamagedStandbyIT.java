@@ -6,10 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -27,10 +25,7 @@ class DamagedStandbyIT {
 
     @Test
     void theOtherReplicaLeadsAndSuppliesTheWalAgain(@TempDir Path dir) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(),
-                AgentLaunch.find(usual.account(), dir, text -> { }), LocalNetwork.loopback(), Replication.SYNC, "");
-        try (RunningCluster running = RunningCluster.start(plan, agent -> { })) {
+        try (RunningCluster running = RunningCluster.start(ClusterBuilder.in(dir).replication(Replication.SYNC))) {
             running.writeSlowly();
             LocalAgent old = running.primary();
             running.await("a voter", () -> running.cluster().synchronousReplicas(old).size() == 1);

@@ -5,9 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.doctor.Check;
 import io.matriarch.harness.Part;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -37,9 +36,7 @@ class DoctorIT {
 
     @Test
     void aHealthyClusterHasNoFindingAfterANodeLostItsDiskAndAfterASwitchover(@TempDir Path dir) throws Exception {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        try (RunningCluster running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(),
-                AgentLaunch.find(usual.account(), dir, text -> { }), usual.network(), usual.replication(), ""), agent -> { })) {
+        try (RunningCluster running = RunningCluster.start(ClusterBuilder.in(dir))) {
             running.writeSlowly();
             running.changeConfig(Map.of("postgresql", Map.of("parameters", Map.of("max_slot_wal_keep_size", "1GB"))));
             LocalAgent node = running.replica();

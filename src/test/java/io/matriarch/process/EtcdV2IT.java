@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.etcd.RealEtcd;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.YamlSettings;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -29,7 +31,8 @@ class EtcdV2IT {
     @Test
     void noSecondClusterBeginsNextToPatronis(@TempDir Path dir, @TempDir Path store) throws Exception {
         try (RealEtcd etcd = RealEtcd.start(store, 1, "--enable-v2");
-             LocalCluster cluster = OnEtcd.create(OnEtcd.plan(dir, 1, Replication.ASYNC), etcd.addresses())) {
+             LocalCluster cluster = OnEtcd.create(
+                     ClusterBuilder.in(dir).size(1).replication(Replication.ASYNC), etcd.addresses())) {
             etcd.awaitReady();
             LocalAgent agent = agentWithV2Section(cluster);
             Path file = agent.site().configFile();
@@ -52,7 +55,8 @@ class EtcdV2IT {
     @Test
     void etcdThatReturnsAfterTheStartIsChecked(@TempDir Path dir, @TempDir Path store) throws Exception {
         try (RealEtcd etcd = RealEtcd.start(store, 1, "--enable-v2");
-             LocalCluster cluster = OnEtcd.create(OnEtcd.plan(dir, 1, Replication.ASYNC), etcd.addresses())) {
+             LocalCluster cluster = OnEtcd.create(
+                     ClusterBuilder.in(dir).size(1).replication(Replication.ASYNC), etcd.addresses())) {
             etcd.awaitReady();
             LocalAgent agent = agentWithV2Section(cluster);
             assertEquals(201, changeMemberInV2(etcd, "PUT"));
@@ -71,7 +75,8 @@ class EtcdV2IT {
     @Test
     void rejectedQuestionDoesNotCountAsNoMembers(@TempDir Path dir, @TempDir Path store) throws Exception {
         try (RealEtcd etcd = RealEtcd.start(store, 1, "--enable-v2");
-             LocalCluster cluster = OnEtcd.create(OnEtcd.plan(dir, 1, Replication.ASYNC), etcd.addresses())) {
+             LocalCluster cluster = OnEtcd.create(
+                     ClusterBuilder.in(dir).size(1).replication(Replication.ASYNC), etcd.addresses())) {
             etcd.awaitReady();
             LocalAgent agent = agentWithV2Section(cluster);
             assertEquals(201, sendV2(etcd, "PUT", "auth/users/root", "{\"user\":\"root\",\"password\":\"test\"}"));
@@ -83,9 +88,9 @@ class EtcdV2IT {
         }
     }
 
-    private static LocalAgent agentWithV2Section(LocalCluster cluster) throws Exception {
-        Path file = cluster.agent(0).site().configFile();
-        Files.writeString(file, Files.readString(file).replace("etcd3:", "etcd:"));
+    private static LocalAgent agentWithV2Section(LocalCluster cluster) {
+        YamlSettings.edit(cluster.agent(0),
+                settings -> settings.add("etcd", settings.section("etcd3")).remove("etcd3"));
         return cluster.agent(0);
     }
 

@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.PatientSql;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -62,9 +61,8 @@ class ExplainIT {
         assumeTrue(ServerAccount.isRoot(), "network namespaces need root");
         Path dir = temp.toRealPath();
         network = NamespaceNetwork.create(3);
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }), network,
-                Replication.ASYNC, ""), disks::mount);
+        running = RunningCluster.start(ClusterBuilder.in(dir).network(network).replication(Replication.ASYNC),
+                disks::mount);
         running.writeSlowly();
         all = running.cluster().agents();
         browser = new Browser(dir.resolve("browser"), Path.of("target/explain"), List.of(network.host(0), network.host(1), network.host(2)));
@@ -89,10 +87,6 @@ class ExplainIT {
         return all.stream().filter(agent -> !List.of(these).contains(agent)).toList();
     }
 
-    private static void edit(LocalAgent agent, UnaryOperator<String> change) throws IOException {
-        Files.writeString(agent.site().configFile(), change.apply(Files.readString(agent.site().configFile())));
-    }
-
     @Test
     @Order(1)
     void aForgottenPause() throws IOException {
@@ -107,13 +101,13 @@ class ExplainIT {
     void noReplicaMayBePromoted() throws IOException {
         LocalAgent primary = running.primary();
         for (LocalAgent replica : allBut(primary)) {
-            edit(replica, yaml -> yaml + "tags: {nofailover: true}\n");
+            YamlSettings.edit(replica, settings -> settings.add("tags", Map.of("nofailover", true)));
             replica.rest().post("/reload", Map.of());
         }
         operator.seeConsole("nofailover", all, "remove nofailover from the tags");
         String printed = operator.explain(all, 1, "no member can take over", "tag nofailover");
         for (LocalAgent replica : allBut(primary)) {
-            edit(replica, yaml -> yaml.replace("tags: {nofailover: true}\n", ""));
+            YamlSettings.edit(replica, settings -> settings.remove("tags"));
         }
         operator.follow(printed, "matriarch reload");
         operator.explain(List.of(primary), 0, "Cluster demo works. " + primary.name() + " is the primary", "leads after about 10 s. ");
@@ -138,7 +132,8 @@ class ExplainIT {
         String printed = operator.explain(all, 1, "needs attention", "rejects the password of the replication user", "postgresql.authentication.replication.password");
         assertFalse(printed.contains("matriarch reinit"), printed);
         for (LocalAgent agent : all) {
-            edit(agent, yaml -> yaml.replaceFirst("(username: replicator,?\\s+password: )[^\\s}]+", "$1another"));
+            YamlSettings.edit(agent,
+                    settings -> settings.change("postgresql.authentication.replication.password", "another"));
         }
         operator.follow(printed, "matriarch reload");
     }

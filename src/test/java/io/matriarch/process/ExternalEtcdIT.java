@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.etcd.RealEtcd;
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.GapMeter;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
@@ -55,13 +57,13 @@ class ExternalEtcdIT {
     @BeforeAll
     void start(@TempDir Path dir, @TempDir Path store) throws Exception {
         etcd = RealEtcd.start(store, 1);
-        LocalCluster.Plan plan = OnEtcd.plan(dir, 3, Replication.ASYNC);
-        cluster = OnEtcd.create(plan, etcd.addresses());
+        ClusterBuilder builder = ClusterBuilder.in(dir).replication(Replication.ASYNC);
+        cluster = OnEtcd.create(builder, etcd.addresses());
         patroni = cluster.agent(2);
         cluster.agent(0).start();
         cluster.agent(1).start();
         cluster.awaitStreaming(1, PATIENCE);
-        patroniProcess = PatroniPrograms.agent(patroni, plan.account().prefix());
+        patroniProcess = PatroniPrograms.agent(patroni, builder.account().prefix());
         LocalAgent primary = cluster.awaitStreaming(2, PATIENCE);
         writer = cluster.writer(new GapMeter());
         writer.prepare(primary);
@@ -140,9 +142,9 @@ class ExternalEtcdIT {
         ServerAccount account = ServerAccount.choose();
         account.own(dir);
         LocalAgent original = ours(cluster.primary().orElseThrow());
-        String config = Files.readString(original.site().configFile()).replace(" listen: 127.0.0.1:", " listen: 127.0.0.2:");
         try (TriedAgent copy = TriedAgent.in(dir, "copy", AgentLaunch.find(account, dir, text -> { }))) {
-            copy.edit(old -> config.replace(original.site().dir().toString(), copy.site().dir().toString())).start();
+            copy.use(ClusterSettings.changeHost(copy.copyOf(original), "127.0.0.2", "restapi.listen",
+                    "postgresql.listen")).start();
             assertEquals(1, copy.awaitEnd(), copy.errors());
             assertTrue(copy.errors().contains("Can't start; there is already a node named '" + original.name() + "' running at "
                     + original.site().restUrl()), copy.errors());

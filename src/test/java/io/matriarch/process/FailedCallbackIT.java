@@ -7,11 +7,9 @@ import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.tools.InProcess;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
-import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -43,10 +41,7 @@ class FailedCallbackIT {
 
     @Test
     void itIsReportedUntilItSucceeds(@TempDir Path dir) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(),
-                AgentLaunch.find(usual.account(), dir, text -> { }), LocalNetwork.loopback(), Replication.QUORUM, "");
-        try (RunningCluster running = RunningCluster.start(plan, FailedCallbackIT::configure)) {
+        try (RunningCluster running = RunningCluster.start(ClusterBuilder.in(dir), FailedCallbackIT::configure)) {
             running.writeSlowly();
             LocalAgent other = running.primary();
             LocalAgent replica = running.replica();
@@ -91,8 +86,7 @@ class FailedCallbackIT {
 
     private static void configure(LocalAgent agent) throws IOException {
         Path script = Files.writeString(agent.site().dir().resolve("callback"), SCRIPT);
-        Path config = agent.site().configFile();
-        Files.writeString(config, Files.readString(config).replaceFirst("(?m)^postgresql:$",
-                "postgresql:\n  callbacks: {on_restart: sh " + script + "}"));
+        YamlSettings.edit(agent,
+                settings -> settings.add("postgresql.callbacks", Map.of("on_restart", "sh " + script)));
     }
 }

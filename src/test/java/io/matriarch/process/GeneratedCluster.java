@@ -1,7 +1,7 @@
 package io.matriarch.process;
 
-import io.matriarch.harness.TextEdits;
 import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.YamlSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -165,27 +165,25 @@ record GeneratedCluster(String name, int from, int to, Replication mode, Set<Tra
     }
 
     /** Applies the traits to the configuration that {@code LocalCluster} has written for a member. */
-    String configuration(int member, String usual, String libraries, Path repository) {
-        String text = usual.replaceFirst("(?ms)^bootstrap:.*?\n\n", "");
+    void configure(int member, YamlSettings settings, String libraries, Path repository) {
+        settings.remove("bootstrap");
         if (member == 1) {
-            text += bootstrap(libraries, repository);
+            settings.addAll(YamlSettings.parse(bootstrap(libraries, repository)));
         }
         if (has(Trait.SITES) || has(Trait.REMOTE_ONLY)) {
-            text += "site: " + (isRemote(member) ? "west" : "east") + "\n";
+            settings.add("site", isRemote(member) ? "west" : "east");
         }
         if (member != tagged()) {
-            return text;
+            return;
         }
         if (has(Trait.DELAY)) {
-            text = TextEdits.replace(text,
-                    Map.of("\npostgresql:\n", "\npostgresql:\n  recovery_conf: {recovery_min_apply_delay: 1s}\n"));
+            settings.add("postgresql.recovery_conf", Map.of("recovery_min_apply_delay", "1s"));
         }
-        List<String> tags = new ArrayList<>(List.of("nofailover: " + !mayLead(member),
-                "nosync: " + (has(Trait.NOSYNC) || has(Trait.DELAY)), "clonefrom: " + has(Trait.CLONEFROM)));
+        settings.add("tags", Map.of("nofailover", !mayLead(member), "nosync", has(Trait.NOSYNC) || has(Trait.DELAY),
+                "clonefrom", has(Trait.CLONEFROM)));
         if (has(Trait.REPLICATEFROM)) {
-            tags.add("replicatefrom: node" + replicas.get(replicas.size() - 2));
+            settings.add("tags.replicatefrom", "node" + replicas.get(replicas.size() - 2));
         }
-        return text + "tags: {" + String.join(", ", tags) + "}\n";
     }
 
     private String bootstrap(String libraries, Path repository) {

@@ -8,7 +8,7 @@ import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.RestDoor;
@@ -80,11 +80,8 @@ class InterruptedDrainIT {
 
     @BeforeAll
     void start(@TempDir Path dir) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(1, dir);
-        cluster = LocalCluster.create(new LocalCluster.Plan(1, dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }),
-                usual.network(), usual.replication(), ""));
+        cluster = LongLease.cluster(ClusterBuilder.in(dir).size(1));
         primary = cluster.agent(0);
-        LongLease.give(primary);
         primary.start();
         cluster.awaitPrimary(RunningCluster.PATIENCE.multipliedBy(2));
     }

@@ -5,11 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,10 +62,7 @@ class InterruptedRewindIT {
     }
 
     private RunningCluster start(Replication mode) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        AgentLaunch launch = AgentLaunch.find(usual.account(), dir, text -> { });
-        return RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), launch,
-                LocalNetwork.loopback(), mode, ""), this::replacePgRewind);
+        return RunningCluster.start(ClusterBuilder.in(dir).replication(mode), this::replacePgRewind);
     }
 
     /** The substitute reports that it has begun to change files, and fails when the test says so. */
@@ -78,9 +74,7 @@ class InterruptedRewindIT {
                 touch "$(dirname "$0")/rewinding"
                 """ + waitFor("fail") + "; exit 1");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Path config = agent.site().configFile();
-        Files.writeString(config, Files.readString(config).replaceFirst("(?m)^postgresql:$",
-                "postgresql:\n  bin_name: {pg_rewind: " + script + "}"));
+        YamlSettings.edit(agent, settings -> settings.add("postgresql.bin_name", Map.of("pg_rewind", script)));
     }
 
     private String waitFor(String file) {

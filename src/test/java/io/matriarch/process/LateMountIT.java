@@ -7,14 +7,16 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.matriarch.harness.OnDisk;
 import io.matriarch.harness.Part;
 import io.matriarch.tools.InProcess;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.drill.Shell;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +38,7 @@ class LateMountIT {
         Path dir = temporary.toRealPath();
         volume = dir.resolve("volume");
         point = dir.resolve("point");
-        try (RunningCluster started = RunningCluster.start(OnEtcd.plan(dir, 3, Replication.QUORUM), agent -> { })) {
+        try (RunningCluster started = RunningCluster.start(ClusterBuilder.in(dir))) {
             running = started;
             running.writeSlowly();
             member = running.replica();
@@ -56,8 +58,7 @@ class LateMountIT {
         ServerAccount.choose().give(Files.createDirectory(point));
         Files.move(member.site().dataDir(), volume.resolve("data"));
         Files.createSymbolicLink(member.site().dataDir(), point.resolve("data"));
-        Path file = member.site().configFile();
-        Files.writeString(file, Files.readString(file) + "log: {dir: " + point + "}\n");
+        YamlSettings.edit(member, settings -> settings.add("log", Map.of("dir", point)));
         mount();
         member.start();
         running.awaitWhole();

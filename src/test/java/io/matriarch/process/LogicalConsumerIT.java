@@ -4,13 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.Part;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.PatientSql;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +28,8 @@ class LogicalConsumerIT {
 
     @Test
     void onlyAFailoverPutsTheConsumerInDoubt(@TempDir Path dir) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(),
-                AgentLaunch.find(usual.account(), dir, text -> { }), usual.network(), usual.replication(), "");
-        try (RunningCluster started = RunningCluster.start(plan, agent -> { })) {
+        ClusterBuilder builder = ClusterBuilder.in(dir);
+        try (RunningCluster started = RunningCluster.start(builder)) {
             running = started;
             running.writeSlowly();
             createSlot();
@@ -47,7 +44,7 @@ class LogicalConsumerIT {
             second.killNode();
             running.await("a failover", () -> !running.primary().equals(second));
             running.await("the warning", () -> matriarch("doctor").matches("(?s).*WARNING +slot-forked.*"));
-            resumeBeyondTheFork(usual.binDir());
+            resumeBeyondTheFork(builder.binDir());
         }
     }
 
@@ -81,13 +78,10 @@ class LogicalConsumerIT {
 
     private void resumeBeyondTheFork(Path binDir) throws IOException {
         LocalAgent primary = running.primary();
-        Matcher password = Pattern.compile("username: postgres\\s+password: \"?([^\\s\"]+)")
-                .matcher(Files.readString(primary.site().configFile()));
-        assertTrue(password.find());
         ProcessBuilder builder = new ProcessBuilder(binDir.resolve("pg_recvlogical").toString(), "--start",
                 "--slot=feed", "--startpos=1/0", "--file=-", "--host=127.0.0.1", "--username=postgres",
                 "--port=" + primary.site().postgresPort(), "--dbname=postgres");
-        builder.environment().put("PGPASSWORD", password.group(1));
+        builder.environment().put("PGPASSWORD", ClusterSettings.password(primary, "superuser"));
         Process consumer = builder.start();
         try {
             running.await("the critical finding", () -> matriarch("doctor").contains("CRITICAL  slot-forked"));

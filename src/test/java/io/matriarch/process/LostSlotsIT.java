@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.harness.Part;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.PatientSql;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,10 +26,7 @@ class LostSlotsIT {
 
     @Test
     void aRecreatedSlotIsCriticalUntilItIsAcknowledged(@TempDir Path dir) {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(),
-                AgentLaunch.find(usual.account(), dir, text -> { }), usual.network(), usual.replication(), "");
-        try (RunningCluster started = RunningCluster.start(plan, agent -> { })) {
+        try (RunningCluster started = RunningCluster.start(ClusterBuilder.in(dir))) {
             running = started;
             running.writeSlowly();
             createSlots();

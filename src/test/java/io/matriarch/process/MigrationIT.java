@@ -8,15 +8,16 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
 import io.matriarch.etcd.RealEtcd;
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +60,7 @@ class MigrationIT {
 
     private RealEtcd etcd;
     private HostPort door;
-    private LocalCluster.Plan plan;
+    private ClusterBuilder builder;
     private LocalCluster cluster;
     private final Map<String, Process> patronis = new HashMap<>();
     private final Map<String, Process> waiting = new HashMap<>();
@@ -71,20 +72,14 @@ class MigrationIT {
     void start(@TempDir Path dir, @TempDir Path store) throws Exception {
         etcd = RealEtcd.start(store, 1);
         door = FreeAddresses.address();
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }),
-                LocalNetwork.loopback(), Replication.SYNC, "");
-        cluster = LongLease.cluster(plan);
+        builder = ClusterBuilder.in(dir).replication(Replication.SYNC)
+                .everyNode(settings -> ClusterSettings.tickFast(settings, 9))
+                .node("node1", settings -> ClusterSettings.openAdapter(settings, door));
+        cluster = LongLease.cluster(builder);
         for (LocalAgent agent : cluster.agents()) {
-            Path file = agent.site().configFile();
-            String text = Files.readString(file).replace("ttl: 30", "ttl: 20").replace("loop_wait: 10", "loop_wait: 1")
-                    .replace("retry_timeout: 10", "retry_timeout: 9");
-            String raft = text.substring(text.indexOf("raft:\n"), text.indexOf("bootstrap:\n"));
-            Files.writeString(oldFile(agent), text.replace(raft, "etcd3:\n  hosts: " + etcd.address(0) + "\n\n")
-                    .replace("\npostgresql:\n", "\npostgresql:\n  basebackup:\n  - checkpoint: fast\n"));
-            Files.writeString(file, agent == cluster.agent(0)
-                    ? text.replace("etcd_adapter: off", "etcd_adapter:\n  listen: " + door + "\n  open_writes: true") : text);
-            plan.account().give(oldFile(agent));
+            YamlSettings old = ClusterSettings.useEtcd(YamlSettings.of(agent), etcd.address(0).toString());
+            ClusterSettings.cloneFast(old).write(oldFile(agent));
+            builder.account().give(oldFile(agent));
         }
         startPatroni(cluster.agent(0));
         cluster.awaitPrimary(PATIENCE);
@@ -127,7 +122,7 @@ class MigrationIT {
     }
 
     private void startPatroni(LocalAgent agent) throws IOException {
-        patronis.put(agent.name(), PatroniPrograms.agent(agent, oldFile(agent), plan.account().prefix()));
+        patronis.put(agent.name(), PatroniPrograms.agent(agent, oldFile(agent), builder.account().prefix()));
     }
 
     private static Path waitingLog(LocalAgent agent) {
@@ -143,8 +138,8 @@ class MigrationIT {
     }
 
     private void startWaiting(LocalAgent agent) {
-        List<String> command = new ArrayList<>(plan.account().prefix());
-        command.addAll(plan.launch().command());
+        List<String> command = new ArrayList<>(builder.account().prefix());
+        command.addAll(builder.launch().command());
         command.addAll(List.of("witness", agent.site().configFile().toString()));
         try {
             waiting.put(agent.name(), new ProcessBuilder(command).directory(agent.site().dir().toFile()).redirectErrorStream(true)
@@ -224,8 +219,8 @@ class MigrationIT {
     }
 
     private Path throughDoor() throws IOException {
-        Path file = plan.dir().resolve("door.yml");
-        Files.writeString(file, Files.readString(oldFile(cluster.agent(0))).replace("hosts: " + etcd.address(0), "hosts: " + door));
+        Path file = builder.dir().resolve("door.yml");
+        YamlSettings.read(oldFile(cluster.agent(0))).change("etcd3.hosts", door).write(file);
         return file;
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
@@ -15,6 +16,7 @@ import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.PatientSql;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -107,9 +109,9 @@ class PartitionIT {
     }
 
     /** Files that a copy has from its original, and what its owner changed in the configuration. */
-    private record Copied(List<String> files, UnaryOperator<String> edited) {
+    private record Copied(List<String> files, Consumer<YamlSettings> edited) {
 
-        Copied(UnaryOperator<String> edited) {
+        Copied(Consumer<YamlSettings> edited) {
             this(List.of(), edited);
         }
     }
@@ -118,10 +120,8 @@ class PartitionIT {
     private TriedAgent copy(LocalAgent original, Copied copied) throws Exception {
         AgentLaunch launch = AgentLaunch.find(ServerAccount.choose(), dir, text -> { });
         TriedAgent copy = TriedAgent.in(dir, "copy" + copies++, launch);
-        String text = Files.readString(original.site().configFile())
-                .replace(original.site().dir().toString(), copy.site().dir().toString())
-                .replace(" listen: " + original.site().host() + ":", " listen: 0.0.0.0:");
-        copy.edit(old -> copied.edited.apply(text));
+        copy.use(ClusterSettings.changeHost(copy.copyOf(original), "0.0.0.0", "restapi.listen", "postgresql.listen"))
+                .edit(copied.edited);
         for (String file : copied.files) {
             assertEquals(0, new ProcessBuilder("cp", "-a", original.site().dir().resolve(file).toString(), copy.site().dir().toString())
                     .inheritIO().start().waitFor());
@@ -132,21 +132,24 @@ class PartitionIT {
         return copy.start(command, Map.of(), false);
     }
 
-    private static String withoutPeer(String text) {
-        return text.replaceFirst("  self_addr: (.*)\n  partner_addrs:\n", "  partner_addrs:\n  - $1\n");
+    private static void withoutPeer(YamlSettings settings) {
+        List<String> peers = new ArrayList<>(List.of(settings.get("raft.self_addr")));
+        peers.addAll(settings.items("raft.partner_addrs"));
+        settings.remove("raft.self_addr").change("raft.partner_addrs", peers);
     }
 
-    private static String listeningEverywhere(String text) {
-        return text.replaceFirst("  self_addr: .*:(.*)\n", "$0  bind_addr: 0.0.0.0:$1\n");
+    private static void listeningEverywhere(YamlSettings settings) {
+        settings.add("raft.bind_addr", settings.get("raft.self_addr"));
+        ClusterSettings.changeHost(settings, "0.0.0.0", "raft.bind_addr");
     }
 
-    private UnaryOperator<String> withAddressesOfItsOwn(LocalAgent original) {
-        return text -> text.replace(original.site().host() + ":", network.host(FREE_PLACE) + ":")
-                .replace(" listen: 0.0.0.0:", " listen: " + network.host(FREE_PLACE) + ":");
+    private Consumer<YamlSettings> withAddressesOfItsOwn() {
+        return settings -> ClusterSettings.changeHost(settings, network.host(FREE_PLACE), "raft.self_addr",
+                "restapi.listen", "restapi.connect_address", "postgresql.listen", "postgresql.connect_address");
     }
 
-    private static UnaryOperator<String> named(String name, UnaryOperator<String> more) {
-        return text -> more.apply(text.replaceFirst("name: node.\n", "name: " + name + "\n"));
+    private static Consumer<YamlSettings> named(String name, Consumer<YamlSettings> more) {
+        return more.andThen(settings -> settings.change("name", name));
     }
 
     private static List<String> senders(LocalAgent primary) {
@@ -162,9 +165,10 @@ class PartitionIT {
         Map<Copied, String> copiedNodes = new LinkedHashMap<>();
         copiedNodes.put(new Copied(PartitionIT::withoutPeer), namesake);
         copiedNodes.put(new Copied(PartitionIT::listeningEverywhere), namesake);
-        copiedNodes.put(new Copied(withAddressesOfItsOwn(original)), namesake);
+        copiedNodes.put(new Copied(withAddressesOfItsOwn()), namesake);
         copiedNodes.put(new Copied(named("other", PartitionIT::listeningEverywhere)), address);
-        copiedNodes.put(new Copied(List.of("raft"), named("other", withAddressesOfItsOwn(original))), "is a copy of the directory of the peer at ");
+        copiedNodes.put(new Copied(List.of("raft"), named("other", withAddressesOfItsOwn())),
+                "is a copy of the directory of the peer at ");
         for (Map.Entry<Copied, String> copied : copiedNodes.entrySet()) {
             try (TriedAgent copy = copy(original, copied.getKey())) {
                 assertEquals(1, copy.awaitEnd(), copy.errors());
@@ -180,7 +184,7 @@ class PartitionIT {
     void aNodeOnNewHardwareTakesTheNameOfADeadOneWhichIsRefusedWhenItComesBack() throws Exception {
         LocalAgent original = running.replica();
         original.killNode();
-        try (TriedAgent heir = copy(original, new Copied(text -> withAddressesOfItsOwn(original).apply(withoutPeer(text))))) {
+        try (TriedAgent heir = copy(original, new Copied(withAddressesOfItsOwn().andThen(PartitionIT::withoutPeer)))) {
             heir.awaitWords("no action. I am (" + original.name() + "), a secondary");
             original.start();
             running.await("the former one ends", () -> !original.isAlive());

@@ -8,14 +8,16 @@ import io.matriarch.contract.FreeAddresses;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Replication;
-import java.nio.file.Files;
+import io.matriarch.tools.drill.YamlSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,7 +34,6 @@ class PatroniOnOurStoreIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String PASSWORD = "the-store-is-mine";
-    private static final String LOGIN = "  username: root\n  password: " + PASSWORD + "\n";
 
     private LocalCluster cluster;
     private LocalAgent patroni;
@@ -42,36 +43,28 @@ class PatroniOnOurStoreIT {
 
     @BeforeAll
     void start(@TempDir Path dir, @TempDir Path own) throws Exception {
-        LocalCluster.Plan plan = OnEtcd.plan(dir, 3, Replication.ASYNC);
+        ClusterBuilder builder = ClusterBuilder.in(dir).replication(Replication.ASYNC);
         doors.add(FreeAddresses.address());
         doors.add(FreeAddresses.address());
         // The third one is written for an etcd; it is Patroni's.
-        cluster = OnEtcd.create(plan, doors);
+        cluster = OnEtcd.create(builder, doors);
         patroni = cluster.agent(2);
         List<Integer> raft = List.of(FreeAddresses.address().port(), FreeAddresses.address().port());
         for (int i = 0; i < 2; i++) {
-            Path file = cluster.agent(i).site().configFile();
-            String text = Files.readString(file);
-            Files.writeString(file, text.replaceFirst("etcd3:\n  hosts: .*\n", """
-                    raft:
-                      data_dir: %s
-                      self_addr: 127.0.0.1:%d
-                      partner_addrs: [127.0.0.1:%d]
-                    etcd_adapter:
-                      listen: %s
-                      root_password: %s
-                    """.formatted(cluster.agent(i).site().dir().resolve("raft"), raft.get(i), raft.get(1 - i), doors.get(i), PASSWORD)));
+            Map<String, Object> peer = Map.of("data_dir", cluster.agent(i).site().dir().resolve("raft"),
+                    "self_addr", "127.0.0.1:" + raft.get(i), "partner_addrs", List.of("127.0.0.1:" + raft.get(1 - i)));
+            Map<String, Object> adapter = Map.of("listen", doors.get(i), "root_password", PASSWORD);
+            YamlSettings.edit(cluster.agent(i),
+                    settings -> settings.remove("etcd3").add("raft", peer).add("etcd_adapter", adapter));
         }
-        Path theirs = patroni.site().configFile();
-        Files.writeString(theirs, Files.readString(theirs).replaceFirst("etcd3:\n", "etcd3:\n" + LOGIN));
+        YamlSettings.edit(patroni, settings -> settings.add("etcd3.username", "root").add("etcd3.password", PASSWORD));
         config = own.resolve("patronictl.yml");
-        Files.writeString(config, "scope: demo\netcd3:\n" + LOGIN + "  hosts: " + doors.get(0) + "," + doors.get(1) + "\n"
-                + Files.readString(cluster.agent(0).site().configFile()).lines().dropWhile(l -> !l.equals("restapi:"))
-                .limit(6).reduce("", (a, b) -> a + b + "\n"));
+        YamlSettings.parse("scope: demo").add("etcd3", YamlSettings.of(patroni).section("etcd3"))
+                .add("restapi", YamlSettings.of(cluster.agent(0)).section("restapi")).write(config);
         cluster.agent(0).start();
         cluster.agent(1).start();
         cluster.awaitStreaming(1, PATIENCE);
-        patroniProcess = PatroniPrograms.agent(patroni, plan.account().prefix());
+        patroniProcess = PatroniPrograms.agent(patroni, builder.account().prefix());
         cluster.awaitStreaming(2, PATIENCE);
     }
 

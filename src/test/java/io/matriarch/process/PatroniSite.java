@@ -3,13 +3,14 @@ package io.matriarch.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.LongLease;
 import io.matriarch.tools.InProcess;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,7 @@ final class PatroniSite implements AutoCloseable {
     private static final Pattern NO_STEP = Pattern.compile("(ok|notice| ) .*|Done.*|A migration is in progress.*");
 
     final LocalCluster cluster;
-    private final LocalCluster.Plan plan;
+    private final ClusterBuilder clusterBuilder;
     private final List<String> patroni;
     private final boolean throughRest;
     private final Map<LocalAgent, Process> patronis = new HashMap<>();
@@ -44,30 +45,21 @@ final class PatroniSite implements AutoCloseable {
     PatroniSite(Path dir, PatroniStore store, Replication mode, List<String> patroni) throws IOException {
         this.patroni = patroni;
         throughRest = store.kind != PatroniStore.Kind.ETCD_3;
-        plan = plan(3, dir, mode);
-        cluster = LongLease.cluster(plan);
+        clusterBuilder = ClusterBuilder.in(dir).replication(mode);
+        cluster = LongLease.cluster(clusterBuilder);
         for (LocalAgent agent : cluster.agents()) {
-            String text = Files.readString(agent.site().configFile()).replace("loop_wait: 10", "loop_wait: 1")
-                    .replace("  dcs:\n", "  dcs:\n    slots: {kept: {type: physical}}\n");
-            String raft = text.substring(text.indexOf("raft:\n"), text.indexOf("etcd_adapter"));
-            Files.writeString(oldFile(agent), text
-                    .replace(raft, store.section(cluster.agents().indexOf(agent), agent.site().dir()))
-                    .replace("\npostgresql:\n", "\npostgresql:\n  basebackup:\n  - checkpoint: fast\n"));
-            plan.account().give(oldFile(agent));
+            String section = store.section(cluster.agents().indexOf(agent), agent.site().dir());
+            ClusterSettings.cloneFast(YamlSettings.of(agent)).change("bootstrap.dcs.loop_wait", 1)
+                    .add("bootstrap.dcs.slots", Map.of("kept", Map.of("type", "physical")))
+                    .remove("raft").addAll(YamlSettings.parse(section)).write(oldFile(agent));
+            clusterBuilder.account().give(oldFile(agent));
         }
     }
 
-    static LocalCluster.Plan plan(int size, Path dir, Replication mode) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(size, dir);
-        return new LocalCluster.Plan(size, dir, usual.binDir(), usual.account(),
-                AgentLaunch.find(usual.account(), dir, text -> { }), LocalNetwork.loopback(), mode, "");
-    }
-
     void startAsStandbyOf(LocalAgent source) throws IOException {
-        String standby = "  dcs:\n    standby_cluster: {host: %s, port: %d}\n"
-                .formatted(source.site().host(), source.site().postgresPort());
+        Map<String, Object> standby = Map.of("host", source.site().host(), "port", source.site().postgresPort());
         for (LocalAgent agent : cluster.agents()) {
-            Files.writeString(oldFile(agent), Files.readString(oldFile(agent)).replace("  dcs:\n", standby));
+            YamlSettings.read(oldFile(agent)).add("bootstrap.dcs.standby_cluster", standby).write(oldFile(agent));
             startPatroni(agent);
         }
         await("the waiting peers have formed a group", () -> cluster.raftLeader().isPresent());
@@ -93,14 +85,15 @@ final class PatroniSite implements AutoCloseable {
     }
 
     private Path mask(LocalAgent agent) {
-        return plan.dir().resolve("masked-" + agent.name());
+        return clusterBuilder.dir().resolve("masked-" + agent.name());
     }
 
     /** Like {@code systemctl start}, does nothing if Patroni runs. */
     private void startPatroni(LocalAgent agent) throws IOException {
         if (!patronis.containsKey(agent)) {
             Files.deleteIfExists(mask(agent));
-            waiting.put(agent, launch(agent, plan.launch().command(), "witness", agent.site().configFile().toString()));
+            waiting.put(agent, launch(agent, clusterBuilder.launch().command(), "witness",
+                    agent.site().configFile().toString()));
             patronis.put(agent, launch(agent, patroni, oldFile(agent).toString()));
         }
     }
@@ -108,7 +101,7 @@ final class PatroniSite implements AutoCloseable {
     /** Linux shares the CPU among sessions, and the agents and each process of PostgreSQL have their own. */
     private Process launch(LocalAgent agent, List<String> program, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("setsid"));
-        command.addAll(plan.account().prefix());
+        command.addAll(clusterBuilder.account().prefix());
         command.addAll(program);
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).directory(agent.site().dir().toFile())
@@ -164,7 +157,7 @@ final class PatroniSite implements AutoCloseable {
         LocalAgent here = cluster.agent(1);
         List<String> command = new ArrayList<>(List.of(PROGRAM,
                 "-c", here.site().configFile().toString(), "migrate", verb, "--from", oldFile(here).toString(),
-                "--masked-command", "test -e '" + plan.dir() + "'/masked-\"$1\""));
+                "--masked-command", "test -e '" + clusterBuilder.dir() + "'/masked-\"$1\""));
         if (!verb.equals("plan")) {
             command.addAll(List.of("--patience", "90"));
         }

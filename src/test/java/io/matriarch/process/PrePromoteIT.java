@@ -6,11 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,17 +77,12 @@ class PrePromoteIT {
     }
 
     private RunningCluster start(Replication mode) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        AgentLaunch launch = AgentLaunch.find(usual.account(), dir, text -> { });
-        return RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), launch,
-                LocalNetwork.loopback(), mode, ""), PrePromoteIT::configureScript);
+        return RunningCluster.start(ClusterBuilder.in(dir).replication(mode), PrePromoteIT::configureScript);
     }
 
     private static void configureScript(LocalAgent agent) throws IOException {
         Files.writeString(script(agent), "exit 0");
-        Path config = agent.site().configFile();
-        Files.writeString(config, Files.readString(config).replaceFirst("(?m)^postgresql:$",
-                "postgresql:\n  pre_promote: sh " + script(agent)));
+        YamlSettings.edit(agent, settings -> settings.add("postgresql.pre_promote", "sh " + script(agent)));
     }
 
     private static Path script(LocalAgent agent) {

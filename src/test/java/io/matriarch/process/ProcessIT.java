@@ -30,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ProcessIT {
 
     private static final String LINE = "\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d,\\d{3} (DEBUG|INFO|WARNING|ERROR|CRITICAL): .*";
-    private static final String CUT_OFF = "  post_bootstrap: sh -c 'echo reached > %s; sleep 100; true'\n";
+    private static final String CUT_OFF = "sh -c 'echo reached > %s; sleep 100; true'";
+    private static final String WORK_MEM = "postgresql.parameters.work_mem";
 
     private TriedAgent first;
     private TriedAgent second;
@@ -45,7 +46,7 @@ class ProcessIT {
         launch = AgentLaunch.find(account, dir, text -> { });
         first = TriedAgent.in(dir, "first", launch);
         // An agent may take its time to come back here without its PostgreSQL being ended by the guard.
-        first.edit(text -> text.replaceFirst("leader_lease: .*", "leader_lease: 30s"));
+        first.edit(settings -> settings.change("raft.leader_lease", "30s"));
         second = TriedAgent.in(dir, "second", launch).join(first, "node2");
     }
 
@@ -59,13 +60,12 @@ class ProcessIT {
     @Order(1)
     void aFoundingThatWasCutOffIsPutAsideAndDoneAnew() throws IOException {
         Path reached = first.site().dir().resolve("reached");
-        String hook = CUT_OFF.formatted(reached);
-        first.edit(text -> text.replace("bootstrap:\n", "bootstrap:\n" + hook));
+        first.edit(settings -> settings.add("bootstrap.post_bootstrap", CUT_OFF.formatted(reached)));
         first.start().await("the founding is under way", () -> Files.exists(reached));
         long half = first.node().postmaster().orElseThrow();
         first.kill9();
 
-        first.edit(text -> text.replace(hook, ""));
+        first.edit(settings -> settings.remove("bootstrap.post_bootstrap"));
         first.start().awaitWords("the bootstrap of the cluster was interrupted; its incomplete data is now in " + beside(first, "failed"));
         first.awaitPrimary();
         assertFalse(first.node().postmaster().orElseThrow() == half);
@@ -78,12 +78,12 @@ class ProcessIT {
     @Test
     @Order(2)
     void aCloneThatWasCutOffIsDoneAnewAndItsProgramDoesNotGoOn() throws IOException {
-        second.edit(text -> text.replace("postgresql:\n  listen", "postgresql:\n  basebackup: {max-rate: 32k}\n  listen"));
+        second.edit(settings -> settings.add("postgresql.basebackup", Map.of("max-rate", "32k")));
         second.start().await("the clone is under way", () -> Files.exists(beside(second, "staging").resolve("base")));
         second.kill9();
         long orphan = copying().orElseThrow(() -> new AssertionError("the copy outlives its agent, else this test shows nothing"));
 
-        second.edit(text -> text.replace("  basebackup: {max-rate: 32k}\n", ""));
+        second.edit(settings -> settings.remove("postgresql.basebackup"));
         second.start().await("the second streams from the first", () -> first.node().sql().streaming().equals(List.of("node2")));
         assertTrue(second.errors().contains("left by an earlier agent: pg_basebackup"), second.errors());
         assertFalse(runs(orphan));
@@ -113,11 +113,11 @@ class ProcessIT {
     @Test
     @Order(4)
     void aHangupReadsTheConfigurationAgainAndAWrongOneChangesNothing() throws Exception {
-        first.edit(text -> text.replace("shared_buffers: 32MB", "shared_buffers: 32MB\n    work_mem: 7MB"));
+        first.edit(settings -> settings.add(WORK_MEM, "7MB"));
         first.hangUp();
         first.await("the parameter is in force", () -> Optional.of(List.of("7MB")).equals(first.node().sql().ask("show work_mem")));
 
-        first.edit(text -> text.replace("\npostgresql:\n", "\npostgresql:\n  pg_ctl_timeout: soon\n").replace("work_mem: 7MB", "work_mem: 8MB"));
+        first.edit(settings -> settings.add("postgresql.pg_ctl_timeout", "soon").change(WORK_MEM, "8MB"));
         first.hangUp();
         first.awaitWords("The configuration was not reloaded, the former one stays in effect: ");
         first.awaitWords("postgresql.pg_ctl_timeout: 'soon' is not valid");
@@ -128,7 +128,8 @@ class ProcessIT {
     @Order(5)
     void aHangupTakesTheLogElsewhere() throws Exception {
         Path directory = first.site().dir().resolve("log");
-        first.edit(text -> text.replace("  pg_ctl_timeout: soon\n", "") + "log: {dir: " + directory + ", type: json, format: [{levelname: level}, message]}\n");
+        first.edit(settings -> settings.remove("postgresql.pg_ctl_timeout").add("log",
+                Map.of("dir", directory, "type", "json", "format", List.of(Map.of("levelname", "level"), "message"))));
         String reloaded = "Reloaded the configuration.";
         long before = first.errors().lines().filter(line -> line.endsWith(reloaded)).count();
         first.hangUp();
@@ -142,8 +143,8 @@ class ProcessIT {
     @Order(6)
     void terminatedItStopsPostgresqlAndItselfHoweverLongThatTakes() throws Exception {
         Path stopped = first.site().dir().resolve("stopped");
-        first.edit(text -> text.replace("work_mem: 8MB", "work_mem: 9MB").replace("\npostgresql:\n",
-                "\npostgresql:\n  before_stop: sh -c 'sleep 16; echo done > " + stopped + "'\n"));
+        first.edit(settings -> settings.change(WORK_MEM, "9MB")
+                .add("postgresql.before_stop", "sh -c 'sleep 16; echo done > " + stopped + "'"));
         first.hangUp();
         first.await("the settings are in force", () -> Optional.of(List.of("9MB")).equals(first.node().sql().ask("show work_mem")));
         first.terminate();

@@ -6,13 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.contract.FreeAddresses;
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.harness.Releases;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.AgentSite;
+import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -77,7 +80,7 @@ class ReleasedFilesIT {
             Releases.unpackForServers(release + ".tar.xz", site.dir());
             Path journal = site.dir().resolve("raft/events");
             List<String> recordedEvents = release.equals("1857a3f") ? List.of() : Files.readAllLines(journal); // that release kept no journal
-            agent.edit(generated -> moved(site));
+            agent.use(moved(agent.node()));
             for (int start = 1; start <= 2; start++) { // the second reads what this version has written over it
                 agent.start();
                 if (start == 1) {
@@ -114,16 +117,14 @@ class ReleasedFilesIT {
     }
 
     /** The recorded configuration at its new place. The Raft address is the identity of the peer, and stays. */
-    private String moved(AgentSite site) {
-        try {
-            Path server = site.dir().resolve("data/postgresql.conf");
-            Files.writeString(server, Files.readString(server).replace(RECORDED_AT, site.dir().toString()));
-            return Files.readString(site.dir().resolve("node1.yml")).replace(RECORDED_AT, site.dir().toString())
-                    .replace("127.0.0.1:7461", "127.0.0.1:" + site.restPort()).replace("127.0.0.1:7463", store)
-                    .replace("127.0.0.1:7464", "127.0.0.1:" + site.postgresPort());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private YamlSettings moved(LocalAgent node) throws IOException {
+        Path dir = node.site().dir();
+        Path server = dir.resolve("data/postgresql.conf");
+        String recorded = Files.readString(server);
+        assertTrue(recorded.contains(RECORDED_AT), recorded);
+        Files.writeString(server, recorded.replace(RECORDED_AT, dir.toString()));
+        return ClusterSettings.listenAs(YamlSettings.read(dir.resolve("node1.yml")), node)
+                .moveDirectory(Path.of(RECORDED_AT), dir).change("etcd_adapter.listen", store);
     }
 
     private static String ask(AgentSite site, String sql) throws SQLException {

@@ -4,14 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.contract.FreeAddresses;
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.harness.Releases;
-import io.matriarch.harness.TextEdits;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.AgentSite;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,6 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
@@ -63,11 +63,8 @@ class ReleasedRestoreIT {
         Releases.unpackForServers(release + "-restore.tar.xz", recorded);
         try (TriedAgent agent = TriedAgent.in(dir, "node", AgentLaunch.find(account, dir, text -> { }))) {
             site = agent.site();
-            String configuration = TextEdits.replace(Files.readString(recorded.resolve("node1.yml")), Map.of(
-                    "127.0.0.1:7471", "127.0.0.1:" + site.restPort(),
-                    "127.0.0.1:7473", FreeAddresses.address().toString(),
-                    "127.0.0.1:7474", "127.0.0.1:" + site.postgresPort()));
-            agent.edit(generated -> configuration).start();
+            agent.use(ClusterSettings.listenAs(YamlSettings.read(recorded.resolve("node1.yml")), agent.node())
+                    .change("etcd_adapter.listen", FreeAddresses.address())).start();
             agent.awaitWords("no action. I am (node1), the leader with the lock");
             assertEquals(AT_POWER_LOSS, rows());
             agent.awaitWords("the copy is ready");

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,7 +57,7 @@ class ReloadIT {
         Files.writeString(slow, "#!/bin/sh\n: > " + asked + "\nwhile [ ! -e " + go + " ]; do sleep 0.05; done\nexec "
                 + programs.resolve("postgres") + " \"$@\"\n");
         Files.setPosixFilePermissions(slow, PosixFilePermissions.fromString("rwxr-xr-x"));
-        agent.edit(text -> text.replaceFirst("( *)bin_dir: .*", "$0\n$1bin_name: {postgres: " + slow + "}"));
+        agent.edit(settings -> settings.add("postgresql.bin_name", Map.of("postgres", slow)));
 
         agent.start().await("the agent looks at PostgreSQL", () -> Files.exists(asked));
         agent.hangUp();
@@ -74,11 +75,13 @@ class ReloadIT {
         for (Path file : List.of(ours.directory(), first.certificate(), first.key(), second.certificate(), second.key())) {
             account.give(file);
         }
-        agent.edit(text -> text.replace("restapi:\n", "restapi:\n  certfile: " + first.certificate() + "\n  keyfile: " + first.key() + "\n"));
+        agent.edit(settings -> settings.add("restapi.certfile", first.certificate())
+                .add("restapi.keyfile", first.key()));
         agent.start().awaitPrimary();
         assertEquals(end(first), measured());
 
-        agent.edit(text -> text.replace("/first.", "/second."));
+        agent.edit(settings -> settings.change("restapi.certfile", second.certificate())
+                .change("restapi.keyfile", second.key()));
         agent.hangUp();
         agent.awaitWords("the REST API listens on ");
         assertEquals(end(second), measured());

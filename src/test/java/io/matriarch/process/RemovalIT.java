@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import java.nio.file.Files;
@@ -24,10 +24,7 @@ class RemovalIT {
 
     @Test
     void theRemovalComesBeforeTheElection(@TempDir Path dir) throws Exception {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(),
-                AgentLaunch.find(usual.account(), dir, text -> { }), usual.network(), usual.replication(), "");
-        try (RunningCluster running = RunningCluster.start(plan, agent -> { })) {
+        try (RunningCluster running = RunningCluster.start(ClusterBuilder.in(dir))) {
             running.writeSlowly();
             running.changeConfig(Map.of("loop_wait", 7, "ttl", 120));
             LocalAgent primary = running.primary();

@@ -9,6 +9,7 @@ import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.tools.InProcess;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Replication;
@@ -50,7 +51,7 @@ class ReplacedStoreIT {
     @Needs({Program.ETCD, Program.ETCDCTL})
     void anEmptyEtcdIsReportedAndAcceptedAfterAReset() throws Exception {
         try (RealEtcd etcd = RealEtcd.start(stores, 1)) {
-            cluster = OnEtcd.create(OnEtcd.plan(dir, 2, Replication.ASYNC), etcd.addresses());
+            cluster = OnEtcd.create(ClusterBuilder.in(dir).size(2).replication(Replication.ASYNC), etcd.addresses());
             startInFailsafeMode();
             etcd.replace("next", Optional.empty());
             awaitLog(primary, "remove " + pin(primary));
@@ -71,7 +72,7 @@ class ReplacedStoreIT {
     @Needs({Program.ETCD, Program.ETCDCTL})
     void aResetOnOneNodeAdmitsTheOthers() throws Exception {
         try (RealEtcd etcd = RealEtcd.start(stores, 1)) {
-            cluster = OnEtcd.create(OnEtcd.plan(dir, 2, Replication.ASYNC), etcd.addresses());
+            cluster = OnEtcd.create(ClusterBuilder.in(dir).size(2).replication(Replication.ASYNC), etcd.addresses());
             cluster.startAll();
             primary = cluster.awaitStreaming(1, PATIENCE);
             replica = cluster.agent(1 - cluster.agents().indexOf(primary));

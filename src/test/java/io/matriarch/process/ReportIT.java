@@ -5,15 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.tools.InProcess;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
-import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +23,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -39,10 +37,7 @@ class ReportIT {
 
     @Test
     void noArchiveHoldsASecret(@TempDir Path dir) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(),
-                AgentLaunch.find(usual.account(), dir, text -> { }), LocalNetwork.loopback(), Replication.QUORUM, "");
-        try (RunningCluster running = RunningCluster.start(plan, ReportIT::configure)) {
+        try (RunningCluster running = RunningCluster.start(ClusterBuilder.in(dir), ReportIT::configure)) {
             LocalAgent agent = running.primary();
             running.changeConfig(Map.of("postgresql",
                     Map.of("parameters", Map.of("archive_command", "true -p planted-argument %p"))));
@@ -107,18 +102,17 @@ class ReportIT {
         return files;
     }
 
-    private static List<String> passwords(LocalAgent agent) throws IOException {
-        return Pattern.compile(" password: (\\S+)").matcher(Files.readString(agent.site().configFile())).results()
-                .map(match -> match.group(1)).toList();
+    private static List<String> passwords(LocalAgent agent) {
+        return List.of(YamlSettings.of(agent).get("restapi.authentication.password"),
+                ClusterSettings.password(agent, "superuser"), ClusterSettings.password(agent, "replication"),
+                ClusterSettings.password(agent, "rewind"));
     }
 
     private static void configure(LocalAgent agent) throws IOException {
-        Path config = agent.site().configFile();
-        Files.writeString(config, Files.readString(config).replaceFirst("(?m)^postgresql:$", """
-                log: {dir: %s}
-                backup: {passphrase: planted-phrase}
-                postgresql: # planted-comment
-                  environment: {VAULT: planted-variable}
-                  callbacks: {on_start: /bin/false planted-callback}""".formatted(agent.site().dir())));
+        YamlSettings.edit(agent, settings -> settings.add("log", Map.of("dir", agent.site().dir()))
+                .add("postgresql.environment", Map.of("VAULT", "planted-variable"))
+                .add("postgresql.callbacks", Map.of("on_start", "/bin/false planted-callback")));
+        Files.writeString(agent.site().configFile(), "backup: # planted-comment\n  passphrase: planted-phrase\n",
+                StandardOpenOption.APPEND);
     }
 }

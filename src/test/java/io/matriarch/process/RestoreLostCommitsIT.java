@@ -4,16 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.lost.KeptWal;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.regex.Matcher;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -37,22 +38,17 @@ class RestoreLostCommitsIT {
     private static final String TABLE = "CREATE TABLE orders (n serial PRIMARY KEY); INSERT INTO orders VALUES (1)";
     private static final String ROWS = "SELECT string_agg(n::text, ' ' ORDER BY n) FROM orders";
     private static final String SWITCH = "SELECT pg_switch_wal()";
-    private static final Pattern PASSWORD =
-            Pattern.compile("(username: (?:postgres|replicator|rewinder)\\n\\s+password: )\\S+");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path temp;
 
-    private LocalCluster.Plan plan(String name, int size) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(size, BackedUpCluster.directory(temp, name));
-        return new LocalCluster.Plan(size, usual.dir(), usual.binDir(), usual.account(),
-                AgentLaunch.find(usual.account(), usual.dir(), text -> { }), LocalNetwork.loopback(),
-                Replication.ASYNC, "");
+    private ClusterBuilder builder(String name, int size) throws IOException {
+        return ClusterBuilder.in(BackedUpCluster.directory(temp, name)).size(size).replication(Replication.ASYNC);
     }
 
     private BackedUpCluster start(int size) throws IOException {
         String section = "{repository: {path: " + BackedUpCluster.directory(temp, "repository") + "}, test: 'off'}";
-        return BackedUpCluster.start(plan("a", size), section, "", agent -> { });
+        return BackedUpCluster.start(builder("a", size), section, "", agent -> { });
     }
 
     @Test
@@ -98,7 +94,7 @@ class RestoreLostCommitsIT {
 
     @Test
     void atADemotedSite() throws Exception {
-        try (BackedUpCluster first = start(1); LocalCluster second = LongLease.cluster(plan("b", 1))) {
+        try (BackedUpCluster first = start(1); LocalCluster second = LongLease.cluster(builder("b", 1))) {
             LocalAgent former = first.primary();
             LocalAgent other = second.agent(0);
             first.sql(TABLE);
@@ -123,13 +119,9 @@ class RestoreLostCommitsIT {
 
     /** Starts a standby cluster, which needs the passwords of its source. */
     private static void follow(LocalAgent standby, LocalAgent source) throws IOException {
-        String text = Files.readString(standby.site().configFile());
-        Matcher login = PASSWORD.matcher(Files.readString(source.site().configFile()));
-        while (login.find()) {
-            text = text.replaceAll(Pattern.quote(login.group(1)) + "\\S+", Matcher.quoteReplacement(login.group()));
-        }
-        Files.writeString(standby.site().configFile(), text.replace("  dcs:\n", "  dcs:\n    standby_cluster: {host: "
-                + source.site().host() + ", port: " + source.site().postgresPort() + "}\n"));
+        YamlSettings.edit(standby, settings -> ClusterSettings.copyLogins(settings, source)
+                .add("bootstrap.dcs.standby_cluster",
+                        Map.of("host", source.site().host(), "port", source.site().postgresPort())));
         standby.start();
     }
 

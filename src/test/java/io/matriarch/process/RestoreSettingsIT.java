@@ -7,6 +7,7 @@ import io.matriarch.harness.Needs;
 import io.matriarch.harness.OwnWalLibrary;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,8 +116,8 @@ class RestoreSettingsIT {
     @Test
     void largeSegmentsAndAPreparedTransactionAreRestoredOnADefaultCluster() throws Exception {
         try (BackedUpCluster lost = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 1, section, "",
-                List.of(), agent -> Files.writeString(agent.site().configFile(), Files.readString(
-                        agent.site().configFile()).replaceFirst("( +- )data-checksums", "$0\n$1wal-segsize: 64")))) {
+                List.of(), agent -> YamlSettings.edit(agent,
+                        settings -> settings.addItem("bootstrap.initdb", Map.of("wal-segsize", 64))))) {
             assertEquals("64MB", lost.sql("SHOW wal_segment_size"));
             lost.succeed("backup", "now"); // so that a clone meets the higher limit before the new passwords
             restartWith(lost, Map.of("max_prepared_transactions", "20"));

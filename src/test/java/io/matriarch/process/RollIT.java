@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.NamespaceNetwork;
@@ -49,15 +50,15 @@ class RollIT {
     @BeforeAll
     void start(@TempDir Path dir, @TempDir Path own) {
         work = own;
-        LocalCluster.Plan plan = OnEtcd.plan(dir, 3, Replication.valueOf(System.getProperty("matriarch.test.replication", "SYNC")));
-        running = RunningCluster.start(new LocalCluster.Plan(3, dir, plan.binDir(), plan.account(), plan.launch(),
-                ROUTED ? NamespaceNetwork.create(3) : plan.network(), plan.replication(), ""), agent -> {
+        ClusterBuilder builder = ClusterBuilder.in(dir)
+                .replication(Replication.valueOf(System.getProperty("matriarch.test.replication", "SYNC")));
+        if (ROUTED) {
             // One router only: a second one would hide a timeout at the first.
-            String router = ROUTED && agent.name().equals("node1")
-                    ? "router: {listen: '0.0.0.0:5000', replicas: '0.0.0.0:5001', hold: 30s, allow: [198.18.0.0/15]}\n" : "";
-            Path file = agent.site().configFile();
-            Files.writeString(file, Files.readString(file) + router);
-        });
+            builder.network(NamespaceNetwork.create(3)).node("node1", settings -> settings.add("router",
+                    Map.of("listen", "0.0.0.0:5000", "replicas", "0.0.0.0:5001", "hold", "30s",
+                            "allow", List.of("198.18.0.0/15"))));
+        }
+        running = RunningCluster.start(builder);
     }
 
     @AfterAll

@@ -8,10 +8,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Releases;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.RestDoor;
+import io.matriarch.tools.drill.YamlSettings;
 import io.matriarch.users.Processes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -134,15 +136,13 @@ class RollingUpgradeIT {
 
     private RunningCluster start(String release, Path dir) throws Exception {
         programs = ReleasedProgram.find(release, dir);
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        return RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), programs.launch(),
-                LocalNetwork.loopback(), usual.replication(), ""), agent -> ReleasedProgram.use(agent.site(), programs.released()));
+        return RunningCluster.start(ClusterBuilder.in(dir).launch(programs.launch()),
+                agent -> ReleasedProgram.use(agent.site(), programs.released()));
     }
 
     /** The priority only breaks a tie, so the failover is repeated if the third member had more WAL. */
     private static void failOver(RunningCluster running, LocalAgent lost, LocalAgent successor) throws IOException {
-        String untagged = Files.readString(successor.site().configFile());
-        reconfigure(running, successor, untagged + "tags: {failover_priority: 2}\n");
+        reconfigure(running, successor, settings -> settings.add("tags", Map.of("failover_priority", 2)));
         for (int attempt = 0; attempt == 0 || (attempt < FAILOVER_ATTEMPTS && running.primary() != successor); attempt++) {
             move(running, lost);
             lost.killNode();
@@ -154,14 +154,15 @@ class RollingUpgradeIT {
         }
         assertEquals(successor.name(), running.primary().name());
         running.assertNothingLost();
-        reconfigure(running, successor, untagged);
+        reconfigure(running, successor, settings -> settings.remove("tags"));
     }
 
-    private static void reconfigure(RunningCluster running, LocalAgent agent, String configuration) throws IOException {
-        Files.writeString(agent.site().configFile(), configuration);
+    private static void reconfigure(RunningCluster running, LocalAgent agent, Consumer<YamlSettings> change) {
+        YamlSettings.edit(agent, change);
+        boolean tagged = YamlSettings.of(agent).has("tags");
         running.await(agent.name() + " accepts a reload", () -> agent.rest().post("/reload", Map.of()).filter(reply -> reply.status() == 202).isPresent());
         running.await(agent.name() + " shows its tags", () -> agent.rest().get("/patroni")
-                .filter(reply -> reply.text().contains("failover_priority") == configuration.contains("failover_priority")).isPresent());
+                .filter(reply -> reply.text().contains("failover_priority") == tagged).isPresent());
     }
 
     private static void move(RunningCluster running, LocalAgent to) {

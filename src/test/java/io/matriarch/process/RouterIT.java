@@ -14,17 +14,18 @@ import io.matriarch.tools.bench.ClientCrowd;
 import io.matriarch.tools.bench.ClientCrowd.Habit;
 import io.matriarch.tools.bench.ClientsBench;
 import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.FreePorts;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.PatientSql;
-import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.RestDoor;
 import io.matriarch.tools.drill.RoutedCluster;
 import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.drill.Shell;
 import io.matriarch.tools.drill.Wait;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -69,12 +70,13 @@ class RouterIT {
     @BeforeAll
     void start(@TempDir Path dir) throws IOException {
         assumeTrue(ServerAccount.isRoot(), "network namespaces need root");
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        psql = usual.binDir().resolve("psql");
-        AgentLaunch launch = AgentLaunch.find(usual.account(), dir, text -> { });
+        ClusterBuilder builder = ClusterBuilder.in(dir);
+        psql = builder.binDir().resolve("psql");
+        AgentLaunch launch = builder.launch();
         network = NamespaceNetwork.create(3);
-        cluster = RoutedCluster.create(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), launch, network, Replication.QUORUM, ""), true);
-        cluster.agents().forEach(agent -> RoutedCluster.edit(agent, text -> text.replace("router: {", "router: {hold: 30s, ") + "tags: {site: " + agent.name() + "}\n"));
+        cluster = RoutedCluster.create(builder.network(network).plan(), true);
+        cluster.agents().forEach(agent -> YamlSettings.edit(agent,
+                settings -> settings.add("router.hold", "30s").add("tags", Map.of("site", agent.name()))));
         cluster.startAll();
         List<Integer> ports = FreePorts.find(2);
         aloneAddress = "127.0.0.1:" + ports.get(0);
@@ -245,7 +247,7 @@ class RouterIT {
     void clientsThatArriveDuringADrainLongerThanTheHoldAreAllServed() throws Exception {
         LocalAgent former = primary();
         String router = former.site().host() + ":" + RoutedCluster.PRIMARY_PORT;
-        RoutedCluster.edit(former, text -> text.replace("hold: 30s", "hold: 4s"));
+        YamlSettings.edit(former, settings -> settings.change("router.hold", "4s"));
         former.rest().post("/reload", Map.of());
         try (Connection direct = connect(former.site().host() + ":" + former.site().postgresPort(), "")) {
             assertEquals("done", answer(direct, "begin"));
@@ -261,7 +263,7 @@ class RouterIT {
             assertTrue(switchover.join().contains("Successfully switched over"));
             assertEquals(Map.of(primary().site().host(), 200L), clients.stream().collect(Collectors.groupingBy(CompletableFuture::join, Collectors.counting())));
         } finally {
-            RoutedCluster.edit(former, text -> text.replace("hold: 4s", "hold: 30s"));
+            YamlSettings.edit(former, settings -> settings.change("router.hold", "30s"));
             former.rest().post("/reload", Map.of());
         }
     }
@@ -270,7 +272,7 @@ class RouterIT {
     void aReloadChoosesReplicasByTheirTags() {
         LocalAgent primary = primary();
         for (LocalAgent replica : cluster.agents().stream().filter(agent -> !agent.equals(primary)).toList()) {
-            RoutedCluster.edit(primary, text -> text.replaceFirst("router: .*hold:", "router: {tags: {site: " + replica.name() + "}, hold:"));
+            YamlSettings.edit(primary, settings -> settings.put("router.tags", Map.of("site", replica.name())));
             primary.rest().post("/reload", Map.of());
             await("readers go to " + replica.name(),
                     () -> answer(primary.site().host() + ":" + RoutedCluster.REPLICAS_PORT, "select host(inet_server_addr())").equals(replica.site().host()));

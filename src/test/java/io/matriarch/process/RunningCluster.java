@@ -5,14 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Part;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.GapMeter;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.RestDoor;
-import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.drill.SteadyWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,14 +42,16 @@ final class RunningCluster implements AutoCloseable {
 
     /** Starts a cluster with quorum commit and production deadlines, for a test of {@link Part#TIMING}. */
     static RunningCluster withProductionLease(Path dir, LocalNetwork network) {
-        return withProductionLease(dir, network, LocalCluster.Plan.usual(3, dir).replication());
+        return withProductionLease(dir, network, Replication.QUORUM);
     }
 
     static RunningCluster withProductionLease(Path dir, LocalNetwork network, Replication replication) {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        ServerAccount account = usual.account();
-        return launch(new LocalCluster.Plan(3, dir, usual.binDir(), account, AgentLaunch.find(account, dir, text -> { }), network, replication, ""),
-                agent -> { });
+        return launch(ClusterBuilder.in(dir).network(network).replication(replication).create(), agent -> { });
+    }
+
+    /** Starts a cluster whose agents have the {@link LongLease}. */
+    static RunningCluster start(ClusterBuilder builder) {
+        return start(builder, agent -> { });
     }
 
     /**
@@ -58,15 +59,11 @@ final class RunningCluster implements AutoCloseable {
      *
      * @param prepared what is done with each agent before it starts
      */
-    static RunningCluster start(LocalCluster.Plan plan, Preparation prepared) {
-        return launch(plan, agent -> {
-            LongLease.give(agent);
-            prepared.of(agent);
-        });
+    static RunningCluster start(ClusterBuilder builder, Preparation prepared) {
+        return launch(LongLease.cluster(builder), prepared);
     }
 
-    private static RunningCluster launch(LocalCluster.Plan plan, Preparation prepared) {
-        LocalCluster cluster = LocalCluster.create(plan);
+    private static RunningCluster launch(LocalCluster cluster, Preparation prepared) {
         try {
             for (LocalAgent agent : cluster.agents()) {
                 prepared.of(agent);

@@ -6,8 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.cluster.Jackson;
 import io.matriarch.harness.Part;
-import io.matriarch.tools.drill.AgentLaunch;
-import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.ClusterBuilder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -25,10 +24,7 @@ class ScriptsIT {
 
     @Test
     void aScriptCanTrustTheCommands(@TempDir Path dir) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(),
-                AgentLaunch.find(usual.account(), dir, text -> { }), usual.network(), usual.replication(), "");
-        try (RunningCluster running = RunningCluster.start(plan, agent -> { })) {
+        try (RunningCluster running = RunningCluster.start(ClusterBuilder.in(dir))) {
             running.writeSlowly();
             configuration = running.primary().site().configFile();
             String first = running.primary().name().equals("node1") ? "node2" : "node1";

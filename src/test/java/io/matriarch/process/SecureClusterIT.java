@@ -10,11 +10,11 @@ import io.matriarch.config.KeyFiles;
 import io.matriarch.config.PeerTls;
 import io.matriarch.contract.FreeAddresses;
 import io.matriarch.dcs.ReplicatedStore;
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.harness.TextEdits;
 import io.matriarch.raft.RemoteStore;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
@@ -22,16 +22,17 @@ import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.TestCertificates;
 import io.matriarch.tools.InProcess;
 import io.matriarch.tools.drill.AgentSite;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
-import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,30 +59,25 @@ class SecureClusterIT {
     }
 
     /** Gives an agent the written file and its certificates, with places and ports that three agents on one machine can have. */
-    private void deploy(int i, LocalCluster.Plan plan) throws Exception {
+    private void deploy(int i, ServerAccount account) throws Exception {
         AgentSite site = cluster.agent(i).site();
         Path place = Files.createDirectory(site.dir().resolve("etc"));
         try (var files = Files.list(written.resolve(site.name()))) {
             for (Path file : files.toList()) {
-                plan.account().give(Files.copy(file, place.resolve(file.getFileName()), StandardCopyOption.COPY_ATTRIBUTES));
+                account.give(Files.copy(file, place.resolve(file.getFileName()), StandardCopyOption.COPY_ATTRIBUTES));
             }
         }
-        plan.account().own(place);
+        account.own(place);
         doors.add(FreeAddresses.address());
-        Map<String, String> moved = new HashMap<>(Map.of("/etc/matriarch", place.toString(),
-                "/var/lib/matriarch/raft", site.dir().resolve("raft").toString(),
-                "/var/lib/postgresql/matriarch/main", site.dataDir().toString(),
-                "127.0.0.1:2379", doors.get(i).toString(),
-                "synchronous_mode: off", "synchronous_mode: quorum",
-                "    ssl: on\n", "    ssl: on\n    unix_socket_directories: ''\n"));
-        for (LocalAgent agent : cluster.agents()) {
-            String host = agent.site().host() + ":";
-            moved.put(host + "5432", host + agent.site().postgresPort());
-            moved.put(host + "8008", host + agent.site().restPort());
-            moved.put(host + "2380", host + agent.site().raftPort());
-        }
-        String text = TextEdits.replace(Files.readString(place.resolve("matriarch.yml")), moved);
-        Files.writeString(site.configFile(), LongLease.in(text));
+        List<String> partners = cluster.agents().stream().map(LocalAgent::site).filter(other -> !other.equals(site))
+                .map(other -> other.host() + ":" + other.raftPort()).toList();
+        YamlSettings settings = LongLease.add(YamlSettings.read(place.resolve("matriarch.yml")));
+        ClusterSettings.listenAs(settings, cluster.agent(i)).moveDirectory(Path.of("/etc/matriarch"), place)
+                .change("raft.data_dir", site.dir().resolve("raft"))
+                .change("raft.self_addr", site.host() + ":" + site.raftPort()).change("raft.partner_addrs", partners)
+                .change("etcd_adapter.listen", doors.get(i)).change("bootstrap.dcs.synchronous_mode", "quorum")
+                .change("postgresql.data_dir", site.dataDir()).add("postgresql.parameters.unix_socket_directories", "")
+                .write(site.configFile());
     }
 
     private String sql(String member, String statement) throws Exception {
@@ -134,16 +130,14 @@ class SecureClusterIT {
     @Test
     @Timeout(600)
     void formsSwitchesAndFailsOverAndKeepsStrangersOut(@TempDir Path dir, @TempDir Path made) throws Exception {
-        LocalCluster.Plan usual = OnEtcd.plan(dir, 3, Replication.QUORUM);
-        LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), usual.launch(), new Addresses(),
-                Replication.QUORUM, "");
-        cluster = LocalCluster.create(plan);
+        ClusterBuilder builder = ClusterBuilder.in(dir).network(new Addresses());
+        cluster = builder.create();
         try {
             written = made.resolve("cluster");
             Matriarch.run("setup", "--dir", written.toString(), "--scope", "demo", "--node", "node1=127.0.0.1", "--node", "node2=127.0.0.2",
                     "--node", "node3=127.0.0.3");
             for (int i = 0; i < 3; i++) {
-                deploy(i, plan);
+                deploy(i, builder.account());
             }
             cluster.agents().forEach(LocalAgent::start);
             String before = leader(await(SecureClusterIT::isWhole));

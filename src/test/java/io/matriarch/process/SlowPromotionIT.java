@@ -7,11 +7,10 @@ import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,11 +32,8 @@ class SlowPromotionIT {
 
     @Test
     void theGuardSparesAPromotionWhoseLockIsRenewed(@TempDir Path dir) throws IOException, InterruptedException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        AgentLaunch launch = AgentLaunch.find(usual.account(), dir, text -> { });
-        LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), launch,
-                LocalNetwork.loopback(), Replication.ASYNC, "");
-        try (RunningCluster running = RunningCluster.start(plan, SlowPromotionIT::allowLongerLease)) {
+        ClusterBuilder builder = ClusterBuilder.in(dir).replication(Replication.ASYNC);
+        try (RunningCluster running = RunningCluster.start(builder, SlowPromotionIT::allowLongerLease)) {
             running.writeSlowly();
             running.changeConfig(Map.of("postgresql", Map.of("pre_promote", "sleep " + LONGER_THAN_THE_LEASE)));
             LocalAgent old = running.primary();
@@ -60,9 +56,8 @@ class SlowPromotionIT {
         }
     }
 
-    private static void allowLongerLease(LocalAgent agent) throws IOException {
-        Path file = agent.site().configFile();
-        String limited = "  leader_lease: " + LEASE + "\n  max_leader_lease:";
-        Files.writeString(file, Files.readString(file).replace("  leader_lease:", limited));
+    private static void allowLongerLease(LocalAgent agent) {
+        YamlSettings.edit(agent, settings -> settings.change("raft.leader_lease", LEASE)
+                .add("raft.max_leader_lease", LongLease.LENGTH.toSeconds()));
     }
 }

@@ -8,15 +8,15 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.RestDoor;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.matriarch.tools.drill.YamlSettings;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ class SmokeIT {
 
     @Test
     void aClusterBootstrapsSwitchesOverAndSurvivesALostNodeWithoutLosingARow(@TempDir Path dir) throws Exception {
-        try (RunningCluster running = RunningCluster.start(OnEtcd.plan(dir, 3, Replication.QUORUM), this::enableEtcdAdapter)) {
+        try (RunningCluster running = RunningCluster.start(ClusterBuilder.in(dir), this::enableEtcdAdapter)) {
             running.waitForSlowCommits();
             running.writeSlowly();
             LocalAgent first = running.primary();
@@ -81,11 +81,9 @@ class SmokeIT {
         running.assertNothingLost();
     }
 
-    private void enableEtcdAdapter(LocalAgent agent) throws IOException {
+    private void enableEtcdAdapter(LocalAgent agent) {
         adapters.put(agent, FreeAddresses.address());
-        Path file = agent.site().configFile();
-        Files.writeString(file, Files.readString(file).replace("etcd_adapter: off\n",
-                "etcd_adapter:\n  listen: " + adapters.get(agent) + "\n  open_writes: true\n"));
+        YamlSettings.edit(agent, settings -> ClusterSettings.openAdapter(settings, adapters.get(agent)));
     }
 
     private List<String> values(LocalAgent agent, String key) throws Exception {

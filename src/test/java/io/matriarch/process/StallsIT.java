@@ -10,10 +10,8 @@ import io.matriarch.harness.Needs;
 import io.matriarch.harness.OnDisk;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.RestDoor;
 import io.matriarch.tools.drill.Shell;
@@ -52,9 +50,7 @@ class StallsIT {
     void start(@TempDir Path temp) throws IOException {
         LoopVolume.assumeAvailable();
         Path dir = temp.toRealPath();
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        running = RunningCluster.start(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }),
-                LocalNetwork.loopback(), Replication.ASYNC, ""), this::mount);
+        running = RunningCluster.start(ClusterBuilder.in(dir).replication(Replication.ASYNC), this::mount);
         running.writeSlowly();
         running.changeConfig(Map.of("primary_stall_timeout", 15));
     }

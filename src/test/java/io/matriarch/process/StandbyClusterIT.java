@@ -4,14 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Part;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.RestDoor;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,13 +23,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 class StandbyClusterIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Pattern PASSWORD = Pattern.compile("(username: (postgres|replicator|rewinder)\\n\\s+password: )(\\S+)");
 
     @TempDir
     Path remoteDir;
@@ -52,9 +49,7 @@ class StandbyClusterIT {
     private String password;
 
     private static LocalCluster create(Path dir, int size) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(size, dir);
-        return LongLease.cluster(new LocalCluster.Plan(size, usual.dir(), usual.binDir(), usual.account(),
-                AgentLaunch.find(usual.account(), usual.dir(), text -> { }), LocalNetwork.loopback(), Replication.ASYNC, ""));
+        return LongLease.cluster(ClusterBuilder.in(dir).size(size).replication(Replication.ASYNC));
     }
 
     @AfterEach
@@ -66,25 +61,20 @@ class StandbyClusterIT {
     }
 
     /** The roles of the standby cluster are those of the remote one, and so have its passwords. */
-    private void adoptPasswords() throws IOException {
-        Map<String, String> passwords = new HashMap<>();
-        Matcher theirs = PASSWORD.matcher(Files.readString(remote.agent(0).site().configFile()));
-        while (theirs.find()) {
-            passwords.put(theirs.group(2), theirs.group(3));
-        }
-        password = passwords.get("postgres");
+    private void adoptPasswords() {
+        LocalAgent source = remote.agent(0);
+        password = ClusterSettings.password(source, "superuser");
         for (LocalAgent agent : standby.agents()) {
-            Path file = agent.site().configFile();
-            String text = PASSWORD.matcher(Files.readString(file)).replaceAll(m -> m.group(1) + passwords.get(m.group(2)));
-            text = text.replace("    ttl: 30\n", "    ttl: 30\n    standby_cluster: {host: 127.0.0.1, port: "
-                    + remote.agent(0).site().postgresPort() + ", primary_slot_name: site_b}\n");
-            Files.writeString(file, text.replace("postgresql:\n  listen", "postgresql:\n  callbacks:" + callbacks(agent) + "\n  listen"));
+            YamlSettings.edit(agent, settings -> ClusterSettings.copyLogins(settings, source)
+                    .add("postgresql.callbacks", callbacks(agent)).add("bootstrap.dcs.standby_cluster", Map.of(
+                            "host", "127.0.0.1", "port", source.site().postgresPort(),
+                            "primary_slot_name", "site_b")));
         }
     }
 
-    private static String callbacks(LocalAgent agent) {
-        String command = ": /bin/sh -c 'echo $* >> " + agent.site().dir().resolve("told") + "' sh";
-        return "\n    on_start" + command + "\n    on_stop" + command + "\n    on_role_change" + command;
+    private static Map<String, String> callbacks(LocalAgent agent) {
+        String command = "/bin/sh -c 'echo $* >> " + agent.site().dir().resolve("told") + "' sh";
+        return Map.of("on_start", command, "on_stop", command, "on_role_change", command);
     }
 
     /** The commands of the user run beside everything else. */

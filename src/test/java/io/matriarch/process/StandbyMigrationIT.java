@@ -2,20 +2,20 @@ package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Replication;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.matriarch.tools.drill.YamlSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,8 +25,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Needs(Program.PATRONI)
 @Tag(Part.CLUSTERS)
 class StandbyMigrationIT {
-
-    private static final Pattern LOGINS = Pattern.compile("(?m)^  authentication:\\n    superuser:\\n(    .*\\n)+");
 
     @TempDir
     Path dir;
@@ -41,10 +39,10 @@ class StandbyMigrationIT {
         List<String> patroni = List.of(Program.PATRONI.command());
         try (PatroniStore store = new PatroniStore(kind, storeDir);
              PatroniSite site = new PatroniSite(dir, store, Replication.ASYNC, patroni);
-             LocalCluster remote = LongLease.cluster(PatroniSite.plan(1, sourceDir, Replication.ASYNC))) {
+             LocalCluster remote = LongLease.cluster(
+                     ClusterBuilder.in(sourceDir).size(1).replication(Replication.ASYNC))) {
             LocalAgent source = remote.agent(0);
-            Files.writeString(source.site().configFile(), Files.readString(source.site().configFile())
-                    .replace(logins(source), logins(site.cluster.agent(0))));
+            YamlSettings.edit(source, settings -> ClusterSettings.copyLogins(settings, site.cluster.agent(0)));
             source.start();
             site.await("the source is a primary", () -> answers(source, "/primary"));
             site.startAsStandbyOf(source);
@@ -87,9 +85,5 @@ class StandbyMigrationIT {
 
     private static boolean answers(LocalAgent member, String check) {
         return member.rest().get(check).filter(reply -> reply.status() == 200).isPresent();
-    }
-
-    private static String logins(LocalAgent agent) throws IOException {
-        return LOGINS.matcher(Files.readString(agent.site().configFile())).results().findFirst().orElseThrow().group();
     }
 }

@@ -7,13 +7,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.RestDoor;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -62,20 +65,18 @@ class SurfaceIT {
     @BeforeAll
     void start(@TempDir Path dir, @TempDir Path own) throws Exception {
         home = own;
-        cluster = LongLease.cluster(OnEtcd.plan(dir, 2, Replication.ASYNC));
+        cluster = LongLease.cluster(ClusterBuilder.in(dir).size(2).replication(Replication.ASYNC));
         List<HostPort> doors = new ArrayList<>();
         for (LocalAgent agent : cluster.agents()) {
             HostPort door = FreeAddresses.address();
             doors.add(door);
-            Path file = agent.site().configFile();
-            Files.writeString(file, Files.readString(file)
-                    .replace("etcd_adapter: off\n", "etcd_adapter:\n  listen: " + door + "\n  open_writes: true\n")
-                    .replace("loop_wait: 10", "loop_wait: 2"));
+            YamlSettings.edit(agent,
+                    settings -> ClusterSettings.openAdapter(settings, door).change("bootstrap.dcs.loop_wait", 2));
         }
         config = own.resolve("patronictl.yml");
-        Files.writeString(config, "scope: demo\nnamespace: /service\netcd3:\n  hosts: " + doors.get(0) + "," + doors.get(1) + "\n"
-                + Files.readString(cluster.agent(0).site().configFile()).lines().dropWhile(l -> !l.equals("restapi:"))
-                .limit(6).reduce("", (a, b) -> a + b + "\n"));
+        YamlSettings.parse("scope: demo").add("namespace", "/service")
+                .add("etcd3", Map.of("hosts", doors.get(0) + "," + doors.get(1)))
+                .add("restapi", YamlSettings.of(cluster.agent(0)).section("restapi")).write(config);
         cluster.startAll();
         cluster.awaitStreaming(1, PATIENCE);
     }

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.matriarch.harness.Part;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,8 @@ class SynchronousIT {
     private void loseTheStandbyWhoseNameAStrangerHas(RunningCluster running) {
         LocalAgent primary = running.primary();
         LocalAgent standby = running.cluster().agents().stream().filter(SynchronousIT::isSynchronous).findFirst().orElseThrow();
-        try (ForeignStandby stranger = ForeignStandby.start(primary, standby.name(), LocalCluster.Plan.usual(3, dir).binDir(), dir)) {
+        try (ForeignStandby stranger = ForeignStandby.start(primary, standby.name(),
+                ClusterBuilder.in(dir).binDir(), dir)) {
             running.await("a stranger streams under the name of " + standby.name(), () -> primary.sql().ask("SELECT count(*)"
                     + " FROM pg_stat_replication WHERE application_name = '" + standby.name() + "' AND state = 'streaming' AND pid NOT IN"
                     + " (SELECT active_pid FROM pg_replication_slots WHERE active) AND backend_start < now() - interval '3 s'")
@@ -97,8 +98,7 @@ class SynchronousIT {
 
     /** An allowlist without the members: they vote all the same. */
     private static void letNobodyWrite(RunningCluster running, LocalAgent agent) throws IOException {
-        Path file = agent.site().configFile();
-        Files.writeString(file, Files.readString(file).replace("restapi:\n", "restapi:\n  allowlist: [203.0.113.1]\n"));
+        YamlSettings.edit(agent, settings -> settings.add("restapi.allowlist", List.of("203.0.113.1")));
         running.await("the API of " + agent.name() + " is closed", () -> agent.rest().post("/reload", Map.of()).filter(r -> r.status() == 403).isPresent());
     }
 

@@ -4,11 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.harness.Part;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
-import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.RestDoor;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +26,7 @@ class TimelineGrantsIT {
 
     @Test
     void aReplicaPromotedByHandLosesTheElection(@TempDir Path dir) throws Exception {
-        try (RunningCluster running = RunningCluster.start(OnEtcd.plan(dir, 3, Replication.QUORUM), agent -> { })) {
+        try (RunningCluster running = RunningCluster.start(ClusterBuilder.in(dir))) {
             skipANumber(running);
         }
     }
@@ -40,10 +37,7 @@ class TimelineGrantsIT {
     void olderAgentsRunAfterTheSkippedNumber(@TempDir Path dir) throws Exception {
         ReleasedProgram programs = ReleasedProgram.find(
                 System.getProperty("matriarch.released", LAST_RELEASE_WITHOUT_GRANTS), dir);
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), programs.launch(),
-                LocalNetwork.loopback(), usual.replication(), "");
-        try (RunningCluster running = RunningCluster.start(plan,
+        try (RunningCluster running = RunningCluster.start(ClusterBuilder.in(dir).launch(programs.launch()),
                 agent -> ReleasedProgram.use(agent.site(), programs.current()))) {
             skipANumber(running);
             for (LocalAgent agent : running.cluster().agents()) {
@@ -63,10 +57,7 @@ class TimelineGrantsIT {
     /** The archive may keep the files of the discarded timeline, and refuse others of the same names. */
     @Test
     void theNumberOfADiscardedPromotionIsSkipped(@TempDir Path dir) throws Exception {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        LocalCluster.Plan plan = new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(),
-                AgentLaunch.find(usual.account(), dir, text -> { }), LocalNetwork.loopback(), usual.replication(), "");
-        try (RunningCluster running = RunningCluster.start(plan, agent -> { })) {
+        try (RunningCluster running = RunningCluster.start(ClusterBuilder.in(dir))) {
             running.writeSlowly();
             LocalAgent byHand = running.replica();
             Freeze.processes(List.of(byHand.pid()));

@@ -10,6 +10,7 @@ import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.raft.RemoteStore;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Replication;
 import java.io.IOException;
@@ -41,7 +42,7 @@ class TranscriptIT {
 
     @Test
     void theCommandsSayWhatTheySaid(@TempDir Path dir) throws Exception {
-        LocalCluster cluster = LongLease.cluster(OnEtcd.plan(dir, 3, Replication.ANY));
+        LocalCluster cluster = LongLease.cluster(ClusterBuilder.in(dir).replication(Replication.ANY));
         Path clients = cluster.openStores();
         try {
             cluster.startAll();

@@ -3,15 +3,16 @@ package io.matriarch.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.LongLease;
-import io.matriarch.harness.TextEdits;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.AgentSite;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 
 /** One agent as a process whose output is read through pipes, with a configuration that a test may spoil. */
 final class TriedAgent implements AutoCloseable {
@@ -39,18 +40,17 @@ final class TriedAgent implements AutoCloseable {
     private Stream out;
     private Stream err;
 
-    private TriedAgent(LocalCluster.Plan plan) throws IOException {
-        this.account = plan.account();
-        this.program = plan.launch().command();
-        this.files = LongLease.cluster(plan);
+    private TriedAgent(ClusterBuilder builder) {
+        this.account = builder.account();
+        this.program = builder.launch().command();
+        this.files = LongLease.cluster(builder);
         this.agent = files.agent(0);
     }
 
     /** The only member of its group, in a new directory. */
     static TriedAgent in(Path parent, String directory, AgentLaunch launch) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(1, Files.createDirectory(parent.resolve(directory)));
-        return new TriedAgent(new LocalCluster.Plan(1, usual.dir(), usual.binDir(), usual.account(), launch,
-                LocalNetwork.loopback(), Replication.ASYNC, ""));
+        return new TriedAgent(ClusterBuilder.in(Files.createDirectory(parent.resolve(directory))).size(1)
+                .launch(launch).replication(Replication.ASYNC));
     }
 
     AgentSite site() {
@@ -66,24 +66,27 @@ final class TriedAgent implements AutoCloseable {
     }
 
     /** Changes the configuration file. */
-    TriedAgent edit(UnaryOperator<String> change) throws IOException {
-        String text = Files.readString(site().configFile());
-        String changed = change.apply(text);
-        assertTrue(!changed.equals(text), "the change finds its place");
-        Files.writeString(site().configFile(), changed);
+    TriedAgent edit(Consumer<YamlSettings> change) {
+        YamlSettings.edit(agent, change);
         return this;
     }
 
+    /** Replaces the configuration file. */
+    TriedAgent use(YamlSettings settings) {
+        settings.write(site().configFile());
+        return this;
+    }
+
+    /** Returns the settings of another agent, with the paths of this one. */
+    YamlSettings copyOf(LocalAgent other) {
+        return YamlSettings.of(other).moveDirectory(other.site().dir(), site().dir());
+    }
+
     /** Makes it use the peer of another agent, and be of the same cluster with the same passwords. */
-    TriedAgent join(TriedAgent other, String name) throws IOException {
-        String passwords = Files.readString(other.site().configFile());
-        String text = TextEdits.replace(passwords, Map.of(other.site().dir().toString(), site().dir().toString(),
-                        ":" + other.site().postgresPort(), ":" + site().postgresPort(),
-                        ":" + other.site().restPort(), ":" + site().restPort(),
-                        "name: node1\n", "name: " + name + "\n"))
-                .replaceFirst("  self_addr: .*\n  partner_addrs:.*\n", "  partner_addrs: ['" + other.site().host() + ":"
-                        + other.site().raftPort() + "']\n");
-        return edit(old -> text);
+    TriedAgent join(TriedAgent other, String name) {
+        String peer = other.site().host() + ":" + other.site().raftPort();
+        return use(ClusterSettings.listenAs(copyOf(other.agent), agent).change("name", name).remove("raft.self_addr")
+                .change("raft.partner_addrs", List.of(peer)));
     }
 
     TriedAgent start() throws IOException {

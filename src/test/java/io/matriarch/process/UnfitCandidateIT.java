@@ -57,7 +57,7 @@ class UnfitCandidateIT {
     @Test
     void aSwitchoverNamesTheSettingsThatAFailoverSlotNeeds() throws Exception {
         assumeTrue(Files.exists(Program.POSTGRES.path().resolveSibling("pg_createsubscriber")), "needs PostgreSQL 17");
-        try (BackedUpCluster cluster = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 2, "null", "")) {
+        try (BackedUpCluster cluster = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 2, null, "")) {
             cluster.succeed("edit-config", "--force", "-p", "wal_level=logical");
             cluster.restartServers();
             cluster.awaitReplicas(1);

@@ -3,6 +3,7 @@ package io.matriarch.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.MajorVersions;
 import io.matriarch.tools.drill.AgentSite;
@@ -42,7 +43,7 @@ class UpgradeBenchmark {
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void measure(@TempDir Path temp) throws Exception {
         try (UpgradedCluster cluster = UpgradedCluster.of(temp, LongLease.cluster(
-                UpgradedCluster.plan(temp, 3, MajorVersions.binDir(FROM), Replication.QUORUM)))) {
+                UpgradedCluster.builder(temp, 3, MajorVersions.binDir(FROM), Replication.QUORUM)))) {
             BackedUpCluster nodes = cluster.nodes;
             fill(nodes);
             Path copy = BackedUpCluster.directory(temp, "plain");
@@ -76,8 +77,7 @@ class UpgradeBenchmark {
 
     private static Duration script(String text, Path directory, BackedUpCluster nodes) throws Exception {
         AgentSite primary = nodes.primary().site();
-        String password = Files.readString(primary.configFile())
-                .replaceFirst("(?s).*username: replicator\\s+password: ['\"]?([^\\s'\"]+).*", "$1");
+        String password = ClusterSettings.password(nodes.primary(), "replication");
         List<String> command = new ArrayList<>(ServerAccount.choose().prefix());
         command.addAll(List.of("sh", "-c", text, "sh", directory.toString(), MajorVersions.binDir(FROM).toString(),
                 MajorVersions.binDir(MajorVersions.NEWEST).toString(), primary.host(),

@@ -1,6 +1,6 @@
 package io.matriarch.process;
 
-import static io.matriarch.process.UpgradePitfallsIT.SHARED;
+import static io.matriarch.process.UpgradePitfallsIT.PARAMETERS;
 import static io.matriarch.process.UpgradePitfallsIT.assertSays;
 import static io.matriarch.process.UpgradePitfallsIT.start;
 import static org.junit.jupiter.api.Assertions.assertAll;
@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -110,8 +111,9 @@ class UpgradeChecksIT {
 
     @Test
     void theServersOfPgUpgradeGetTheSettingsThatTheDataNeeds() throws Throwable {
-        try (UpgradedCluster cluster = start(temp, 1, 17, "(?m)^  initdb:.*\n", "$0  - wal-segsize: 64\n", SHARED,
-                "$0      parameters: {max_replication_slots: 20}\n")) {
+        try (UpgradedCluster cluster = start(temp, 1, 17, settings -> settings
+                .addItem("bootstrap.initdb", Map.of("wal-segsize", 64))
+                .add(PARAMETERS, Map.of("max_replication_slots", 20)))) {
             BackedUpCluster nodes = cluster.nodes;
             refuses(nodes, 18,
                     new Fault(subscription("lost") + "; SELECT pg_replication_origin_drop(roname)"
@@ -133,7 +135,8 @@ class UpgradeChecksIT {
 
     @Test
     void warningsAreShownAndNeitherStatisticsNorARestartAreLeftOver() throws Exception {
-        try (UpgradedCluster cluster = start(temp, 2, 17, SHARED, "$0      parameters: {max_connections: 30}\n")) {
+        try (UpgradedCluster cluster = start(temp, 2, 17,
+                settings -> settings.add(PARAMETERS, Map.of("max_connections", 30)))) {
             BackedUpCluster nodes = cluster.nodes;
             nodes.sql(PARTITIONED, "CREATE TABLE users (name text COLLATE pg_c_utf8)",
                     "CREATE UNIQUE INDEX one_spelling ON users (lower(name))");

@@ -14,8 +14,8 @@ import io.matriarch.harness.WritingWorker;
 import io.matriarch.process.GeneratedCluster.Trait;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -139,12 +140,11 @@ class UpgradeGeneratedIT {
             libraries = worker.library();
         }
         Path repository = BackedUpCluster.directory(temp, "repository");
-        LocalCluster agents =
-                LongLease.cluster(UpgradedCluster.plan(temp, generated.size(), oldBinaries(), generated.mode()));
-        for (int member = 1; member <= generated.size(); member++) {
-            Path file = agents.agent(member - 1).site().configFile();
-            Files.writeString(file, generated.configuration(member, Files.readString(file), libraries, repository));
-        }
+        String preloaded = libraries;
+        LocalCluster agents = LongLease.cluster(
+                UpgradedCluster.builder(temp, generated.size(), oldBinaries(), generated.mode()));
+        IntStream.rangeClosed(1, generated.size()).forEach(member -> YamlSettings.edit(agents.agent(member - 1),
+                settings -> generated.configure(member, settings, preloaded, repository)));
         return new UpgradedCluster(temp, BackedUpCluster.asConfigured(agents, 1));
     }
 

@@ -8,9 +8,11 @@ import io.matriarch.harness.LongLease;
 import io.matriarch.harness.MajorVersions;
 import io.matriarch.harness.Part;
 import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.drill.Shell;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,17 +39,14 @@ class UpgradeLayoutIT {
 
     private UpgradedCluster start() throws IOException {
         UpgradedCluster cluster = UpgradedCluster.of(temp,
-                LongLease.cluster(UpgradedCluster.plan(temp, 3, MajorVersions.binDir(OLD), Replication.QUORUM)));
+                LongLease.cluster(UpgradedCluster.builder(temp, 3, MajorVersions.binDir(OLD), Replication.QUORUM)));
         nodes = cluster.nodes;
         return cluster;
     }
 
     private void tag(LocalAgent agent, String name, String value) throws IOException, InterruptedException {
-        Path file = agent.site().configFile();
-        Files.writeString(file,
-                Files.readString(file).replaceAll("(?m)^tags:.*\n", "") + "tags: {" + name + ": " + value + "}\n");
-        String scope = Files.readAllLines(file).get(0).replace("scope: ", "");
-        nodes.succeed("reload", scope, agent.name(), "--force");
+        YamlSettings.edit(agent, settings -> settings.put("tags", YamlSettings.parse(name + ": " + value)));
+        nodes.succeed("reload", LocalCluster.SCOPE, agent.name(), "--force");
     }
 
     private void await(LocalAgent agent, String query, String expected) throws Exception {

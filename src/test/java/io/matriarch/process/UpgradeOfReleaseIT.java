@@ -8,11 +8,9 @@ import io.matriarch.harness.LongLease;
 import io.matriarch.harness.MajorVersions;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Releases;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
-import io.matriarch.tools.drill.Replication;
-import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,9 +116,8 @@ class UpgradeOfReleaseIT {
 
     private UpgradedCluster start() throws Exception {
         programs = ReleasedProgram.find(release, BackedUpCluster.directory(temp, "programs"));
-        LocalCluster agents = LongLease.cluster(new LocalCluster.Plan(3, BackedUpCluster.directory(temp, "nodes"),
-                MajorVersions.binDir(FROM), ServerAccount.choose(), programs.launch(), LocalNetwork.loopback(),
-                Replication.QUORUM, ""));
+        LocalCluster agents = LongLease.cluster(ClusterBuilder.in(BackedUpCluster.directory(temp, "nodes"))
+                .binDir(MajorVersions.binDir(FROM)).launch(programs.launch()));
         for (LocalAgent agent : agents.agents()) {
             ReleasedProgram.use(agent.site(), programs.released());
         }

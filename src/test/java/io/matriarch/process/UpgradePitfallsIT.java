@@ -11,16 +11,18 @@ import io.matriarch.harness.MajorVersions;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.Shell;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,30 +33,26 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Part.NEWEST)
 class UpgradePitfallsIT {
     /** The last line of {@code bootstrap.dcs.postgresql}. */
-    static final String SHARED = "use_slots: true\n";
-    private static final String KEEP_SLOT = "    ignore_slots: [{name: feed}]\n";
+    static final String PARAMETERS = "bootstrap.dcs.postgresql.parameters";
+    private static final String IGNORE_SLOTS = "bootstrap.dcs.ignore_slots";
+    private static final List<Map<String, String>> FEED = List.of(Map.of("name", "feed"));
     private static final String STOPPED = "--publisher-stopped=orders";
     private static final String UNLOGGED = "CREATE UNLOGGED TABLE scratch AS SELECT 1 n";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path temp;
 
-    /** Starts agents whose configuration is edited by pairs of a pattern and its replacement. */
-    static UpgradedCluster start(Path temp, int size, int version, String... edits) throws IOException {
-        LocalCluster cluster = LongLease.cluster(plan(temp, size, version));
-        for (LocalAgent agent : cluster.agents()) {
-            String text = Files.readString(agent.site().configFile());
-            for (int i = 0; i < edits.length; i += 2) {
-                assertTrue(Pattern.compile(edits[i]).matcher(text).find(), text);
-                text = text.replaceFirst(edits[i], edits[i + 1]);
-            }
-            Files.writeString(agent.site().configFile(), text);
-        }
-        return UpgradedCluster.of(temp, cluster);
+    static UpgradedCluster start(Path temp, int size, int version) throws IOException {
+        return start(temp, size, version, settings -> { });
     }
 
-    private static LocalCluster.Plan plan(Path temp, int size, int version) throws IOException {
-        return UpgradedCluster.plan(temp, size, MajorVersions.binDir(version), Replication.QUORUM);
+    /** Starts a cluster with a change in the settings of every node. */
+    static UpgradedCluster start(Path temp, int size, int version, Consumer<YamlSettings> change) throws IOException {
+        return UpgradedCluster.of(temp, LongLease.cluster(builder(temp, size, version).everyNode(change)));
+    }
+
+    private static ClusterBuilder builder(Path temp, int size, int version) throws IOException {
+        return UpgradedCluster.builder(temp, size, MajorVersions.binDir(version), Replication.QUORUM);
     }
 
     static void assertSays(String output, String... parts) {
@@ -69,8 +67,8 @@ class UpgradePitfallsIT {
 
     @Test
     void whatWouldFailIsRefusedWhileTheServerRuns() throws Exception {
-        try (UpgradedCluster cluster = start(temp, 1, 15, SHARED,
-                "$0      parameters: {wal_level: logical, max_prepared_transactions: 2}\n" + KEEP_SLOT)) {
+        try (UpgradedCluster cluster = start(temp, 1, 15, settings -> settings.add(IGNORE_SLOTS, FEED)
+                .add(PARAMETERS, Map.of("wal_level", "logical", "max_prepared_transactions", 2)))) {
             BackedUpCluster nodes = cluster.nodes;
             String started = nodes.sql("SELECT pg_postmaster_start_time()");
             assertSays(refusal(nodes, "99"), "PostgreSQL 99 is not installed");
@@ -93,8 +91,9 @@ class UpgradePitfallsIT {
     @Test
     void anUnusualServerReturnsFromEveryInterruptionAndIsThenUpgraded() throws Exception {
         Path wal = BackedUpCluster.directory(temp, "wal").resolve("files");
-        try (UpgradedCluster cluster = start(temp, 1, 15, "(?m)^  initdb:.*\n(  +- .*\n)*",
-                "  initdb: [{waldir: " + wal + "}, {wal-segsize: 4}, {encoding: LATIN1}, {locale: C}]\n")) {
+        try (UpgradedCluster cluster = start(temp, 1, 15, settings -> settings.change("bootstrap.initdb", List.of(
+                Map.of("waldir", wal), Map.of("wal-segsize", 4), Map.of("encoding", "LATIN1"),
+                Map.of("locale", "C"))))) {
             BackedUpCluster nodes = cluster.nodes;
             LocalAgent node = nodes.primary();
             nodes.sql(UNLOGGED, "ALTER SYSTEM SET vacuum_defer_cleanup_age = 5", "ALTER SYSTEM SET work_mem = '7MB'",
@@ -142,8 +141,8 @@ class UpgradePitfallsIT {
 
     @Test
     void aFollowerThatLacksAFileIsClonedAndAConsumedSlotIsCarried() throws Exception {
-        try (UpgradedCluster cluster = start(temp, 2, 17, SHARED,
-                "$0      parameters: {wal_level: logical}\n" + KEEP_SLOT)) {
+        try (UpgradedCluster cluster = start(temp, 2, 17,
+                settings -> settings.add(IGNORE_SLOTS, FEED).add(PARAMETERS, Map.of("wal_level", "logical")))) {
             BackedUpCluster nodes = cluster.nodes;
             LocalAgent primary = nodes.primary();
             LocalAgent follower = nodes.replicas().get(0);
@@ -179,7 +178,7 @@ class UpgradePitfallsIT {
     void twoMembersOnEtcdAbortAndThenFailOverOnTheNewVersion() throws Exception {
         try (RealEtcd etcd = RealEtcd.start(BackedUpCluster.directory(temp, "etcd"), 1);
                 UpgradedCluster cluster =
-                        UpgradedCluster.of(temp, OnEtcd.create(plan(temp, 2, 15), etcd.addresses()))) {
+                        UpgradedCluster.of(temp, OnEtcd.create(builder(temp, 2, 15), etcd.addresses()))) {
             BackedUpCluster nodes = cluster.nodes;
             LocalAgent first = nodes.primary();
             nodes.sql(UNLOGGED);

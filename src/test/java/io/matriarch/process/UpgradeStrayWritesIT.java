@@ -1,6 +1,6 @@
 package io.matriarch.process;
 
-import static io.matriarch.process.UpgradePitfallsIT.SHARED;
+import static io.matriarch.process.UpgradePitfallsIT.PARAMETERS;
 import static io.matriarch.process.UpgradePitfallsIT.assertSays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,8 +51,8 @@ class UpgradeStrayWritesIT {
     @Test
     void neitherAWorkerNorALoginTriggerRunsInAPrivateServer() throws Exception {
         WritingWorker worker = WritingWorker.build(BackedUpCluster.directory(temp, "worker"), "postgres", 17, 18);
-        try (UpgradedCluster cluster = UpgradePitfallsIT.start(temp, 2, 17, SHARED,
-                "$0      parameters: {shared_preload_libraries: " + worker.library() + "}\n")) {
+        try (UpgradedCluster cluster = UpgradePitfallsIT.start(temp, 2, 17,
+                settings -> settings.add(PARAMETERS, Map.of("shared_preload_libraries", worker.library())))) {
             BackedUpCluster nodes = cluster.nodes;
             nodes.sql(WritingWorker.TABLE, "CREATE EXTENSION amcheck", """
                     CREATE FUNCTION audit() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN

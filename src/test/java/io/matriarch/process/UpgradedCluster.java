@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.OwnThread;
 import io.matriarch.harness.MajorVersions;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.GapMeter;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
@@ -85,21 +85,19 @@ final class UpgradedCluster implements AutoCloseable {
         }
     }
 
-    static LocalCluster.Plan plan(Path temp, int size, Path binDir, Replication replication) throws IOException {
+    static ClusterBuilder builder(Path temp, int size, Path binDir, Replication replication) throws IOException {
         Path shared = BackedUpCluster.directory(temp, "mounted");
         for (int i = 0; i < size; i++) {
             BackedUpCluster.directory(BackedUpCluster.directory(temp, "mounted-" + i), "fast");
         }
-        Path directory = BackedUpCluster.directory(temp, "nodes");
-        ServerAccount account = ServerAccount.choose();
-        return new LocalCluster.Plan(size, directory, binDir, account,
-                AgentLaunch.find(account, directory, text -> { }), new OwnMounts(shared), replication, "");
+        return ClusterBuilder.in(BackedUpCluster.directory(temp, "nodes")).size(size).binDir(binDir)
+                .network(new OwnMounts(shared)).replication(replication);
     }
 
     static UpgradedCluster withBackups(Path temp, int version) throws IOException {
         String backup = "{repository: {path: " + BackedUpCluster.directory(temp, "repository") + "}, test: 'off'}";
-        LocalCluster.Plan plan = plan(temp, 3, MajorVersions.binDir(version), Replication.QUORUM);
-        return new UpgradedCluster(temp, BackedUpCluster.start(plan, backup, "", agent -> { }));
+        ClusterBuilder builder = builder(temp, 3, MajorVersions.binDir(version), Replication.QUORUM);
+        return new UpgradedCluster(temp, BackedUpCluster.start(builder, backup, "", agent -> { }));
     }
 
     /** Starts agents that have no managed backups. */

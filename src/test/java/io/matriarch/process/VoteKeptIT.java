@@ -8,6 +8,7 @@ import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.RestDoor;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Part.TIMING)
 class VoteKeptIT {
 
-    private static final String PROGRAMS = "(?m)^  bin_dir: .*";
+    private static final String BIN_DIR = "postgresql.bin_dir";
 
     @Test
     void twoReplicasThatCannotUseTheirPostgresLeaveThePrimaryAlone(@TempDir Path dir) throws Exception {
@@ -28,8 +29,8 @@ class VoteKeptIT {
             LocalAgent primary = running.primary();
             LocalAgent withoutPrograms = running.replica();
             LocalAgent ofAnotherCluster = running.cluster().agents().stream().filter(a -> a != primary && a != withoutPrograms).findFirst().orElseThrow();
-            String config = Files.readString(withoutPrograms.site().configFile());
-            Files.writeString(withoutPrograms.site().configFile(), config.replaceFirst(PROGRAMS, "  bin_dir: /nowhere"));
+            String binDir = YamlSettings.of(withoutPrograms).get(BIN_DIR);
+            YamlSettings.edit(withoutPrograms, settings -> settings.change(BIN_DIR, "/nowhere"));
             long postmaster = withoutPrograms.postmaster().orElseThrow();
             withoutPrograms.kill9();
             withoutPrograms.start();
@@ -54,7 +55,7 @@ class VoteKeptIT {
             assertTrue(list.contains("\n " + withoutPrograms.name() + ": " + programs), list);
             assertTrue(list.contains("\n " + ofAnotherCluster.name() + ": " + foreign), list);
 
-            Files.writeString(withoutPrograms.site().configFile(), config);
+            YamlSettings.edit(withoutPrograms, settings -> settings.change(BIN_DIR, binDir));
             assertEquals(202, withoutPrograms.rest().post("/reload", Map.of()).orElseThrow().status());
             RestDoor.Reply anew = ofAnotherCluster.rest().post("/reinitialize", Map.of()).orElseThrow();
             assertEquals(200, anew.status(), anew.text());

@@ -3,19 +3,17 @@ package io.matriarch.rest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.rest.OpenApi.Exchange;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
-import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.Wait;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -23,18 +21,17 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.yaml.snakeyaml.Yaml;
 
 /** Calls every route of a real cluster, and validates the answers. They are saved for correcting the schemas. */
 @Needs(Program.POSTGRES)
@@ -101,23 +98,15 @@ class OpenApiIT {
         assertTrue(found.size() == 1 && found.get(0).contains(expected), found.toString());
     }
 
-    private static LocalCluster create(Path dir) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(2, dir);
-        LocalCluster cluster = LongLease.cluster(new LocalCluster.Plan(2, dir, usual.binDir(), usual.account(),
-                AgentLaunch.find(usual.account(), dir, text -> { }), LocalNetwork.loopback(), Replication.QUORUM,
-                "console: {actions: true}\nsite: east\ntags: {clonefrom: true}\n"));
-        for (LocalAgent agent : cluster.agents()) {
-            Path file = agent.site().configFile();
-            Files.writeString(file,
-                    Files.readString(file).replaceFirst("(?m)^restapi:\n", "$0  authenticate_reads: true\n"));
-        }
-        return cluster;
+    private static LocalCluster create(Path dir) {
+        return LongLease.cluster(ClusterBuilder.in(dir).size(2).everyNode(settings -> settings
+                .add("console", Map.of("actions", true)).add("site", "east").add("tags", Map.of("clonefrom", true))
+                .add("restapi.authenticate_reads", true)));
     }
 
     private String credentialsOf(LocalAgent agent) throws IOException {
-        JsonNode file = mapper.valueToTree(new Yaml().load(Files.readString(agent.site().configFile())));
-        JsonNode section = file.at("/restapi/authentication");
-        String pair = section.get("username").asText() + ":" + section.get("password").asText();
+        YamlSettings login = YamlSettings.of(agent).section("restapi.authentication");
+        String pair = login.get("username") + ":" + login.get("password");
         return Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -5,11 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.matriarch.harness.LoopVolume;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Program;
-import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.Closing;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.Wait;
 import java.io.IOException;
@@ -79,10 +78,9 @@ class FrozenVolumeBenchmark {
 
     private LocalCluster.Plan plan(String name) throws IOException {
         Path dir = Files.createDirectory(temp.toRealPath().resolve(name));
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(LoadBench.MEMBERS, dir);
-        usual.account().give(temp);
-        return new LocalCluster.Plan(usual.size(), dir, usual.binDir(), usual.account(), AgentLaunch.find(usual.account(), dir, text -> { }),
-                LocalNetwork.loopback(), Replication.SYNC, "");
+        ClusterBuilder builder = ClusterBuilder.in(dir).size(LoadBench.MEMBERS).replication(Replication.SYNC);
+        builder.account().give(temp);
+        return builder.plan();
     }
 
     private void start(String product, LocalCluster cluster) throws IOException {

@@ -1,16 +1,18 @@
 package io.matriarch.tools.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.AgentSite;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -31,12 +33,15 @@ class PatroniClusterTest {
     @Test
     void theFilesDifferFromOursInTheStoreAlone() throws Exception {
         AgentSite site = PatroniCluster.create(plan(Replication.SYNC), OLD).agent(1).site();
-        String theirs = Files.readString(site.configFile());
-        String etcd = Files.readString(site.dir().resolve("etcd.yml"));
-        String client = etcd.replaceFirst("(?s).*advertise-client-urls: http://(\\S+).*", "$1");
-        assertTrue(theirs.matches("(?s).*\\netcd3:\\n  hosts: \\S+," + client + ",\\S+\\n\\nwatchdog:\\n  mode: off\\n.*"), theirs);
-        assertTrue(theirs.contains("    ttl: 30\n") && theirs.contains("    synchronous_mode: on\n"), theirs);
-        assertEquals(List.of(), ConfigLoader.load(Optional.empty(), Map.of("PATRONI_CONFIGURATION", theirs)).warnings());
+        YamlSettings theirs = YamlSettings.read(site.configFile());
+        String client = PatroniCluster.etcdUrl(site).getAuthority();
+        assertTrue(theirs.get("etcd3.hosts").matches("\\S+," + client + ",\\S+"), theirs::text);
+        assertFalse(theirs.has("raft") || theirs.has("etcd_adapter"), theirs::text);
+        assertEquals("off", theirs.get("watchdog.mode"));
+        assertEquals("30", theirs.get("bootstrap.dcs.ttl"));
+        assertEquals("on", theirs.get("bootstrap.dcs.synchronous_mode"));
+        assertEquals(List.of(),
+                ConfigLoader.load(Optional.empty(), Map.of("PATRONI_CONFIGURATION", theirs.text())).warnings());
     }
 
     @Test
@@ -66,7 +71,7 @@ class PatroniClusterTest {
     }
 
     private LocalCluster.Plan plan(Replication replication) {
-        return new LocalCluster.Plan(3, dir, Path.of("/usr/bin"), new ServerAccount(Optional.empty()), AgentLaunch.thisJava(),
-                LocalNetwork.loopback(), replication, "");
+        return ClusterBuilder.in(dir).binDir(Path.of("/usr/bin")).account(new ServerAccount(Optional.empty()))
+                .launch(AgentLaunch.thisJava()).replication(replication).plan();
     }
 }

@@ -11,8 +11,8 @@ import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.tools.InProcess;
 import io.matriarch.tools.bench.PoolClient.Request;
-import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.Closing;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.NamespaceNetwork;
@@ -20,6 +20,7 @@ import io.matriarch.tools.drill.RoutedCluster;
 import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.drill.Shell;
 import io.matriarch.tools.drill.Wait;
+import io.matriarch.tools.drill.YamlSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -69,16 +70,14 @@ class PoolRecipesIT {
                 "--no-fund", "--ignore-scripts", "pg@8.23.1"));
         Files.copy(hikariJar(), libraries.resolve("HikariCP.jar"));
         PoolPrograms programs = PoolPrograms.find(Path.of(System.getProperty("matriarch.home")), libraries, PYTHON);
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(3, dir);
-        AgentLaunch launch = AgentLaunch.find(usual.account(), dir, text -> { });
-        cluster = RoutedCluster.create(new LocalCluster.Plan(3, dir, usual.binDir(), usual.account(), launch, NamespaceNetwork.create(3),
-                usual.replication(), ""), true);
+        ClusterBuilder builder = ClusterBuilder.in(dir).network(NamespaceNetwork.create(3));
+        cluster = RoutedCluster.create(builder.plan(), true);
         for (LocalAgent agent : cluster.agents()) {
-            LongLease.give(agent);
+            YamlSettings.edit(agent, LongLease::add);
         }
         cluster.startAll();
         ClientsBench.awaitWhole(cluster);
-        usual.account().own(work);
+        builder.account().own(work);
         Path ca = Files.copy(dir.resolve("server.crt"), work.resolve("ca" + SPECIAL));
         pools = new PoolClients(cluster, work, programs, LOGIN, Duration.ofMillis(30), pool -> {
             String recipe = InProcess.run("-c", cluster.agent(0).site().configFile().toString(), "dsn", "--recipe", pool, "--dbname", LOGIN.database(),

@@ -10,14 +10,15 @@ import io.matriarch.harness.S3Server;
 import io.matriarch.tls.TlsException;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.Closing;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.RestDoor;
 import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.drill.SteadyWriter;
 import io.matriarch.tools.drill.Wait;
+import io.matriarch.tools.drill.YamlSettings;
 import io.matriarch.users.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,7 +90,7 @@ class PromotionBenchmark {
         assertNotNull(other, "set matriarch.released to the directory of the other installation");
         for (String version : List.of("other", "this")) {
             Path home = Path.of(version.equals("other") ? other : System.getProperty("matriarch.home"));
-            LocalCluster cluster = start(version, home, mode, "");
+            LocalCluster cluster = start(version, home, mode, settings -> { });
             configure(cluster, "synchronous_mode_strict: " + strict);
             if (archive) {
                 archiveTo(cluster, directory(version + "-archive"));
@@ -100,7 +101,7 @@ class PromotionBenchmark {
     @Test
     @Needs({Program.PGBACKREST, Program.RCLONE})
     void withABrokenRepository() throws IOException, TlsException {
-        start("no backups", Path.of(System.getProperty("matriarch.home")), Replication.QUORUM, "");
+        start("no backups", Path.of(System.getProperty("matriarch.home")), Replication.QUORUM, settings -> { });
         Process refusing = startWithBackup("refusing");
         Process hanging = startWithBackup("hanging");
         refusing.destroyForcibly();
@@ -113,7 +114,8 @@ class PromotionBenchmark {
         S3Server s3 = S3Server.start(directory(name + "-s3"));
         resources.add(s3);
         Path home = Path.of(System.getProperty("matriarch.home"));
-        LocalCluster cluster = start(name, home, Replication.QUORUM, "backup:\n" + s3.access());
+        LocalCluster cluster = start(name, home, Replication.QUORUM,
+                settings -> settings.add("backup", YamlSettings.parse(s3.access())));
         configure(cluster, "backup: {test: 'off', repository: " + s3.repository() + "}");
         restartForArchiving(cluster);
         assertTrue(Wait.until(() -> cluster.primary().flatMap(primary -> primary.rest().get("/metrics"))
@@ -154,11 +156,10 @@ class PromotionBenchmark {
         return dir;
     }
 
-    private LocalCluster start(String name, Path home, Replication mode, String yaml) throws IOException {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(LoadBench.MEMBERS, directory(name));
-        LocalCluster cluster = LocalCluster.create(new LocalCluster.Plan(usual.size(), usual.dir(), usual.binDir(),
-                usual.account(), AgentLaunch.launcher(home.resolve("bin/matriarch")), LocalNetwork.loopback(), mode,
-                yaml));
+    private LocalCluster start(String name, Path home, Replication mode, Consumer<YamlSettings> change)
+            throws IOException {
+        LocalCluster cluster = ClusterBuilder.in(directory(name)).size(LoadBench.MEMBERS).replication(mode)
+                .launch(AgentLaunch.launcher(home.resolve("bin/matriarch"))).everyNode(change).create();
         resources.add(cluster);
         ObservedCluster each = new ObservedCluster(name, cluster);
         each.writer().pauseBetweenRows(IDLE_PACE);

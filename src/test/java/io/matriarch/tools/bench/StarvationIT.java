@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Replication;
-import io.matriarch.tools.drill.RoutedCluster;
 import io.matriarch.tools.drill.Shell;
 import io.matriarch.tools.drill.Wait;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -100,7 +101,8 @@ class StarvationIT {
         List<LocalAgent> founders = cluster.agents().subList(0, 3);
         LocalAgent joiner = cluster.agent(3);
         String address = joiner.site().host() + ":" + joiner.site().raftPort();
-        founders.forEach(node -> RoutedCluster.edit(node, text -> text.replace("  - " + address + "\n", "")));
+        founders.forEach(node -> YamlSettings.edit(node,
+                settings -> settings.removeItem("raft.partner_addrs", address)));
         try (StarvedCluster starved = new StarvedCluster(cluster, nodes, new Starvation(0.25, 10))) {
             founders.forEach(LocalAgent::start);
             starved.prepare(false);
@@ -109,7 +111,7 @@ class StarvationIT {
             LocalAgent primary = cluster.agent(starved.primaryName());
             OptionalLong postmaster = primary.postmaster();
             LocalAgent source = founders.get(primary.equals(founders.get(0)) ? 1 : 0);
-            RoutedCluster.edit(joiner, text -> text + "tags:\n  replicatefrom: " + source.name() + "\n");
+            YamlSettings.edit(joiner, settings -> settings.add("tags", Map.of("replicatefrom", source.name())));
 
             starved.starve(PATIENCE);
             joiner.start();
@@ -150,10 +152,8 @@ class StarvationIT {
     }
 
     private LocalCluster limitedCluster(int size, LimitedNodes nodes) {
-        LocalCluster.Plan usual = LocalCluster.Plan.usual(size, dir);
-        return LocalCluster.create(LimitedNodes.withoutPriority(new LocalCluster.Plan(size, dir, usual.binDir(),
-                usual.account(), AgentLaunch.find(usual.account(), dir, System.out::println), nodes,
-                Replication.ASYNC, "")));
+        return LimitedNodes.withoutPriority(ClusterBuilder.in(dir)).size(size).network(nodes)
+                .replication(Replication.ASYNC).create();
     }
 
     private static boolean isStreaming(LocalAgent node) {

@@ -50,15 +50,14 @@ final class ContainerCluster implements AutoCloseable {
                 command.withIpam(new Ipam().withConfig(new Ipam.Config().withSubnet(SUBNET + "0/24")))).build();
         AgentYaml.Logins logins = new AgentYaml.Logins("of-superuser", "of-replicator", "of-rewinder", "of-operator");
         AgentYaml yaml = new AgentYaml("contained", binDir, logins, Replication.QUORUM, "");
-        String parameters = dynamic.entrySet().stream().map(p -> "        " + p.getKey() + ": '" + p.getValue() + "'\n")
-                .collect(Collectors.joining());
         List<AgentSite> sites = new ArrayList<>();
         for (int i = 1; i <= SIZE; i++) {
             sites.add(new AgentSite("node" + i, SUBNET + (10 + i), 5432, 8008, 2380, Path.of("/var/lib/postgresql")));
         }
         HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(1)).build();
         for (AgentSite site : sites) {
-            String config = LongLease.in(yaml.of(site, sites)).replace("      use_slots: true\n", "      use_slots: true\n      parameters:\n" + parameters);
+            String config = LongLease.add(YamlSettings.parse(yaml.of(site, sites)))
+                    .add("bootstrap.dcs.postgresql.parameters", dynamic).text();
             containers.put(site.name(), container(image, distribution, site, config));
             // only a way to reach it: as a process it lives in the container
             agents.add(new LocalAgent(site, List.of(), () -> { }, new NodeSql(site, logins.superuser(), "test"),

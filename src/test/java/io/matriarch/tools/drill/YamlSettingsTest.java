@@ -57,6 +57,11 @@ class YamlSettingsTest {
     }
 
     @Test
+    void putAddsOrChanges() {
+        assertEquals("a: null\nb: 2\n", YamlSettings.parse("a: 0").put("a", null).put("b", 2).text());
+    }
+
+    @Test
     void aSectionIsACopy() {
         assertEquals("required", settings.section("watchdog").change("mode", "required").get("mode"));
         assertEquals("off", settings.get("watchdog.mode"));

@@ -34,6 +34,7 @@ import io.matriarch.tools.deploy.ClientTargets;
 import io.matriarch.tools.deploy.ClientTls;
 import io.matriarch.tools.deploy.PoolRecipe;
 import io.matriarch.tools.drill.AgentLaunch;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.DrillException;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
@@ -259,8 +260,7 @@ final class BenchCommand implements Callable<Integer> {
         return onGround(narrator, ground -> {
             LocalCluster ours = ground.cluster(VersionBench.MEMBERS, LocalNetwork.loopback(), Replication.QUORUM);
             LocalCluster other = ground.cluster(VersionBench.MEMBERS, LocalNetwork.loopback(), Replication.QUORUM,
-                    plan -> LocalCluster.create(new LocalCluster.Plan(plan.size(), plan.dir(), plan.binDir(), plan.account(),
-                            AgentLaunch.launcher(launcher), plan.network(), plan.replication(), plan.extra())));
+                    plan -> ClusterBuilder.from(plan).launch(AgentLaunch.launcher(launcher)).create());
             new VersionBench(ours, other, narrator::say).run(seconds.orElse(300));
         });
     }

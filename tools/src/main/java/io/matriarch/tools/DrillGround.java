@@ -5,6 +5,7 @@ import io.matriarch.removal.Proof;
 import io.matriarch.removal.Removals;
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.Closing;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.DrillException;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
@@ -87,8 +88,8 @@ final class DrillGround implements AutoCloseable {
         try {
             launch = launch == null ? AgentLaunch.find(account, dir, narrator::say) : launch;
             Path place = Files.createDirectory(dir.resolve("run" + ++counted));
-            LocalCluster cluster = maker.apply(new LocalCluster.Plan(size, place, programs.binDir(), account, launch, network,
-                    replication, ""));
+            LocalCluster cluster = maker.apply(ClusterBuilder.in(place).size(size).binDir(programs.binDir())
+                    .account(account).launch(launch).network(network).replication(replication).plan());
             clusters.removeIf(LocalCluster::isStopped);
             clusters.add(cluster);
             return cluster;

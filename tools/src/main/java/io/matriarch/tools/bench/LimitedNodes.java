@@ -1,10 +1,8 @@
 package io.matriarch.tools.bench;
 
-import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.Closing;
-import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalNetwork;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,13 +13,10 @@ final class LimitedNodes implements LocalNetwork {
     private final LocalNetwork loopback = LocalNetwork.loopback();
     private final Map<Integer, CpuLimit> limits = new ConcurrentHashMap<>();
 
-    /** Returns a plan whose agents and guards cannot raise their priority, as in a container. */
-    static LocalCluster.Plan withoutPriority(LocalCluster.Plan plan) {
-        List<String> command = new ArrayList<>(List.of("prlimit", "--nice=0", "--rtprio=0",
+    /** Keeps the agents and guards from raising their priority, as in a container. */
+    static ClusterBuilder withoutPriority(ClusterBuilder builder) {
+        return builder.launchThrough(List.of("prlimit", "--nice=0", "--rtprio=0",
                 "setpriv", "--inh-caps=-sys_nice", "--ambient-caps=-sys_nice"));
-        command.addAll(plan.launch().command());
-        return new LocalCluster.Plan(plan.size(), plan.dir(), plan.binDir(), plan.account(), new AgentLaunch(command),
-                plan.network(), plan.replication(), plan.extra());
     }
 
     CpuLimit limit(int agent) {

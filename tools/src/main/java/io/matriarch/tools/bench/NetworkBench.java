@@ -7,9 +7,7 @@ import io.matriarch.tools.drill.FigureTable;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Wait;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.matriarch.tools.drill.YamlSettings;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -94,14 +92,7 @@ public final class NetworkBench {
 
     /** A killed server would leave its POSIX segments in the machine's /dev/shm. */
     private static void keepSharedMemoryInSandbox(LocalAgent agent) {
-        Path file = agent.site().configFile();
-        String section = "\n  parameters:\n";
-        try {
-            Files.writeString(file,
-                    Files.readString(file).replace(section, section + "    dynamic_shared_memory_type: sysv\n"));
-        } catch (IOException e) {
-            throw new BenchException("cannot change " + file + ": " + e.getMessage(), e);
-        }
+        YamlSettings.edit(agent, settings -> settings.add("postgresql.parameters.dynamic_shared_memory_type", "sysv"));
     }
 
     private void play(NetworkPlan.Phase phase) {

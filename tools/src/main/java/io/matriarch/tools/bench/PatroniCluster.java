@@ -2,15 +2,18 @@ package io.matriarch.tools.bench;
 
 import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.AgentSite;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.FreePorts;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -33,15 +36,15 @@ public final class PatroniCluster {
                     + " does not support synchronous_mode: quorum, which needs 4.0; use --mode sync, or name a newer Patroni with --patroni FILE");
         }
         AgentLaunch launch = new AgentLaunch(List.of("/bin/sh", "-c", NODE, "node", programs.patroni().toString(), programs.etcd().toString()));
-        LocalCluster cluster = LocalCluster.create(new LocalCluster.Plan(plan.size(), plan.dir(), plan.binDir(), plan.account(), launch,
-                plan.network(), plan.replication(), plan.extra()));
+        LocalCluster cluster = ClusterBuilder.from(plan).launch(launch).create();
         List<AgentSite> sites = cluster.agents().stream().map(LocalAgent::site).toList();
         List<Integer> ports = FreePorts.find(sites.size());
         List<String> clients = IntStream.range(0, sites.size()).mapToObj(i -> sites.get(i).host() + ":" + ports.get(i)).toList();
         String members = sites.stream().map(site -> site.name() + "=" + peer(site)).collect(Collectors.joining(","));
         for (int i = 0; i < sites.size(); i++) {
             write(sites.get(i).dir().resolve("etcd.yml"), etcd(sites.get(i), clients.get(i), members));
-            storeInEtcd(sites.get(i).configFile(), clients);
+            YamlSettings.edit(cluster.agent(i), settings -> settings.remove("raft").remove("etcd_adapter")
+                    .add("etcd3", Map.of("hosts", String.join(",", clients))));
         }
         return cluster;
     }
@@ -71,16 +74,6 @@ public final class PatroniCluster {
                 enable-grpc-gateway: true
                 log-level: error
                 """.formatted(site.name(), client, peer(site), members);
-    }
-
-    private static void storeInEtcd(Path config, List<String> clients) {
-        try {
-            String text = Files.readString(config);
-            write(config, text.substring(0, text.indexOf("raft:\n")) + "etcd3:\n  hosts: " + String.join(",", clients) + "\n\n"
-                    + text.substring(text.indexOf("watchdog:\n")));
-        } catch (IOException e) {
-            throw new BenchException("cannot read " + config + ": " + e.getMessage(), e);
-        }
     }
 
     private static void write(Path file, String text) {

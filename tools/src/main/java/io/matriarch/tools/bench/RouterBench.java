@@ -8,6 +8,7 @@ import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.ProcessTable;
 import io.matriarch.tools.drill.RoutedCluster;
 import io.matriarch.tools.drill.Wait;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -63,8 +64,9 @@ public final class RouterBench {
     public LocalCluster create(LocalCluster.Plan wanted) {
         plan = wanted;
         LocalCluster cluster = RoutedCluster.create(wanted, false);
-        RoutedCluster.edit(cluster.agent(0), text -> text.replace("shared_buffers: 32MB", "shared_buffers: 256MB\n    authentication_timeout: 600")
-                .replace("use_slots: true\n", "use_slots: true\n      parameters: {max_connections: " + (IDLE + 100) + "}\n"));
+        YamlSettings.edit(cluster.agent(0), settings -> settings.change("postgresql.parameters.shared_buffers", "256MB")
+                .add("postgresql.parameters.authentication_timeout", 600)
+                .add("bootstrap.dcs.postgresql.parameters", Map.of("max_connections", IDLE + 100)));
         return cluster;
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.tools.bench;
 
 import io.matriarch.config.Internal;
 import io.matriarch.tools.drill.Closing;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.DrillException;
 import io.matriarch.tools.drill.DrillTls;
 import io.matriarch.tools.drill.LocalCluster;
@@ -134,7 +135,7 @@ public final class StarvationBench {
     }
 
     private LocalCluster matriarch(LocalCluster.Plan usual) {
-        LocalCluster cluster = LocalCluster.create(LimitedNodes.withoutPriority(usual));
+        LocalCluster cluster = LimitedNodes.withoutPriority(ClusterBuilder.from(usual)).create();
         plan.tls().ifPresent(tls -> cluster.agents().forEach(tls::secure));
         return cluster;
     }

@@ -5,9 +5,7 @@ import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.RestDoor;
 import io.matriarch.tools.drill.SteadyWriter;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.matriarch.tools.drill.YamlSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -65,13 +63,8 @@ public final class TickBench {
 
     /** The usual limit is ten. */
     private static void makeRoomForSlots(LocalAgent agent) {
-        Path file = agent.site().configFile();
-        try {
-            Files.writeString(file, Files.readString(file).replace("use_slots: true\n",
-                    "use_slots: true\n      parameters: {max_replication_slots: 64}\n"));
-        } catch (IOException e) {
-            throw new BenchException("cannot write " + file + ": " + e.getMessage());
-        }
+        YamlSettings.edit(agent,
+                settings -> settings.add("bootstrap.dcs.postgresql.parameters", Map.of("max_replication_slots", 64)));
     }
 
     private void addSlots(LocalAgent primary) {

@@ -2,9 +2,7 @@ package io.matriarch.tools.bench;
 
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.matriarch.tools.drill.YamlSettings;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -32,14 +30,12 @@ record WorkingDatabase(LocalCluster cluster, int megabytes) {
     /** Changes the files of a cluster that has not been started, so that no checkpoint begins by itself. */
     void configure() {
         for (LocalAgent agent : cluster.agents()) {
-            Path file = agent.site().configFile();
-            try {
-                Files.writeString(file, Files.readString(file).replace("      use_slots: true\n", "      use_slots: true\n      parameters: {wal_level: logical}\n")
-                        .replace("    shared_buffers: 32MB\n", "    shared_buffers: 1GB\n    checkpoint_timeout: 1h\n    max_standby_streaming_delay: -1\n"
-                                + "    max_wal_size: " + Math.max(1024, 4L * megabytes) + "MB\n"));
-            } catch (IOException e) {
-                throw new BenchException("cannot change " + file + ": " + e.getMessage(), e);
-            }
+            YamlSettings.edit(agent, settings -> settings
+                    .add("bootstrap.dcs.postgresql.parameters", Map.of("wal_level", "logical"))
+                    .change("postgresql.parameters.shared_buffers", "1GB")
+                    .add("postgresql.parameters.checkpoint_timeout", "1h")
+                    .add("postgresql.parameters.max_standby_streaming_delay", -1)
+                    .add("postgresql.parameters.max_wal_size", Math.max(1024, 4L * megabytes) + "MB"));
         }
     }
 

@@ -24,7 +24,7 @@ record AgentYaml(String scope, Path binDir, Logins logins, Replication replicati
     static final String SUPERUSER = "postgres";
     /** The device would reset this machine when a member that holds it is killed. */
     static final String NO_WATCHDOG = "watchdog:\n  mode: off\n";
-    static final String NO_ADAPTER = "etcd_adapter: off\n";
+    private static final String NO_ADAPTER = "etcd_adapter: off\n";
     static final String REST_USER = "operator";
 
     String of(AgentSite site, List<AgentSite> all) {

@@ -6,9 +6,9 @@ import io.matriarch.tls.ChainTrust;
 import io.matriarch.tls.TlsException;
 import java.io.IOException;
 import java.net.http.HttpClient;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.SSLParameters;
 
 /** TLS for nodes on the loopback interface that have not started: on the REST API, and mutual TLS for the store. */
@@ -47,35 +47,38 @@ public final class DrillTls {
     /** Configures a node of Matriarch. */
     public void secure(LocalAgent node) {
         secureRest(node);
-        add(node, "raft", files(store, "certfile", "keyfile", "cafile"));
+        YamlSettings.edit(node, settings -> addFiles(settings, "raft", store, "certfile", "keyfile", "cafile"));
     }
 
     /** Configures a node of Patroni and its etcd member. */
     public void secureWithEtcd(LocalAgent node) {
         secureRest(node);
-        add(node, "etcd3", "  protocol: https\n" + files(store, "cert", "key", "cacert"));
-        String security = files(store, "cert-file", "key-file", "trusted-ca-file") + "  client-cert-auth: true\n";
-        Path etcd = node.site().dir().resolve("etcd.yml");
-        try {
-            Files.writeString(etcd, Files.readString(etcd).replace("http://", "https://")
-                    + "client-transport-security:\n" + security + "peer-transport-security:\n" + security);
-        } catch (IOException e) {
-            throw new DrillException("cannot change " + etcd + ": " + e.getMessage(), e);
+        YamlSettings.edit(node, settings ->
+                addFiles(settings.add("etcd3.protocol", "https"), "etcd3", store, "cert", "key", "cacert"));
+        Path file = node.site().dir().resolve("etcd.yml");
+        YamlSettings etcd = YamlSettings.read(file);
+        for (String urls : List.of("listen-client-urls", "advertise-client-urls", "listen-peer-urls",
+                "initial-advertise-peer-urls", "initial-cluster")) {
+            etcd.change(urls, etcd.get(urls).replace("http://", "https://"));
         }
+        for (String section : List.of("client-transport-security", "peer-transport-security")) {
+            etcd.add(section, Map.of("client-cert-auth", true));
+            addFiles(etcd, section, store, "cert-file", "key-file", "trusted-ca-file");
+        }
+        etcd.write(file);
     }
 
     private void secureRest(LocalAgent node) {
-        add(node, "restapi", files(rest, "certfile", "keyfile", "cafile"));
-        RoutedCluster.edit(node, text -> text + "ctl:\n" + files(rest, "certfile", "keyfile", "cacert"));
+        YamlSettings.edit(node, settings -> {
+            addFiles(settings, "restapi", rest, "certfile", "keyfile", "cafile");
+            addFiles(settings.add("ctl", Map.of()), "ctl", rest, "certfile", "keyfile", "cacert");
+        });
         node.rest().useTls(client);
     }
 
-    private static void add(LocalAgent node, String section, String lines) {
-        String heading = "\n" + section + ":\n";
-        RoutedCluster.edit(node, text -> text.replace(heading, heading + lines));
-    }
-
-    private static String files(Path stem, String certificate, String key, String authority) {
-        return "  %2$s: %1$s.crt\n  %3$s: %1$s.key\n  %4$s: %1$s-ca.crt\n".formatted(stem, certificate, key, authority);
+    private static void addFiles(YamlSettings settings, String section, Path stem, String certificate, String key,
+            String authority) {
+        settings.add(section + "." + certificate, stem + ".crt").add(section + "." + key, stem + ".key")
+                .add(section + "." + authority, stem + "-ca.crt");
     }
 }

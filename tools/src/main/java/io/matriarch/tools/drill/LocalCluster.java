@@ -49,7 +49,7 @@ public final class LocalCluster implements AutoCloseable {
     private boolean stopped;
 
     /**
-     * What to build.
+     * What to build. {@link ClusterBuilder} makes one.
      *
      * @param dir   an existing, empty directory
      * @param extra lines of YAML added to every configuration at the top level; may be empty
@@ -333,8 +333,8 @@ public final class LocalCluster implements AutoCloseable {
             for (int i = 0; i < agents.size(); i++) {
                 AgentSite site = agents.get(i).site();
                 doors.add(site.host() + ":" + ports.get(i));
-                Files.writeString(site.configFile(), Files.readString(site.configFile()).replace(AgentYaml.NO_ADAPTER,
-                        "etcd_adapter:\n  listen: " + doors.get(i) + "\n  root_password: " + logins.rest() + "\n"));
+                Map<String, String> adapter = Map.of("listen", doors.get(i), "root_password", logins.rest());
+                YamlSettings.edit(agents.get(i), settings -> settings.change("etcd_adapter", adapter));
             }
             String all = String.join(",", doors);
             secretFile(dir.resolve("etcdctl.env"), "ETCDCTL_API=3\nETCDCTL_ENDPOINTS=" + all + "\nETCDCTL_USER=root:" + logins.rest()

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /** A cluster whose agents run routers. It needs a {@link NamespaceNetwork}: a router never connects by loopback. */
@@ -35,17 +36,24 @@ public final class RoutedCluster {
             }
         }
         for (LocalAgent agent : cluster.agents()) {
-            edit(agent, text -> text + "router: {listen: '0.0.0.0:" + PRIMARY_PORT + "', replicas: '0.0.0.0:" + REPLICAS_PORT + "', allow: ["
-                    + agent.site().host() + "/24]}\n");
+            Map<String, Object> router = Map.of("listen", "0.0.0.0:" + PRIMARY_PORT,
+                    "replicas", "0.0.0.0:" + REPLICAS_PORT, "allow", List.of(agent.site().host() + "/24"));
+            YamlSettings.edit(agent, settings -> settings.add("router", router));
             if (tls) {
-                edit(agent, text -> text.replace("  - host ", "  - hostssl ")
-                        .replace("  parameters:\n", "  parameters:\n    ssl: 'on'\n    ssl_cert_file: " + certificate + "\n    ssl_key_file: " + key + "\n"));
+                YamlSettings.edit(agent, settings -> requireTls(settings, certificate, key));
             }
         }
         return cluster;
     }
 
-    /** Changes the file of an agent. */
+    private static void requireTls(YamlSettings settings, Path certificate, Path key) {
+        List<String> rules = settings.items("postgresql.pg_hba").stream()
+                .map(rule -> rule.replaceFirst("^host ", "hostssl ")).toList();
+        settings.change("postgresql.pg_hba", rules).add("postgresql.parameters.ssl", "on")
+                .add("postgresql.parameters.ssl_cert_file", certificate).add("postgresql.parameters.ssl_key_file", key);
+    }
+
+    /** Changes the file of an agent as text. This method is released; new code uses {@link YamlSettings#edit}. */
     public static void edit(LocalAgent agent, UnaryOperator<String> change) {
         try {
             Files.writeString(agent.site().configFile(), change.apply(Files.readString(agent.site().configFile())));

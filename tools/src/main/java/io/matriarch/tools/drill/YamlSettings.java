@@ -25,7 +25,7 @@ import org.yaml.snakeyaml.nodes.Tag;
  * A configuration whose settings are read and changed by key path, such as {@code bootstrap.dcs.ttl}. An operation
  * that does not find what it expects throws a {@link DrillException}.
  *
- * <p>A value is a number, a Boolean, a list, a map or another instance of this class. Any other object stands for its
+ * <p>A value is null, a number, a Boolean, a list, a map or an instance of this class. Any other object stands for its
  * text. Other settings keep their spelling, so {@code off} does not become {@code false}. Comments are lost.
  */
 @Internal
@@ -104,6 +104,11 @@ public final class YamlSettings {
         }
         entriesAround(path).add(new NodeTuple(node(lastKey(path)), node(value)));
         return this;
+    }
+
+    /** Adds or changes a key, for a caller that cannot know whether it is there. Its section must exist. */
+    public YamlSettings put(String path, Object value) {
+        return has(path) ? change(path, value) : add(path, value);
     }
 
     /** Adds all top-level keys of other settings, none of which may be there yet. */
@@ -233,7 +238,7 @@ public final class YamlSettings {
             List<Node> items = new ArrayList<>(list.stream().map(YamlSettings::node).toList());
             return new SequenceNode(Tag.SEQ, items, DumperOptions.FlowStyle.BLOCK);
         }
-        if (value instanceof Number || value instanceof Boolean) {
+        if (value == null || value instanceof Number || value instanceof Boolean) {
             return yaml().represent(value);
         }
         return new ScalarNode(Tag.STR, value.toString(), null, null, DumperOptions.ScalarStyle.PLAIN);

@@ -39,6 +39,7 @@ ansible_play() { # package file, further options
 ansible_keeps_secrets() { # the fixed patterns are the given secrets, a key, and the start of a node's archive in base64
     on node1 'sed -n "s/^ *password: \"\?\(\w*\).*/\1/p" /etc/matriarch/matriarch.yml' >"$work/proxy/secrets" &&
         test -s "$work/proxy/secrets" && on node1 journalctl >"$work/proxy/journal" &&
+        test -s "$work/proxy/plays" &&
         ! grep -lF -f "$work/proxy/secrets" -e v3ry -e 'PRIVATE KEY' -e bWF0cmlhcmNo "$work"/proxy/{plays,journal}
 }
 
@@ -133,7 +134,7 @@ VARIABLES
     check 'neither run changes anything' [ "$(ansible_state)" = "$before" ]
     ansible_play "$work/next.deb" "$other"
     check 'the mode is applied' soon says Quorum on node1 'matriarch list'
-    check 'the former client is gone' on node1 '! matriarch show-config | grep -F 10.0.0.0/24'
+    check 'the former client is gone' on node1 'matriarch show-config >config && ! grep -F 10.0.0.0/24 config'
     check 'backups go to the new repository' soon on node1 'ls -d /mnt/backup/second/backup/main/*F'
     ansible_play "$work/next.deb" '-e matriarch_synchronous_mode=off'
     on node1 'matriarch show-config >now.yml'

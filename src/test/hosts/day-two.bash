@@ -256,7 +256,9 @@ passwords() {
     check 'the agents hold two passwords' on node2 'grep -E "(next|previous)_password" /etc/matriarch/matriarch.yml'
     lose_primary 'during the rotation'
     task 'rotate passwords' 3 types node1 'matriarch rotate passwords'
-    check 'no node has an old password' on node1 "! for n in 1 2 4 5; do ssh 10.0.0.1\$n cat /etc/matriarch/matriarch.yml; done | grep -F -e '$before' -e _password"
+    check 'no node has an old password' on node1 "
+        files=\$(for n in 1 2 4 5; do ssh 10.0.0.1\$n cat /etc/matriarch/matriarch.yml || exit; done) &&
+        ! grep -F -e '$before' -e _password <<<\"\$files\""
     application_logs_in node1 node2 node4 node5
 }
 

@@ -168,7 +168,7 @@ migrated_node() {
 migrated_secrets() {
     local before
     task 'rotate passwords' 3 types node1 'matriarch rotate passwords --force'
-    check "Debian's password is gone" on node2 '! grep rep-pass /etc/matriarch/matriarch.yml'
+    check "Debian's password is gone" on node2 'grep rep-pass /etc/matriarch/matriarch.yml; test $? = 1'
     before=$(on node2 'cat /etc/matriarch/raft.crt')
     task 'rotate certificates' 3 types node1 'matriarch rotate certificates'
     check 'the certificate is new' [ "$(on node2 'cat /etc/matriarch/raft.crt')" != "$before" ]

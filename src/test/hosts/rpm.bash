@@ -51,7 +51,8 @@ rpm_install() {
     check 'it records the classes, and leaves its files intact' on model \
         'test -s /usr/lib/matriarch/current/cds/agent.jsa && rpm --verify matriarch'
     check 'it declares its C library' says 'glibc >= 2.' on model 'rpm -q --requires matriarch'
-    check 'it asks for no PostgreSQL' on model '! rpm -q --requires --recommends matriarch | grep postgres'
+    check 'it asks for no PostgreSQL' on model \
+        'rpm -q --requires --recommends matriarch >needs && ! grep postgres needs'
     types model 'firewall-offline-cmd --add-service=matriarch && firewall-offline-cmd --check-config'
     if [ -n "${BUSY:-}" ]; then
         on model 'install -D -m 644 /dev/stdin /etc/matriarch/conf.d/lease.yml' <<<'raft: {leader_lease: 10}'

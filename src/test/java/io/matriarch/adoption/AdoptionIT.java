@@ -99,7 +99,8 @@ class AdoptionIT {
     private void keepsSecrets(String plan) throws Exception {
         String shown = plan + machines.log(1) + machines.log(2) + run(1, "matriarch show-config");
         assertFalse(shown.contains(GeneratedServer.SECRET), shown);
-        assertEquals("", run(WITNESS, "grep -rl " + GeneratedServer.SECRET + " /var/lib /etc/matriarch || true"));
+        assertEquals("", run(WITNESS, "grep -rl " + GeneratedServer.SECRET
+                + " /var/lib /etc/matriarch || test $? = 1"));
     }
 
     private void failOver() throws Exception {

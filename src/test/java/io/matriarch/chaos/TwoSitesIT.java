@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.harness.DoctorReport;
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
@@ -333,7 +334,7 @@ class TwoSitesIT {
         await("backup at the new primary site", () -> command(at(active), "backup", "now").startsWith("0 "));
         assertFalse(must(active, "backup", "list").contains("inherited"));
         assertEquals(List.of(), new Inspection(cluster, PATIENCE).archiving());
-        String report = command(at(1 - active), "doctor");
+        String report = DoctorReport.of(command(at(1 - active), "doctor"));
         // A distribution's own cluster on this machine has the same port, which is reported as postgres-twice.
         assertFalse(Pattern.compile("CRITICAL  (?!postgres-twice)|backup-").matcher(report).find(), report);
     }
@@ -376,7 +377,10 @@ class TwoSitesIT {
                 nobody + "," + hosts(active));
         awaitRoles();
         assertEquals(Optional.empty(), cluster.timeline().first(began, event -> event.moment() == Moment.CLONE));
-        await("end of the split brain", () -> !command(at(active), "doctor").contains("split-brain"));
+        await("end of the split brain", () -> {
+            String report = command(at(active), "doctor");
+            return DoctorReport.isReport(report) && !report.contains("split-brain");
+        });
 
         must(active, "site-switchover", "--force");
         active = lost;

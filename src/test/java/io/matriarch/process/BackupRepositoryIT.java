@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.matriarch.harness.DoctorReport;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
@@ -177,7 +178,7 @@ class BackupRepositoryIT {
                     YamlSettings.parse(s3.access()).change("s3.secret", "hunter2").text());
             cluster.fail("SignatureDoesNotMatch", "backup", "now");
             assertFalse(cluster.logs().contains("hunter2"));
-            assertFalse(cluster.attempt("doctor").output().contains("mount"));
+            assertFalse(DoctorReport.of(cluster.attempt("doctor").output()).contains("mount"));
         }
         cluster.await("the cause is logged", () -> cluster.logs().contains("unable to connect"));
     }

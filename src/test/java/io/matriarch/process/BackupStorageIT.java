@@ -119,7 +119,7 @@ class BackupStorageIT {
         try (S3Server s3 = S3Server.start(BackedUpCluster.directory(temp, "s3"));
              BackedUpCluster cluster = start(1, s3.repository(), s3.access())) {
             cluster.succeed("backup", "now");
-            assertFalse(cluster.attempt("setup", "--check").output().contains("backup"));
+            assertFalse(cluster.succeed("setup", "--check").contains("backup"));
             cluster.succeed("edit-config", "--force", "-s", "backup.repository.s3.bucket=mistyped");
             cluster.fail("NoSuchBucket", "setup", "--check");
             cluster.succeed("edit-config", "--force", "-s", "backup.repository={path: /dev/null/main}");

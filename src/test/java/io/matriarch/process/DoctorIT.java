@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.doctor.Check;
+import io.matriarch.harness.DoctorReport;
 import io.matriarch.harness.Part;
 import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
@@ -77,6 +78,11 @@ class DoctorIT {
         } catch (AssertionError e) {
             throw new AssertionError("the last result was " + outputs.get(0), e);
         }
+    }
+
+    /** Returns what {@code doctor} prints. Fails unless it has examined the node. */
+    static String report(LocalAgent node) {
+        return DoctorReport.covering(node.name(), matriarch(node, "doctor").text());
     }
 
     static Output matriarch(LocalAgent node, String... arguments) {

@@ -13,6 +13,7 @@ import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.PatientSql;
 import io.matriarch.tools.drill.Replication;
+import io.matriarch.tools.drill.RestDoor;
 import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
@@ -182,7 +183,9 @@ class ExplainIT {
 
     private static void assertNoOpenRouteQuotes(LocalAgent agent, String error) {
         for (String route : List.of("/patroni", "/cluster", "/metrics", "/console/state")) {
-            String text = agent.rest().get(route).orElseThrow().text();
+            RestDoor.Reply reply = agent.rest().get(route).orElseThrow();
+            String text = reply.text();
+            assertEquals(200, reply.status(), route + ": " + text);
             assertFalse(text.contains(error), route + ": " + text);
         }
     }

@@ -38,7 +38,7 @@ class LogicalConsumerIT {
             running.await("a switchover", () -> !running.primary().equals(first)
                     || matriarch("switchover", "--force").contains("Successfully"));
             running.awaitWhole();
-            String report = matriarch("doctor");
+            String report = DoctorIT.report(running.primary());
             assertFalse(report.contains("slot-forked") || report.contains("slot-recreated"), report);
             LocalAgent second = running.primary();
             second.killNode();
@@ -86,7 +86,7 @@ class LogicalConsumerIT {
         try {
             running.await("the critical finding", () -> matriarch("doctor").contains("CRITICAL  slot-forked"));
             assertTrue(matriarch("slot", "acknowledge", "--slot", "feed").contains("resumed at 1/0"));
-            assertFalse(matriarch("doctor").contains("slot-forked"));
+            assertFalse(DoctorIT.report(running.primary()).contains("slot-forked"));
         } finally {
             consumer.destroyForcibly();
         }

@@ -46,7 +46,7 @@ class LostSlotsIT {
         running.awaitWhole();
         running.changeConfig(Map.of("slots", Map.of("feed", Map.of("database", "postgres", "plugin", "pgoutput"))));
         awaitCopies();
-        assertFalse(matriarch("doctor").contains(FINDING), "the first creation");
+        assertFalse(DoctorIT.report(running.primary()).contains(FINDING), "the first creation");
     }
 
     private void awaitCopies() {
@@ -78,7 +78,7 @@ class LostSlotsIT {
         sql("do $$ begin perform pg_drop_replication_slot('own');" + CREATE.replace("select", " perform") + "; end $$");
         awaitFinding("own");
         assertTrue(matriarch("slot", "acknowledge", "--slot", "own").contains("Acknowledged"));
-        assertFalse(matriarch("doctor").contains("slot own was created again"));
+        assertFalse(DoctorIT.report(running.primary()).contains("slot own was created again"));
     }
 
     private void failOver() {
@@ -93,8 +93,8 @@ class LostSlotsIT {
         for (String line : matriarch("doctor").lines().filter(text -> text.contains("slot acknowledge")).toList()) {
             matriarch(line.substring(line.indexOf("slot acknowledge")).split(" ", -1));
         }
-        String report = matriarch("doctor");
-        assertTrue(report.contains(" checks on ") && !report.contains(FINDING), report);
+        String report = DoctorIT.report(running.primary());
+        assertFalse(report.contains(FINDING), report);
     }
 
     private void awaitFinding(String slot) {

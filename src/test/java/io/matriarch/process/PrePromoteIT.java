@@ -41,7 +41,8 @@ class PrePromoteIT {
             running.assertNothingLost();
             assertTrue(Files.readString(ahead.site().log()).contains("the pre-promote script failed"));
             running.await("the member may lead again", () -> ahead.rest().get("/patroni")
-                    .filter(reply -> !reply.text().contains("nofailover")).isPresent());
+                    .filter(reply -> reply.text().contains("\"state\"") && !reply.text().contains("nofailover"))
+                    .isPresent());
         }
     }
 

@@ -93,6 +93,7 @@ class ReportIT {
                         new String(zip.readAllBytes(), StandardCharsets.UTF_8));
             }
         }
+        assertFalse(files.isEmpty(), "the archive is empty");
         for (String secret : Stream.concat(Stream.of("planted"), passwords(agent).stream()).toList()) {
             files.forEach((name, text) -> assertFalse(text.contains(secret), name + " holds " + secret));
         }

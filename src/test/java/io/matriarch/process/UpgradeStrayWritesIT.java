@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.harness.DoctorReport;
 import io.matriarch.harness.MajorVersions;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.WritingWorker;
@@ -91,7 +92,7 @@ class UpgradeStrayWritesIT {
             assertSays(upgradeWith(cluster, "old", 0), "1 Heap/INSERT", "continues with the changed data");
             nodes.fail("upgrade-changed-data", "doctor");
             nodes.succeed("upgrade", "finish", "--force");
-            assertFalse(nodes.attempt("doctor").output().contains("upgrade-changed-data"));
+            assertFalse(DoctorReport.of(nodes.attempt("doctor").output()).contains("upgrade-changed-data"));
         }
     }
 

@@ -134,7 +134,9 @@ class AuthenticatedReadsTest {
     @Test
     void noClientHasCredentialsIfNoneAreConfigured() throws Exception {
         start("");
-        assertFalse(get("/doctor", "secret").body().contains("Hunter2"));
+        RawHttp.Answer answer = get("/doctor", "secret");
+        assertEquals(200, answer.status());
+        assertFalse(answer.body().contains("Hunter2"));
     }
 
     @Test

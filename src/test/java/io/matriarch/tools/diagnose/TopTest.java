@@ -1,7 +1,6 @@
 package io.matriarch.tools.diagnose;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -52,7 +51,8 @@ class TopTest {
 
     @Test
     void namesCannotControlTheTerminal() throws IOException {
-        assertFalse(screen(document("healthy").replace("node2", "\\u001b[2J"), Optional.empty()).toString().contains("\033"));
+        String shown = screen(document("healthy").replace("node2", "\\u001b[2J"), Optional.empty()).toString();
+        assertTrue(shown.contains("[2J") && !shown.contains("\033"), shown);
     }
 
     @Test

@@ -88,7 +88,7 @@ record AdoptedConfiguration(AdoptedServer server, ServerSurroundings surrounding
 
     private String listen(String host, boolean source) {
         List<String> addresses = Stream.concat(Stream.of(host), listenAddresses().stream()).distinct().toList();
-        boolean keepsAll = source && NodeFiles.isAddress(host) && !NodeFiles.isWildcard(addresses);
+        boolean keepsAll = source && HostNames.isAddress(host) && !NodeFiles.isWildcard(addresses);
         return keepsAll ? NodeFiles.joined(addresses) : NodeFiles.listen(String.join(",", addresses), host);
     }
 

@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 record AdoptedServer(Map<?, ?> facts) {
 
     /** The agents get roles of their own, so that no existing password changes. */
-    static final String SUPERUSER = "matriarch";
+    static final String SUPERUSER = NodeFiles.ADOPTED_SUPERUSER;
     static final String REPLICATOR = "matriarch_replicator";
-    static final String REWINDER = "matriarch_rewinder";
+    static final String REWINDER = NodeFiles.ADOPTED_REWINDER;
     private static final String ROLE_COMMENT = "Used by Matriarch";
 
     /** Configuration files have no encoding, so their content is read as bytes. Only the last entry for a setting counts. */

@@ -63,7 +63,7 @@ final class Adoption {
         this.waiting = waiting;
         nodes = plan.voters().stream().map(node -> new ClusterNode(node, new HostPort(node.hosts().get(0), RAFT_PORT),
                 plan.witnesses().contains(node) ? Kind.WITNESS : Kind.VOTER)).toList();
-        source = nodes.stream().filter(node -> !node.isWitness() && SetupSteps.isHere(node.host())).findFirst()
+        source = nodes.stream().filter(node -> !node.isWitness() && HostNames.isHere(node.host())).findFirst()
                 .orElseThrow(() -> new CtlError("no --node has an address of this machine, on which the server runs"));
         others = nodes.stream().filter(node -> !node.equals(source)).toList();
     }
@@ -113,8 +113,8 @@ final class Adoption {
             throw new CtlError("the server cannot be adopted:\n  - " + String.join("\n  - ", refusals));
         }
         files.requireUsable(server.dataDirectory());
-        if (new LocalMachine(new CtlConfig(Optional.empty(), false), false).listen(new HostPort("*", SetupSteps.REST_PORT)) == Listening.TAKEN) {
-            throw new CtlError("port " + SetupSteps.REST_PORT + " is in use on this machine, and the agent needs it. Find the process with: ss -ltnp");
+        if (new LocalMachine(new CtlConfig(Optional.empty(), false), false).listen(new HostPort("*", ClusterNode.REST_PORT)) == Listening.TAKEN) {
+            throw new CtlError("port " + ClusterNode.REST_PORT + " is in use on this machine, and the agent needs it. Find the process with: ss -ltnp");
         }
         ServerNeeds needs = needs(configuration);
         nodes.forEach(node -> requirements(node, needs, configuration.surroundings().walDirectory()));
@@ -122,7 +122,7 @@ final class Adoption {
         configuration.notes(plan.scope(), source.host()).forEach(procedure::note);
         ServiceDropIn dropIn = server.dropIn(facts, needs.directories());
         procedure.note(dropIn.note());
-        SetupSteps.systemAdvice(platform, facts.number("port"), files.hasRouters()).forEach(procedure::note);
+        SystemAdvice.of(platform, facts.number("port"), files.hasRouters()).forEach(procedure::note);
         if (platform.has(Feature.SELINUX_ENFORCING)) {
             procedure.note("SELinux does not confine PostgreSQL under the agent. If you return to the former service, first run: restorecon -R "
                     + ShellWord.of(server.dataDirectory().toString()));
@@ -195,7 +195,7 @@ final class Adoption {
     }
 
     private AdoptedConfiguration configuration(AdoptedServer facts) {
-        LoginRules rules = new LoginRules(SetupFiles::addresses);
+        LoginRules rules = new LoginRules(HostNames::addresses);
         List<Credentials> roles = Stream.of(AdoptedServer.SUPERUSER, AdoptedServer.REPLICATOR).map(name -> new Credentials(name, Optional.empty(), Map.of())).toList();
         List<String> memberLines = nodes.stream()
                 .flatMap(node -> NodeFiles.hbaLines(rules, node, new Authentication(roles.get(0), roles.get(1), Optional.empty())).stream()).toList();

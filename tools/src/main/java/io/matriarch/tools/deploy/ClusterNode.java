@@ -3,8 +3,11 @@ package io.matriarch.tools.deploy;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HostPort;
 import io.matriarch.platform.Instance;
+import io.matriarch.tools.deploy.ClusterNode.Kind;
 import io.matriarch.tools.setup.ClusterPlan.Node;
+import io.matriarch.tools.setup.ShellWord;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * A machine of a cluster that {@code setup} has configured.
@@ -12,6 +15,9 @@ import java.util.List;
  * @param raft its {@code raft.self_addr}
  */
 record ClusterNode(Node node, HostPort raft, Kind kind, Instance instance) {
+
+    static final int REST_PORT = 8008;
+    static final int POSTGRES_PORT = 5432;
 
     /** Voters and listeners run PostgreSQL; a witness does not. */
     enum Kind { VOTER, LISTENER, WITNESS }
@@ -62,7 +68,7 @@ record ClusterNode(Node node, HostPort raft, Kind kind, Instance instance) {
     /** Returns the line of a script that fails if this machine is unfit for a cluster of these nodes. */
     String checkCommand(List<ClusterNode> all) {
         List<Node> witnesses = all.stream().filter(ClusterNode::isWitness).map(ClusterNode::node).toList();
-        return "matriarch -c " + file() + " " + SetupSteps.checking(witnesses) + " >&2\n";
+        return "matriarch -c " + file() + " " + checking(witnesses) + " >&2\n";
     }
 
     /** Returns the command that makes a running agent read its files again. A witness needs none. */
@@ -71,5 +77,11 @@ record ClusterNode(Node node, HostPort raft, Kind kind, Instance instance) {
         return ("if systemctl -q is-active %1$s; then systemctl reload %1$s;"
                 + " elif [ \"$(systemctl is-active %1$s)\" = deactivating ];"
                 + " then systemctl kill --kill-who=main --signal=HUP %1$s; fi").formatted(instance.unit());
+    }
+
+    /** Returns the arguments that check a node. Its file does not say which partners are witnesses. */
+    static String checking(List<Node> witnesses) {
+        return witnesses.stream().map(witness -> " --witness " + ShellWord.of(witness.name() + "=" + witness.hosts().get(0)))
+                .collect(Collectors.joining("", "setup --check", ""));
     }
 }

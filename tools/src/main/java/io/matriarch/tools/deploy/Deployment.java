@@ -87,7 +87,7 @@ record Deployment(ClusterDirectory directory, Hosts hosts, ClusterControl cluste
 
     /** Returns the nodes of the directory that are peers of the group. */
     List<ClusterNode> members(GroupStatus group) {
-        return NodeRules.members(directory.nodes(), group);
+        return GroupNodes.members(directory.nodes(), group);
     }
 
     void awaitStreaming(ClusterNode node) {

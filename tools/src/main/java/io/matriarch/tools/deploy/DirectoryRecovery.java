@@ -28,7 +28,7 @@ record DirectoryRecovery(Path path, Hosts hosts, ClusterControl cluster, Waiting
         boolean hasAuthorities = ClusterCertificates.areIn(path);
         List<ClusterNode> known = hasAuthorities ? new ClusterDirectory(path).nodes() : List.of();
         GroupStatus group = cluster.group();
-        if (!known.isEmpty() && known.stream().noneMatch(node -> NodeRules.peer(group, node).isPresent())) {
+        if (!known.isEmpty() && known.stream().noneMatch(node -> GroupNodes.peer(group, node).isPresent())) {
             throw new CtlError(path + " contains the files of another cluster. Name a new directory with --dir");
         }
         ClusterSurvey.Result found = new ClusterSurvey(hosts, instance, known, nodes, witnesses)

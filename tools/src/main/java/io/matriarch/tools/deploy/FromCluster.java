@@ -6,9 +6,7 @@ import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.cli.UsageError;
 import io.matriarch.tools.cli.Waiting;
-import io.matriarch.tools.setup.ClusterPlan.Node;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,8 +32,7 @@ final class FromCluster {
         return given;
     }
 
-    void run(Invocation root, Path directory, SshLogin login, List<String> nodes, List<String> witnesses,
-             boolean planOnly) {
+    void run(Invocation root, Path directory, SshLogin login, SetupMachines machines, boolean planOnly) {
         for (OptionSpec option : command.commandLine().getParseResult().matchedOptions()) {
             if (!ALLOWED.contains(option.longestName()) && !option.inherited()) {
                 throw new UsageError(option.longestName() + " cannot be combined with " + OPTION
@@ -52,13 +49,9 @@ final class FromCluster {
         try (LiveCluster cluster = new LiveCluster(root)) {
             DirectoryRecovery recovery = new DirectoryRecovery(directory, new ShellHosts(terminal, true, login),
                     cluster, Waiting.of(terminal), new HandshakeProbe());
-            exclusively(directory, () -> recovery.plan(instance, parse("--node", nodes),
-                    parse("--witness", witnesses)).run(terminal, planOnly, Optional.empty()));
+            exclusively(directory, () -> recovery.plan(instance, machines.nodes(),
+                    machines.witnesses()).run(terminal, planOnly, Optional.empty()));
         }
-    }
-
-    private static List<Node> parse(String option, List<String> typed) {
-        return typed.stream().map(node -> SetupCommand.node(option, node)).toList();
     }
 
     /** No other command uses a directory that has no CAs yet. */

@@ -28,7 +28,7 @@ final class HbaAddresses {
             case "all" -> parsed(List.of("0.0.0.0/0", "::/0"));
             case "samehost" -> own().map(own -> Network.of(own.getAddress())).toList();
             case "samenet" -> own().map(own -> new Network(own.getAddress(), own.getNetworkPrefixLength())).toList();
-            default -> parsed(SetupFiles.addresses(AccessRule.unquoted(field)));
+            default -> parsed(HostNames.addresses(AccessRule.unquoted(field)));
         };
     }
 

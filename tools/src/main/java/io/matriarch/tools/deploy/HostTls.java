@@ -121,8 +121,8 @@ record HostTls(ClusterNode node, HostConfiguration configuration, Map<String, Ob
     Optional<HostPort> address(TlsUse use) {
         return switch (use) {
             case RAFT -> Optional.of(node.raft());
-            case REST -> address("restapi", SetupSteps.REST_PORT);
-            case POSTGRESQL -> isOn("postgresql.parameters.ssl") ? address("postgresql", SetupSteps.POSTGRES_PORT)
+            case REST -> address("restapi", ClusterNode.REST_PORT);
+            case POSTGRESQL -> isOn("postgresql.parameters.ssl") ? address("postgresql", ClusterNode.POSTGRES_PORT)
                     : Optional.empty();
             case CTL, ETCD -> Optional.empty();
         };

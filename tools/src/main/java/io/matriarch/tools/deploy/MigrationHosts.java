@@ -293,7 +293,7 @@ public final class MigrationHosts implements Orders {
 
     /** This host is last, because its record names the others. */
     private void forget(Collection<String> hosts) {
-        hosts.stream().filter(host -> !SetupSteps.isHere(host)).forEach(host -> script.call(host, "forget"));
+        hosts.stream().filter(host -> !HostNames.isHere(host)).forEach(host -> script.call(host, "forget"));
         script.call(MigrationScript.THIS_HOST, "forget");
     }
 }

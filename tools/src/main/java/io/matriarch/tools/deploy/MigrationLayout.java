@@ -85,7 +85,7 @@ final class MigrationLayout {
         String partners = addresses().stream().filter(address -> !address.equals(self))
                 .map(address -> "'" + address + "'").collect(Collectors.joining(", "));
         // A name may resolve to a loopback address on its own host.
-        String bind = NodeFiles.isAddress(self.host()) ? "null" : "'*:" + raftPort + "'";
+        String bind = HostNames.isAddress(self.host()) ? "null" : "'*:" + raftPort + "'";
         Map<String, String> added = new TreeMap<>(Map.of("raft", """
                 raft:
                   data_dir: %s

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** Edits the {@code pg_hba} rules where they are: in the dynamic configuration, local files or {@code pg_hba.conf}. */
 final class NodeAdmission {
 
-    private static final LoginRules LOGIN_RULES = new LoginRules(SetupFiles::addresses);
+    private static final LoginRules LOGIN_RULES = new LoginRules(HostNames::addresses);
     private static final String MAIN = "postgresql.pg_hba";
     private static final List<String> KEYS =
             Stream.concat(Stream.of(MAIN), RoleVariants.ROLES.stream().map(role -> MAIN + "_" + role)).toList();

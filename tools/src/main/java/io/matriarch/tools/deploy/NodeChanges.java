@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** Plans the addition, replacement or removal of a node. Each step reads the cluster again, so no progress is stored. One instance builds one plan. */
 final class NodeChanges {
 
-    private static final LoginRules LOGIN_RULES = new LoginRules(SetupFiles::addresses);
+    private static final LoginRules LOGIN_RULES = new LoginRules(HostNames::addresses);
 
     private final Deployment deployment;
     private final ClusterDirectory directory;
@@ -91,7 +91,7 @@ final class NodeChanges {
         ClusterNode removed = NodeRules.named(directory.nodes(), name);
         requireRemovable(removed);
         NodeRules.requireConfirmingStandby(removed, cluster.view(), acceptRisk);
-        if (NodeRules.peer(group, removed).isPresent()) {
+        if (GroupNodes.peer(group, removed).isPresent()) {
             ChangeReport plan = accepted(cluster.change(new GroupChange.Remove(removed.raft()), true));
             Optional<String> risk = NodeRules.risk(removed, plan, cluster.view());
             if (risk.isPresent() && !acceptRisk) {
@@ -224,7 +224,7 @@ final class NodeChanges {
         if (added.isWitness()) {
             var plan = new ClusterPlan(model.scope(), List.of(), List.of(added.node()), List.of(), Optional.empty(),
                     new Placement(added.instance(), Map.of()));
-            String usual = new ClusterFiles(plan, Passwords.generated(SetupFiles::secret), SetupFiles::addresses)
+            String usual = new ClusterFiles(plan, Passwords.generated(SetupFiles::secret), HostNames::addresses)
                     .ofWitness(added.node());
             file = NodeFiles.ofWitness(new YamlEdit(usual), added, partners, model.raft().orElseThrow());
         } else {

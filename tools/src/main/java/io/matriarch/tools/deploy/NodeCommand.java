@@ -38,7 +38,7 @@ public final class NodeCommand extends CommandFamily {
         if (witness && listener) {
             throw new UsageError("--witness and --listener cannot be combined: a witness exists to vote.");
         }
-        Node node = SetupCommand.node(NODE, typed);
+        Node node = NodeOption.node(NODE, typed);
         options.run(root, LongCommand.NODE_ADD, Optional.empty(),
                 deployment -> changes(deployment).add(node, witness ? Kind.WITNESS : listener ? Kind.LISTENER : Kind.VOTER, !skipCheck));
     }
@@ -50,7 +50,7 @@ public final class NodeCommand extends CommandFamily {
                  @Option(names = "--force", description = "Do not ask for confirmation.") boolean force,
                  @Parameters(index = "0", paramLabel = "OLD", description = "The name of the node to remove.") String old,
                  @Parameters(index = "1", paramLabel = NODE, description = "The new node, as for setup --node.") String typed) {
-        Node node = SetupCommand.node(NODE, typed);
+        Node node = NodeOption.node(NODE, typed);
         options.run(root, LongCommand.NODE_REPLACE, force ? Optional.empty() : Optional.of("Replace " + old + "?"),
                 deployment -> changes(deployment).replace(old, node, !skipCheck));
     }

@@ -1,7 +1,6 @@
 package io.matriarch.tools.deploy;
 
 import io.matriarch.config.HostPort;
-import io.matriarch.config.Network;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.config.RaftConfig;
 import io.matriarch.tools.cli.ConfigEdits;
@@ -18,6 +17,9 @@ import java.util.function.UnaryOperator;
 /** Derives a new node's configuration from that of an existing node, and maintains the nodes' lines in {@code postgresql.pg_hba}. Pure. */
 final class NodeFiles {
 
+    static final String ADOPTED_SUPERUSER = "matriarch";
+    static final String ADOPTED_REWINDER = "matriarch_rewinder";
+
     private static final int POSTGRES_PORT = 5432;
 
     private NodeFiles() {
@@ -27,11 +29,11 @@ final class NodeFiles {
     static String derive(String model, ClusterNode node, List<String> partners) {
         YamlEdit file = new YamlEdit(model.replaceFirst("^# Matriarch on \\S+\\.", "# Matriarch on " + node.name() + "."))
                 .set("name", node.name()).set("raft.self_addr", node.raft().toString()).set("raft.partner_addrs", partners).remove("tags").remove("site");
-        file = isAddress(node.host()) ? file.remove("raft.bind_addr") : file.set("raft.bind_addr", "*:" + node.raft().port());
+        file = HostNames.isAddress(node.host()) ? file.remove("raft.bind_addr") : file.set("raft.bind_addr", "*:" + node.raft().port());
         file = node.kind() == Kind.LISTENER ? file.set("raft.role", "listener") : file.remove("raft.role");
         for (String section : List.of("restapi", "postgresql")) {
             // A node with a host name listens on all addresses, which is no default for this key.
-            if (!isAddress(node.host()) && file.has(section + ".listen") && !file.has(section + ".connect_address")) {
+            if (!HostNames.isAddress(node.host()) && file.has(section + ".listen") && !file.has(section + ".connect_address")) {
                 file = file.set(section + ".connect_address", file.get(section + ".listen").orElseThrow());
             }
         }
@@ -103,7 +105,7 @@ final class NodeFiles {
     /** Translates a list of listen addresses to another machine: a wildcard and loopback addresses stay, and its address replaces the others. */
     static String listen(String addresses, String host) {
         List<String> all = Arrays.stream(addresses.split(",")).map(String::strip).toList();
-        if (isWildcard(all) || !isAddress(host)) {
+        if (isWildcard(all) || !HostNames.isAddress(host)) {
             return "*";
         }
         List<String> moved = new ArrayList<>(all.stream().filter(address -> address.matches("localhost|127\\.0\\.0\\.1|\\[?::1]?")).toList());
@@ -122,16 +124,11 @@ final class NodeFiles {
         return addresses.stream().anyMatch(address -> address.matches("\\*|0\\.0\\.0\\.0|\\[?::]?"));
     }
 
-    /** A host name may resolve to a loopback address on its own machine, so servers cannot listen on it. */
-    static boolean isAddress(String host) {
-        return Network.parse(host.replaceFirst("%.*", "")).isPresent();
-    }
-
     /** Returns the lines that admit a node. In an adopted cluster they admit only the agents' roles, so that the existing rules decide on all others. */
     static List<String> hbaLines(LoginRules rules, ClusterNode node, PostgresqlConfig.Authentication roles) {
         String superuser = roles.superuser().username();
         return node.isWitness() ? List.of() : rules.ofNode(node.node(), roles.replication().username(),
-                superuser.equals(AdoptedServer.SUPERUSER) ? superuser + "," + AdoptedServer.REWINDER : "all");
+                superuser.equals(ADOPTED_SUPERUSER) ? superuser + "," + ADOPTED_REWINDER : "all");
     }
 
     /** Returns {@code postgresql.pg_hba} of a dynamic configuration. */

@@ -2,15 +2,22 @@ package io.matriarch.tools.deploy;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Internal;
+import io.matriarch.config.Network;
 import io.matriarch.tools.cli.UsageError;
+import io.matriarch.tools.setup.ClusterPlan.Node;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
-/** What stands after {@code --node}: {@code NAME=ADDRESS[,ADDRESS]}. */
+/** Checks the values of {@code --node NAME=ADDRESS[,ADDRESS]}, {@code --client} and {@code --proxy}. */
 @Internal
 public final class NodeOption {
+
+    private static final Pattern FILE = Pattern.compile(".*\\.(?:crt|key|cfg)");
+    /** Digits and dots alone are a mistyped address. With a leading dot, {@code pg_hba.conf} matches a whole domain. */
+    private static final Pattern HOST_NAME = Pattern.compile("(?![0-9.]+$)\\.?[\\w-]+(?:\\.[\\w-]+)*\\.?");
 
     private NodeOption() {
     }
@@ -40,5 +47,38 @@ public final class NodeOption {
     private static String host(String address) {
         boolean ipv6 = address.matches("[0-9A-Fa-f:.]+(?:%\\w+)?") && address.chars().filter(c -> c == ':').count() >= 2;
         return ipv6 ? address : HostPort.parse(address, 1).host();
+    }
+
+    static Node node(String option, String typed) {
+        Map.Entry<String, List<String>> node = parse(option, List.of(typed)).entrySet().iterator().next();
+        String addresses = typed.substring(typed.indexOf('=') + 1).replaceAll("[\\[\\]\\s]", "");
+        if (!addresses.equals(String.join(",", node.getValue()))
+                || !node.getValue().stream().allMatch(host -> host.matches("[A-Za-z0-9_:][A-Za-z0-9_.:%-]*") && !new HostPort(host, 1).isWildcard()
+                        && isNetworkOrName(host.replaceFirst("%.*", "")))) {
+            throw new UsageError("Invalid value for option '" + option + "': '" + typed
+                    + "' needs an address or a host name that the other nodes can reach, without a port; see --port");
+        }
+        if (FILE.matcher(node.getKey()).matches()) {
+            throw new UsageError("Invalid value for option '" + option + "': '" + node.getKey()
+                    + "' is the name of a generated file; choose another name");
+        }
+        return new Node(node.getKey(), node.getValue());
+    }
+
+    static void requireClient(String client) {
+        if (!client.equals(client.strip()) || !isNetworkOrName(client)) {
+            throw new UsageError("Invalid value for option '--client': '" + client + "' is not an address, a network or a host name,"
+                    + " as in 10.0.0.7, 10.0.0.0/24 or app.example.org, without a port");
+        }
+    }
+
+    static void requireProxy(String proxy) {
+        if (!proxy.matches("[A-Za-z0-9_:][A-Za-z0-9_.:-]*") || proxy.endsWith(".") || !isNetworkOrName(proxy)) {
+            throw new UsageError("Invalid value for option '--proxy': '" + proxy + "' is not a host name or an address, such as db.example.org, without a port");
+        }
+    }
+
+    private static boolean isNetworkOrName(String text) {
+        return Network.parse(text).isPresent() || HOST_NAME.matcher(text).matches();
     }
 }

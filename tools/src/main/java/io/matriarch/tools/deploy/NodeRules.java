@@ -28,41 +28,21 @@ final class NodeRules {
     private NodeRules() {
     }
 
-    /** Returns the node's peer if it is a voter or a listener. */
-    static Optional<PeerStatus> peer(GroupStatus group, ClusterNode node) {
-        return group.peers().stream().filter(peer -> isInGroup(peer) && peer.address().equals(node.raft())).findFirst();
-    }
-
-    private static boolean isInGroup(PeerStatus peer) {
-        return peer.part() == Part.VOTER || peer.part() == Part.LISTENER;
-    }
-
     /** Returns whether the group contains or expects the node. The status also lists a running peer that is outside the group. */
     static boolean isKnown(GroupStatus group, ClusterNode node) {
         return group.peers().stream().anyMatch(peer -> peer.part() != Part.OUTSIDE && peer.address().equals(node.raft()));
     }
 
     static boolean isRunning(GroupStatus group, ClusterNode node) {
-        return peer(group, node).filter(peer -> !List.of(Role.UNREACHABLE, Role.STOPPED, Role.UNKNOWN).contains(peer.role())).isPresent();
+        return GroupNodes.peer(group, node).filter(peer -> !List.of(Role.UNREACHABLE, Role.STOPPED, Role.UNKNOWN).contains(peer.role())).isPresent();
     }
 
     static boolean isVoter(GroupStatus group, ClusterNode node) {
-        return peer(group, node).filter(peer -> peer.part() == Part.VOTER).isPresent();
+        return GroupNodes.peer(group, node).filter(peer -> peer.part() == Part.VOTER).isPresent();
     }
 
     static List<HostPort> voters(GroupStatus group) {
         return group.voters().stream().map(PeerStatus::address).toList();
-    }
-
-    /** Returns the nodes that are peers of the group, and refuses a directory that lacks a peer. */
-    static List<ClusterNode> members(List<ClusterNode> nodes, GroupStatus group) {
-        for (PeerStatus peer : group.peers()) {
-            if (isInGroup(peer) && nodes.stream().noneMatch(node -> node.raft().equals(peer.address()))) {
-                throw new CtlError("the directory has no files for the Raft peer " + peer.address() + ". Check --dir,"
-                        + " or update the directory with: matriarch setup --from-cluster --dir DIR");
-            }
-        }
-        return nodes.stream().filter(node -> peer(group, node).isPresent()).toList();
     }
 
     static ClusterNode named(List<ClusterNode> nodes, String name) {

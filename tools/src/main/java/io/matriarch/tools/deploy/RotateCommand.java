@@ -46,7 +46,7 @@ public final class RotateCommand extends CommandFamily {
                       @Option(names = "--force", description = "If the CA changes: do not ask about the clients.")
                       boolean force) {
         List<String> names = proxies == null ? List.of() : proxies;
-        names.forEach(SetupCommand::requireProxy);
+        names.forEach(NodeOption::requireProxy);
         if (days < 1) {
             throw new UsageError("Invalid value for option '--days': it must be at least 1");
         }

@@ -18,6 +18,7 @@ import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.host.AgentUser;
+import io.matriarch.tools.setup.ClusterPlan.Node;
 import io.matriarch.tools.setup.NodeCheck;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** {@code setup --check}: what stands in the way of a node. */
 final class SetupCheck {
@@ -45,8 +47,14 @@ final class SetupCheck {
         this.environment = root.context().environment();
     }
 
+    /** Checks the named instance, or else the configuration file of the command. Returns the exit code. */
+    static int of(Invocation root, Instance named, List<Node> witnesses) {
+        Set<String> hosts = witnesses.stream().flatMap(node -> node.hosts().stream()).collect(Collectors.toSet());
+        return named.isPlain() ? new SetupCheck(root, hosts).run(root.file()) : ofInstance(root, named, hosts);
+    }
+
     /** Checks the agent or the witness of an instance. */
-    static int ofInstance(Invocation root, Instance instance, Set<String> witnesses) {
+    private static int ofInstance(Invocation root, Instance instance, Set<String> witnesses) {
         Path file = Files.exists(instance.agentFile()) ? instance.agentFile() : instance.witnessFile();
         if (!Files.isReadable(file)) {
             throw new CtlError(instance.configDirectory() + " has no readable matriarch.yml or witness.yml. Check"

@@ -14,13 +14,10 @@ import io.matriarch.tools.setup.ClusterPlan.Node;
 import io.matriarch.tools.setup.NodeRouters;
 import io.matriarch.tools.setup.Passwords;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,6 +34,8 @@ import java.util.stream.Stream;
 final class SetupFiles {
 
     static final int DAYS = 365;
+    static final String DATA_DIR = "postgresql.data_dir";
+    static final String SLOT_LIMIT = "bootstrap.dcs.postgresql.parameters.max_slot_wal_keep_size";
     private static final String CONFIGURATION = "matriarch.yml";
     private static final String OF_WITNESS = "witness.yml";
     private static final String HAPROXY = "haproxy.cfg";
@@ -68,8 +67,8 @@ final class SetupFiles {
     /** Writes the files, and tells whether the passwords are those of before. */
     boolean write(ClusterPlan plan, Path dataDirectory, Optional<String> slotLimit, UnaryOperator<YamlEdit> adapt) {
         return write(plan, Optional.empty(), Optional.empty(), (node, text) -> {
-            YamlEdit file = adapt.apply(new YamlEdit(text).setPath(SetupPaths.DATA_DIR, dataDirectory));
-            return (slotLimit.isPresent() ? file.set(SetupSlotLimit.KEY, slotLimit.get()) : file).text();
+            YamlEdit file = adapt.apply(new YamlEdit(text).setPath(DATA_DIR, dataDirectory));
+            return (slotLimit.isPresent() ? file.set(SLOT_LIMIT, slotLimit.get()) : file).text();
         });
     }
 
@@ -107,7 +106,7 @@ final class SetupFiles {
                 InstanceFile.require(directory, instance);
             }
             Optional<Passwords> kept = again && otherSite.isEmpty() ? passwords(adopted) : Optional.empty();
-            ClusterFiles files = new ClusterFiles(plan, kept.orElseGet(() -> Passwords.generated(SetupFiles::secret)), SetupFiles::addresses);
+            ClusterFiles files = new ClusterFiles(plan, kept.orElseGet(() -> Passwords.generated(SetupFiles::secret)), HostNames::addresses);
             Map<Path, String> texts = texts(plan, files, adapt);
             Path absolute = directory.toAbsolutePath();
             ClusterCertificates certificates = again ? ClusterCertificates.open(absolute) : ClusterCertificates.create(absolute, otherSite);
@@ -181,7 +180,8 @@ final class SetupFiles {
                 if (superuser.alternate().isPresent()) {
                     throw new CtlError("a password rotation is unfinished, so nothing was written. First run: matriarch rotate passwords");
                 }
-                if (!adopted.equals(Optional.of(config.postgresql().dataDir()).filter(data -> superuser.username().equals(AdoptedServer.SUPERUSER)))) {
+                boolean wasAdopted = superuser.username().equals(NodeFiles.ADOPTED_SUPERUSER);
+                if (!adopted.equals(wasAdopted ? Optional.of(config.postgresql().dataDir()) : Optional.empty())) {
                     throw new CtlError(directory + " contains the files of " + (adopted.isPresent() ? "another cluster" : "an adopted server")
                             + ", so nothing was written. Name a new directory with --dir, or change that cluster with matriarch node");
                 }
@@ -198,17 +198,6 @@ final class SetupFiles {
     static void put(Path file, String text) throws IOException {
         boolean secret = file.endsWith(CONFIGURATION);
         AtomicFile.replace(file, secret ? "rw-------" : "rw-r--r--", text.getBytes(StandardCharsets.UTF_8));
-    }
-
-    /** A machine's own name often leads to its loopback address, at which nobody else sees it. */
-    static List<String> addresses(String host) {
-        try {
-            return Arrays.stream(InetAddress.getAllByName(host)).filter(address -> !address.isLoopbackAddress())
-                    .map(address -> address.getHostAddress()).toList();
-        } catch (UnknownHostException e) {
-            // the name itself still counts
-            return List.of();
-        }
     }
 
     static String secret() {

@@ -14,8 +14,6 @@ import picocli.CommandLine.Option;
 /** The options of {@code setup} for PostgreSQL's directories. Without them, the nodes are like this machine. */
 final class SetupPaths {
 
-    static final String DATA_DIR = "postgresql.data_dir";
-
     @Option(names = "--bin-dir", paramLabel = "DIR", description = {
         "PostgreSQL's binaries on the nodes, such as /usr/pgsql-18/bin.", "Default: the newest on this machine."})
     private Optional<Path> binDir = Optional.empty();
@@ -51,7 +49,7 @@ final class SetupPaths {
         if (dataDir.isPresent()) {
             return checked("--data-dir", dataDir.get());
         }
-        Optional<String> kept = earlier.get(DATA_DIR);
+        Optional<String> kept = earlier.get(SetupFiles.DATA_DIR);
         if (kept.isPresent()) {
             return Path.of(kept.get());
         }

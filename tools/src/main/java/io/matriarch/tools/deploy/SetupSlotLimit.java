@@ -11,7 +11,6 @@ import picocli.CommandLine.Option;
 final class SetupSlotLimit {
 
     static final String OPTION = "--max-slot-wal-keep-size";
-    static final String KEY = "bootstrap.dcs.postgresql.parameters.max_slot_wal_keep_size";
     private static final long ROUNDED_FROM_MB = 10 * 1024;
 
     @Option(names = OPTION, paramLabel = "SIZE", description = {
@@ -37,7 +36,7 @@ final class SetupSlotLimit {
             return new Choice(size, "");
         }
         if (!earlier.text().isEmpty()) {
-            return new Choice(earlier.get(KEY), "");
+            return new Choice(earlier.get(SetupFiles.SLOT_LIMIT), "");
         }
         Path existing = dataDirectory.toAbsolutePath();
         while (!Files.exists(existing)) {

@@ -1,18 +1,13 @@
 package io.matriarch.tools.deploy;
 
 import io.matriarch.config.HostPort;
-import io.matriarch.platform.Family;
 import io.matriarch.platform.Instance;
 import io.matriarch.platform.Platform;
-import io.matriarch.platform.Platform.Feature;
 import io.matriarch.tools.host.AgentUser;
 import io.matriarch.tools.setup.ClusterPlan;
 import io.matriarch.tools.setup.ClusterPlan.Node;
 import io.matriarch.tools.setup.Placement.Port;
 import io.matriarch.tools.setup.ShellWord;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,9 +17,6 @@ import java.util.stream.Collectors;
 /** What was written, and what is left to type. */
 final class SetupSteps {
 
-    static final int REST_PORT = 8008;
-    static final int POSTGRES_PORT = 5432;
-    static final String UNPACKING = "tar -C /etc --backup -x";
     static final int OCCUPIED = 3;
 
     private final Path directory;
@@ -65,14 +57,8 @@ final class SetupSteps {
         return out.toString();
     }
 
-    /** Returns the arguments that check a node. Its file does not say which partners are witnesses. */
-    static String checking(List<Node> witnesses) {
-        return witnesses.stream().map(witness -> " --witness " + ShellWord.of(witness.name() + "=" + witness.hosts().get(0)))
-                .collect(Collectors.joining("", "setup --check", ""));
-    }
-
     String toStart() {
-        return "\nThen on each node, as root:\n\n  matriarch " + checking(plan.witnesses())
+        return "\nThen on each node, as root:\n\n  matriarch " + ClusterNode.checking(plan.witnesses())
                 + (instance.isPlain() ? "" : " --instance " + instance.name())
                 + "\n  systemctl enable --now " + instance.unit() + "\n"
                 + (plan.witnesses().isEmpty() ? ""
@@ -84,32 +70,16 @@ final class SetupSteps {
                 + " rotate certificates.\n";
     }
 
-    /** Returns what firewalld and SELinux require, if the other machines are like this one. */
-    static List<String> systemAdvice(Platform platform, int postgresPort, boolean withRouters) {
-        return systemAdvice(platform, platform.openNode(postgresPort, withRouters));
-    }
-
-    /** The same for the ports of the plan. */
+    /** Returns what firewalld and SELinux require for the ports of the plan. */
     List<String> systemAdvice(Platform platform, boolean withRouters) {
         if (plan.placement().hasUsualPorts()) {
-            return systemAdvice(platform, POSTGRES_PORT, withRouters);
+            return SystemAdvice.of(platform, ClusterNode.POSTGRES_PORT, withRouters);
         }
         List<Integer> ports = new ArrayList<>(List.of(port(Port.RAFT), port(Port.POSTGRES), port(Port.REST)));
         if (withRouters) {
             ports.add(port(Port.PRIMARY));
         }
-        return systemAdvice(platform, Platform.openInFirewalld(ports));
-    }
-
-    private static List<String> systemAdvice(Platform platform, String opening) {
-        List<String> advice = new ArrayList<>();
-        if (platform.has(Feature.FIREWALLD)) {
-            advice.add("If firewalld runs, first open the ports on each node: " + opening);
-        }
-        if (platform.family() == Family.RED_HAT || platform.has(Feature.SELINUX_ENFORCING)) {
-            advice.add("With SELinux, allow HAProxy its ports on its machine: setsebool -P haproxy_connect_any on");
-        }
-        return advice;
+        return SystemAdvice.of(platform, Platform.openInFirewalld(ports));
     }
 
     private int port(Port port) {
@@ -129,7 +99,7 @@ final class SetupSteps {
 
     /** @param proxy the name under which clients reach HAProxy, if the certificates have one */
     String toConnect(Optional<String> proxy) {
-        boolean usualPort = port(Port.POSTGRES) == POSTGRES_PORT;
+        boolean usualPort = port(Port.POSTGRES) == ClusterNode.POSTGRES_PORT;
         String option = usualPort ? "" : " --port " + port(Port.POSTGRES);
         String hosts = proxy.isPresent() ? proxy.get() + " port=" + port(Port.PRIMARY)
                 : plan.nodes().stream().map(node -> node.hosts().get(0)).collect(Collectors.joining(","))
@@ -145,8 +115,9 @@ final class SetupSteps {
     /** What brings a machine its files. Those that are there already are kept, with ~ at the end of their names. */
     String sending(Node node, SshLogin login) {
         String host = node.hosts().get(0);
-        String here = AgentUser.isRoot() ? UNPACKING : login.asRoot(UNPACKING);
-        String unpacking = isHere(host) ? here : "ssh " + login.at(host) + " " + login.asRoot(UNPACKING);
+        String here = AgentUser.isRoot() ? NodeArchive.UNPACKING : login.asRoot(NodeArchive.UNPACKING);
+        String unpacking = HostNames.isHere(host) ? here : "ssh " + login.at(host)
+                + " " + login.asRoot(NodeArchive.UNPACKING);
         return packings(node).stream().map(packing -> packing + " | " + unpacking).collect(Collectors.joining(" && "));
     }
 
@@ -155,7 +126,7 @@ final class SetupSteps {
         // The drop-in must belong to root, and an archive gets only one owner.
         String dropIn = "tar -C " + ShellWord.of(directory.toString()) + " --owner=root --group=root --transform 's,^,"
                 + Path.of("/etc").relativize(instance.dropIns()) + "/,' -c " + MountOrder.NAME;
-        String own = packing(directory, node, instance, List.of());
+        String own = NodeArchive.packing(directory, node, instance, List.of());
         return plan.nodes().contains(node) ? List.of(dropIn, own) : List.of(own);
     }
 
@@ -165,24 +136,5 @@ final class SetupSteps {
         return "grep -qsF -- " + ShellWord.of(ServerNeeds.signature(authority)) + " "
                 + instance.configDirectory() + "/raft-ca.crt || [ -z \"$(ls -A " + instance.raftDirectory()
                 + " 2>/dev/null)\" ] || exit " + OCCUPIED;
-    }
-
-    /** @param files names in the node's subdirectory; all of them if there is none */
-    static String packing(Path directory, Node node, Instance instance, List<String> files) {
-        return "tar -C " + ShellWord.of(directory.toString()) + " --owner=postgres --group=postgres --transform 's,^"
-                + node.name() + "," + instance.directoryName() + ",' -c "
-                + (files.isEmpty() ? node.name() : files.stream().map(file -> node.name() + "/" + file).collect(Collectors.joining(" ")));
-    }
-
-    /** Returns whether an address or a host name belongs to this machine. */
-    static boolean isHere(String host) {
-        try {
-            InetAddress address = InetAddress.getByName(host);
-            // Debian resolves a machine's own name to 127.0.1.1, which no interface has.
-            return NetworkInterface.getByInetAddress(address) != null || (address.isLoopbackAddress() && !NodeFiles.isAddress(host));
-        } catch (IOException e) {
-            // an address of a card that is not here
-            return false;
-        }
     }
 }

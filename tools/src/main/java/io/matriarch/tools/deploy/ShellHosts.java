@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
 record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hosts {
 
     /** Unpacks the output of {@link #pack}. */
-    static final String UNPACKING_BASE64 = "base64 -d | " + SetupSteps.UNPACKING;
+    static final String UNPACKING_BASE64 = "base64 -d | " + NodeArchive.UNPACKING;
 
     /** The exit code and the streams of a command. */
     record Result(int code, String output, String errors) {
@@ -78,7 +78,7 @@ record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hos
                     + " to " + node.configDirectory() + " on " + node.name() + " (" + node.host()
                     + "), with their modes and the owner postgres.\n");
         } else {
-            String packing = SetupSteps.packing(directory, node.node(), node.instance(), files);
+            String packing = NodeArchive.packing(directory, node.node(), node.instance(), files);
             execute(node, UNPACKING_BASE64, pack(node.name(), packing).outputOrThrow(node.name()));
         }
     }
@@ -120,7 +120,7 @@ record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hos
     }
 
     private boolean isManual(ClusterNode node) {
-        return !ssh && !SetupSteps.isHere(node.host());
+        return !ssh && !HostNames.isHere(node.host());
     }
 
     private void instruct(String text) {
@@ -131,7 +131,7 @@ record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hos
     }
 
     private String execute(ClusterNode node, String script, String input) {
-        if (SetupSteps.isHere(node.host())) {
+        if (HostNames.isHere(node.host())) {
             return local(script, input);
         }
         return remote(node.name(), node.host(), script, input, "the command can print the steps; see --help.");
@@ -153,7 +153,7 @@ record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hos
 
     /** Runs a script as root on any machine. Returns the result of ssh or sudo instead if that has failed. */
     Result attempt(String name, String host, String script, String input) {
-        if (SetupSteps.isHere(host)) {
+        if (HostNames.isHere(host)) {
             String command = "sh -ec " + ShellWord.of(script);
             return execute(name, List.of("sh", "-c", AgentUser.isRoot() ? command : login.asRoot(command)), input);
         }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** {@code setup --standby-of}: writes the files of a standby cluster, and lets the running cluster admit it. */
 final class StandbySiteSetup {
-    private static final LoginRules LOGIN_RULES = new LoginRules(SetupFiles::addresses);
+    private static final LoginRules LOGIN_RULES = new LoginRules(HostNames::addresses);
 
     private final Deployment first;
     private final Terminal terminal;
@@ -116,7 +116,7 @@ final class StandbySiteSetup {
 
     Path dataDirectory() {
         Path inDirectory = model.postgresql().dataDir();
-        return live.map(found -> found.path(SetupPaths.DATA_DIR, inDirectory)).orElse(inDirectory);
+        return live.map(found -> found.path(SetupFiles.DATA_DIR, inDirectory)).orElse(inDirectory);
     }
 
     /** Returns the files besides the configuration that the new nodes need as this site has them. */

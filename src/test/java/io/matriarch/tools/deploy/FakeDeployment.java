@@ -48,46 +48,46 @@ import java.util.stream.Stream;
 import org.postgresql.util.PasswordUtil;
 
 /** Machines named a, b, c and so on at 10.0.0.1, 10.0.0.2 and so on, in memory. The first three run a cluster whose primary is a. */
-final class FakeDeployment implements Hosts, ClusterControl {
+public final class FakeDeployment implements Hosts, ClusterControl {
 
     /** Stands for the end of the command's process. */
     static final class Killed extends RuntimeException {
     }
 
-    static final String HBA_FILE = "/etc/postgresql/15/main/pg_hba.conf";
+    public static final String HBA_FILE = "/etc/postgresql/15/main/pg_hba.conf";
 
     /** Whether the superuser can log in only on the node itself. */
-    boolean onlySocket;
+    public boolean onlySocket;
     /** The configuration files on the machines, and what the running agents have loaded. */
-    final Map<String, String> files = new TreeMap<>();
-    final Map<String, YamlEdit> loaded = new TreeMap<>();
+    public final Map<String, String> files = new TreeMap<>();
+    public final Map<String, YamlEdit> loaded = new TreeMap<>();
     /** The roles' password on each server. A replica gets the primary's after it was asked once. */
-    final Map<String, String> passwords = new TreeMap<>();
-    final Map<String, Part> peers = new TreeMap<>();
+    public final Map<String, String> passwords = new TreeMap<>();
+    public final Map<String, Part> peers = new TreeMap<>();
     /** The other files of each machine. */
-    final Map<String, List<HostFile>> otherFiles = new TreeMap<>();
+    public final Map<String, List<HostFile>> otherFiles = new TreeMap<>();
     /** A script that contains one of these texts fails on a machine that is no peer. */
-    final Set<String> failing = new HashSet<>();
-    final Set<String> dead = new HashSet<>();
-    final List<String> scripts = new ArrayList<>();
+    public final Set<String> failing = new HashSet<>();
+    public final Set<String> dead = new HashSet<>();
+    public final List<String> scripts = new ArrayList<>();
     /** How often the member key of c is still seen after its agent has stopped. */
-    int readsUntilExpiry;
+    public int readsUntilExpiry;
     /** Replicas that do not replay a change of the passwords. */
     /** The version of glibc on the nodes that do not have 2.36. */
-    final Map<String, String> glibc = new TreeMap<>();
-    final Set<String> behind = new HashSet<>();
-    final Map<String, PostgresState> states = new TreeMap<>();
-    final Map<String, Map<String, Object>> tags = new TreeMap<>();
-    final StringWriter out = new StringWriter();
-    final FakeWorld world = new FakeWorld();
-    final Path directory;
-    Map<String, Object> config;
+    public final Map<String, String> glibc = new TreeMap<>();
+    public final Set<String> behind = new HashSet<>();
+    public final Map<String, PostgresState> states = new TreeMap<>();
+    public final Map<String, Map<String, Object>> tags = new TreeMap<>();
+    public final StringWriter out = new StringWriter();
+    public final FakeWorld world = new FakeWorld();
+    public final Path directory;
+    public Map<String, Object> config;
     /** Runs after every change. */
-    Runnable invariant = () -> { };
-    int changes;
+    public Runnable invariant = () -> { };
+    public int changes;
     private int killedAfter = -1;
 
-    FakeDeployment(Path directory) throws IOException {
+    public FakeDeployment(Path directory) throws IOException {
         this.directory = directory;
         ClusterPlan plan = new ClusterPlan("main", Stream.of("a", "b", "c").map(FakeDeployment::node).toList(), List.of(), List.of(), Optional.empty());
         ClusterFiles written = new ClusterFiles(plan, Passwords.generated(() -> "old"), host -> List.of());
@@ -105,7 +105,7 @@ final class FakeDeployment implements Hosts, ClusterControl {
         config = ConfigEdits.map((Map<?, ?>) ((Map<?, ?>) ((Map<?, ?>) YamlText.parse(files.get("a"))).get("bootstrap")).get("dcs"));
     }
 
-    static Node node(String name) {
+    public static Node node(String name) {
         return new Node(name, List.of("10.0.0." + (name.charAt(0) - 'a' + 1)));
     }
 
@@ -117,11 +117,11 @@ final class FakeDeployment implements Hosts, ClusterControl {
         return new HostPort(node(name).hosts().get(0), 2380);
     }
 
-    Terminal terminal() {
+    public Terminal terminal() {
         return new Terminal(new PrintWriter(out), new PrintWriter(out), new BufferedReader(new StringReader("")), false);
     }
 
-    void run(boolean planOnly, Function<Deployment, Procedure> planner) {
+    public void run(boolean planOnly, Function<Deployment, Procedure> planner) {
         Terminal terminal = terminal();
         AtomicLong nanos = new AtomicLong();
         Waiting waiting = new Waiting(terminal, nanos::get, () -> nanos.addAndGet(1_000_000_000));
@@ -129,7 +129,7 @@ final class FakeDeployment implements Hosts, ClusterControl {
     }
 
     /** Returns false if the command finishes with fewer changes. */
-    boolean killAfter(int count, Function<Deployment, Procedure> planner) {
+    public boolean killAfter(int count, Function<Deployment, Procedure> planner) {
         killedAfter = changes + count;
         try {
             run(false, planner);
@@ -191,7 +191,7 @@ final class FakeDeployment implements Hosts, ClusterControl {
         }
     }
 
-    static HostFile file(String path, String text) {
+    public static HostFile file(String path, String text) {
         return new HostFile(Path.of(path), "600", "postgres:postgres", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -262,7 +262,7 @@ final class FakeDeployment implements Hosts, ClusterControl {
                         false, false, 1, 1, 1, OptionalLong.empty(), peer.getValue())).toList());
     }
 
-    ChangeReport.Footing footing(Map<String, Part> group) {
+    public ChangeReport.Footing footing(Map<String, Part> group) {
         List<String> voters = group.keySet().stream().filter(name -> group.get(name) == Part.VOTER).toList();
         return new ChangeReport.Footing(voters.stream().map(FakeDeployment::raft).toList(), List.of(),
                 voters.stream().filter(name -> !isRunning(name)).map(FakeDeployment::raft).toList());
@@ -317,7 +317,7 @@ final class FakeDeployment implements Hosts, ClusterControl {
     }
 
     /** Gives each node this file, with its name and address in place of NAME and HOST. */
-    void configure(String template) {
+    public void configure(String template) {
         for (String name : List.copyOf(files.keySet())) {
             files.put(name, template.replace("NAME", name).replace("HOST", raft(name).host()));
             loaded.put(name, new YamlEdit(files.get(name)));
@@ -356,7 +356,7 @@ final class FakeDeployment implements Hosts, ClusterControl {
     }
 
     /** Returns the passwords that an agent holds in a section. */
-    List<String> held(String name, String section) {
+    public List<String> held(String name, String section) {
         return Stream.of("password", "next_password", "previous_password").flatMap(key -> loaded.get(name).get(section + "." + key).stream()).toList();
     }
 

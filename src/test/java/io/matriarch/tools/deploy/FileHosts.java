@@ -14,22 +14,22 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** Machines whose file systems are subdirectories, named after their addresses. The real scripts write the files. */
-final class FileHosts implements Hosts {
+public final class FileHosts implements Hosts {
 
-    final Set<String> down = new HashSet<>();
+    public final Set<String> down = new HashSet<>();
     /** Runs after every change. */
-    Runnable invariant = () -> { };
+    public Runnable invariant = () -> { };
     private final Path root;
 
-    FileHosts(Path root) {
+    public FileHosts(Path root) {
         this.root = root;
     }
 
-    Path path(String host, Object file) {
+    public Path path(String host, Object file) {
         return root.resolve(host + file);
     }
 
-    void put(String host, String file, String text) {
+    public void put(String host, String file, String text) {
         try {
             Files.createDirectories(path(host, file).getParent());
             Files.writeString(path(host, file), text);

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.config.Network;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -15,7 +16,9 @@ import java.util.stream.Stream;
  *
  * @param address empty for the type {@code local}; a mask follows its address after a space
  */
-record AccessRule(String type, String databases, String users, String address, String method, List<String> options) {
+@Internal
+public record AccessRule(String type, String databases, String users, String address, String method,
+        List<String> options) {
 
     /** A list continues after a comma and spaces. The last alternative is a comment. */
     private static final Pattern FIELD = Pattern.compile("(?s)(?:\"[^\"]*\"?|,\\s*|[^\\s\"#,]++)++|#.*");
@@ -24,12 +27,12 @@ record AccessRule(String type, String databases, String users, String address, S
     private static final int METHOD = 4;
 
     /** Returns the fields of a line of {@code pg_hba.conf} or {@code pg_ident.conf}, without its comment. */
-    static List<String> fields(String line) {
+    public static List<String> fields(String line) {
         return FIELD.matcher(line).results().map(MatchResult::group).filter(field -> !field.startsWith("#")).toList();
     }
 
     /** Returns empty for a comment, an include directive or an incomplete line. */
-    static Optional<AccessRule> parse(String line) {
+    public static Optional<AccessRule> parse(String line) {
         List<String> fields = new ArrayList<>(fields(line));
         if (fields.size() <= ADDRESS) {
             return Optional.empty();
@@ -50,7 +53,7 @@ record AccessRule(String type, String databases, String users, String address, S
     }
 
     /** Removes quotes. Within them, two quotes stand for one. */
-    static String unquoted(String field) {
+    public static String unquoted(String field) {
         StringBuilder text = new StringBuilder();
         boolean inside = false;
         for (int i = 0; i < field.length(); i++) {
@@ -65,7 +68,7 @@ record AccessRule(String type, String databases, String users, String address, S
     }
 
     /** Returns the network, or empty if the address is a name or a keyword. */
-    Optional<Network> network() {
+    public Optional<Network> network() {
         String[] parts = unquoted(address).split(" ", -1);
         if (parts.length == 1) {
             return Network.parse(parts[0]);
@@ -75,27 +78,27 @@ record AccessRule(String type, String databases, String users, String address, S
     }
 
     /** Returns whether the rule is for TCP connections to databases. */
-    boolean isForApplications() {
+    public boolean isForApplications() {
         return !address.isEmpty() && !databases.equals("replication");
     }
 
-    boolean rejects() {
+    public boolean rejects() {
         return method.equals("reject");
     }
 
-    AccessRule withType(String other) {
+    public AccessRule withType(String other) {
         return new AccessRule(other, databases, users, address, method, options);
     }
 
-    AccessRule from(String other) {
+    public AccessRule from(String other) {
         return new AccessRule(type, databases, users, other, method, options);
     }
 
-    AccessRule withMethod(String other, List<String> otherOptions) {
+    public AccessRule withMethod(String other, List<String> otherOptions) {
         return new AccessRule(type, databases, users, address, other, otherOptions);
     }
 
-    String line() {
+    public String line() {
         return Stream.concat(Stream.of(type, databases, users, address, method), options.stream())
                 .filter(field -> !field.isEmpty()).collect(Collectors.joining(" "));
     }

@@ -7,6 +7,7 @@ import io.matriarch.config.AgentConfig;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import io.matriarch.config.PostgresqlConfig.Authentication;
 import io.matriarch.dcs.ExistingPrimary;
 import io.matriarch.dcs.StoreDcs;
@@ -37,7 +38,8 @@ import java.util.stream.Stream;
  * Plans {@code setup --adopt}: a running server becomes the primary of a new cluster. The server runs undisturbed until everything else is ready.
  * An adoption that is interrupted before the restart starts over; after it, it only waits for the members.
  */
-final class Adoption {
+@Internal
+public final class Adoption {
 
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(5);
     private static final int RAFT_PORT = 2380;
@@ -54,7 +56,8 @@ final class Adoption {
     private final ClusterNode source;
     private final List<ClusterNode> others;
 
-    Adoption(LocalServer server, ClusterPlan plan, SetupFiles files, Hosts hosts, LiveCluster cluster, Waiting waiting) {
+    public Adoption(LocalServer server, ClusterPlan plan, SetupFiles files, Hosts hosts, LiveCluster cluster,
+            Waiting waiting) {
         this.server = server;
         this.plan = plan;
         this.files = files;
@@ -69,7 +72,7 @@ final class Adoption {
     }
 
     /** @param check whether {@code setup --check} must pass on the other nodes */
-    Procedure plan(boolean check) {
+    public Procedure plan(boolean check) {
         boolean agentRuns = !LocalServer.agentUnit("ActiveState").matches("inactive|failed");
         boolean handedOver = server.isPrepared() && LocalServer.agentUnit("UnitFileState").equals("enabled") && (agentRuns || server.postmaster().isEmpty());
         String advice = Deployment.logAdvice(source);
@@ -113,8 +116,10 @@ final class Adoption {
             throw new CtlError("the server cannot be adopted:\n  - " + String.join("\n  - ", refusals));
         }
         files.requireUsable(server.dataDirectory());
-        if (new LocalMachine(new CtlConfig(Optional.empty(), false), false).listen(new HostPort("*", ClusterNode.REST_PORT)) == Listening.TAKEN) {
-            throw new CtlError("port " + ClusterNode.REST_PORT + " is in use on this machine, and the agent needs it. Find the process with: ss -ltnp");
+        if (new LocalMachine(new CtlConfig(Optional.empty(), false), false)
+                .listen(new HostPort("*", ClusterNode.REST_PORT)) == Listening.TAKEN) {
+            throw new CtlError("port " + ClusterNode.REST_PORT
+                    + " is in use on this machine, and the agent needs it. Find the process with: ss -ltnp");
         }
         ServerNeeds needs = needs(configuration);
         nodes.forEach(node -> requirements(node, needs, configuration.surroundings().walDirectory()));

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.config.KeyFiles;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.tls.CertificateNames;
@@ -24,14 +25,15 @@ import java.util.stream.Stream;
  * Plans the renewal of all nodes' keys and certificates, in the files that their configurations name. It does not
  * depend on the store, which is unreachable once they have expired.
  */
-final class CertificateRotation {
+@Internal
+public final class CertificateRotation {
 
     /**
      * What the operator has asked for.
      *
      * @param proxies names to add to those that the certificates have
      */
-    record Request(List<String> proxies, int days, boolean replacesForeign, boolean keepsOldCa) {
+    public record Request(List<String> proxies, int days, boolean replacesForeign, boolean keepsOldCa) {
     }
 
     private final Deployment deployment;
@@ -43,7 +45,7 @@ final class CertificateRotation {
     private final List<String> failures = new ArrayList<>();
     private Map<String, Object> dynamic = Map.of();
 
-    CertificateRotation(Deployment deployment, TlsProbe probe, Request request) {
+    public CertificateRotation(Deployment deployment, TlsProbe probe, Request request) {
         this.deployment = deployment;
         this.probe = probe;
         this.request = request;
@@ -51,7 +53,7 @@ final class CertificateRotation {
     }
 
     /** @param confirms asks the operator a question */
-    Procedure plan(Instant now, Predicate<String> confirms) {
+    public Procedure plan(Instant now, Predicate<String> confirms) {
         List<ClusterNode> members = members();
         ClusterTls tls = read(members);
         List<HostTls> renewed = tls.hosts().stream().filter(host -> !tls.renewed(host).isEmpty()).toList();

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 @Internal
 public final class ClusterCertificates {
 
-    static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
-    static final String AUTHORITY_NAME = "Matriarch authority";
+    public static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
+    public static final String AUTHORITY_NAME = "Matriarch authority";
     private static final int AUTHORITY_DAYS = 3650;
     private static final String PEERS = "raft-ca";
     private static final String CLIENTS = "ca";
@@ -73,13 +73,13 @@ public final class ClusterCertificates {
     }
 
     /** Returns whether two directories are those of two sites with one CA of members and clients. */
-    static boolean areOfTwoSites(Path one, Path other) throws IOException {
+    public static boolean areOfTwoSites(Path one, Path other) throws IOException {
         return Files.mismatch(one.resolve(CLIENTS + ".key"), other.resolve(CLIENTS + ".key")) < 0
                 && Files.mismatch(one.resolve(PEERS + ".crt"), other.resolve(PEERS + ".crt")) >= 0;
     }
 
     /** Returns whether a directory is absent, empty, or left by an interrupted {@link #create}. */
-    static boolean isUnused(Path directory) throws IOException {
+    public static boolean isUnused(Path directory) throws IOException {
         if (!Files.exists(directory) || Files.exists(directory.resolve(UNFINISHED))) {
             return true;
         }
@@ -95,13 +95,13 @@ public final class ClusterCertificates {
     }
 
     /** Whether a directory has been made by this. */
-    static boolean areIn(Path directory) {
+    public static boolean areIn(Path directory) {
         return Files.exists(directory.resolve(PEERS + ".key")) && Files.exists(directory.resolve(CLIENTS + ".key"))
                 && !Files.exists(directory.resolve(UNFINISHED));
     }
 
     /** What a witness needs, in a directory of its own. */
-    void peer(String name, List<String> hosts, int days) throws TlsException, IOException {
+    public void peer(String name, List<String> hosts, int days) throws TlsException, IOException {
         Path own = closed(directory.resolve(name));
         peers.issue(own.resolve("raft"), name, hosts, Use.MEMBER, days);
         copy(peers.certificate(), own.resolve(PEERS + ".crt"));
@@ -113,7 +113,7 @@ public final class ClusterCertificates {
     }
 
     /** @param proxies further names under which clients reach the node; they are not valid on the Raft port */
-    void node(String name, List<String> hosts, List<String> proxies, int days) throws TlsException, IOException {
+    public void node(String name, List<String> hosts, List<String> proxies, int days) throws TlsException, IOException {
         peer(name, hosts, days);
         Path own = directory.resolve(name);
         List<String> all = new ArrayList<>(hosts);

@@ -3,6 +3,7 @@ package io.matriarch.tools.deploy;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import io.matriarch.raft.ChangeReport;
 import io.matriarch.raft.GroupChange;
 import io.matriarch.raft.GroupStatus;
@@ -10,7 +11,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /** Port: what a {@link Procedure} reads and changes in a running cluster. Every method throws a {@link CtlError} if it gets no answer. */
-interface ClusterControl {
+@Internal
+public interface ClusterControl {
 
     ClusterView view();
 

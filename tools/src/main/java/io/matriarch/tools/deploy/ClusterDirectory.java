@@ -5,6 +5,7 @@ import io.matriarch.config.AtomicFile;
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import io.matriarch.config.RaftConfig;
 import io.matriarch.removal.Removals;
 import io.matriarch.tls.CertificateNames;
@@ -34,12 +35,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The directory that {@code setup} wrote, as the later commands read and update it. A node exists once its configuration file does. */
-final class ClusterDirectory {
+@Internal
+public final class ClusterDirectory {
 
     private final Path path;
 
     /** @throws CtlError if the directory does not contain the CAs */
-    ClusterDirectory(Path path) {
+    public ClusterDirectory(Path path) {
         if (!ClusterCertificates.areIn(path)) {
             throw new CtlError(path + " does not contain the CA keys of a cluster, or this user cannot read them. If"
                     + " the cluster has such a directory, name it with --dir. If it has none or has lost it, create"
@@ -49,7 +51,7 @@ final class ClusterDirectory {
     }
 
     /** Opens a directory, and first creates the CAs if it is new or empty. */
-    static ClusterDirectory openOrCreate(Path path) {
+    public static ClusterDirectory openOrCreate(Path path) {
         requireUsable(path);
         try {
             if (!ClusterCertificates.areIn(path)) {
@@ -62,7 +64,7 @@ final class ClusterDirectory {
     }
 
     /** Refuses a directory that {@link #openOrCreate} would refuse. */
-    static void requireUsable(Path path) {
+    public static void requireUsable(Path path) {
         try {
             if (!ClusterCertificates.areIn(path) && !ClusterCertificates.isUnused(path)) {
                 throw new CtlError(path + " contains files, but not the CA keys ca.key and raft-ca.key. Name a new"
@@ -74,12 +76,12 @@ final class ClusterDirectory {
     }
 
     /** Returns the command that creates or refreshes a directory. */
-    static String creatingCommand(Path path) {
+    public static String creatingCommand(Path path) {
         return "matriarch setup --from-cluster --dir " + ShellWord.of(path.toString());
     }
 
     /** Runs an action while no other command uses the directory. */
-    void exclusively(Runnable action) {
+    public void exclusively(Runnable action) {
         try (FileChannel lock = FileChannel.open(path.resolve(".lock"), StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE)) {
             if (lock.tryLock() == null) {
@@ -91,12 +93,12 @@ final class ClusterDirectory {
         }
     }
 
-    Path path() {
+    public Path path() {
         return path;
     }
 
     /** Returns the nodes and witnesses, sorted by name. */
-    List<ClusterNode> nodes() {
+    public List<ClusterNode> nodes() {
         List<ClusterNode> nodes = new ArrayList<>();
         try (Stream<Path> entries = Files.list(path)) {
             for (Path entry : entries.sorted().toList()) {
@@ -117,15 +119,15 @@ final class ClusterDirectory {
         return nodes;
     }
 
-    Path file(ClusterNode node) {
+    public Path file(ClusterNode node) {
         return file(node, node.fileName());
     }
 
-    Path file(ClusterNode node, String name) {
+    public Path file(ClusterNode node, String name) {
         return path.resolve(node.name()).resolve(name);
     }
 
-    AgentConfig config(ClusterNode node) {
+    public AgentConfig config(ClusterNode node) {
         try {
             return ConfigLoader.load(Optional.of(file(node)), Map.of()).config();
         } catch (ConfigException e) {
@@ -133,7 +135,7 @@ final class ClusterDirectory {
         }
     }
 
-    static String read(Path file) {
+    public static String read(Path file) {
         try {
             return Files.readString(file);
         } catch (IOException e) {
@@ -141,7 +143,7 @@ final class ClusterDirectory {
         }
     }
 
-    static void write(Path file, String text) {
+    public static void write(Path file, String text) {
         try {
             SetupFiles.put(file, text);
         } catch (IOException e) {
@@ -150,7 +152,7 @@ final class ClusterDirectory {
     }
 
     /** Makes a node's subdirectory a copy of this configuration. */
-    void store(ClusterNode node, HostConfiguration configuration) {
+    public void store(ClusterNode node, HostConfiguration configuration) {
         Map<Path, String> files = new LinkedHashMap<>();
         for (HostFile addition : configuration.additions()) {
             files.put(file(node, "conf.d").resolve(addition.path().getFileName()), addition.text());
@@ -179,7 +181,7 @@ final class ClusterDirectory {
         }
     }
 
-    void deleteFile(ClusterNode node, String name) {
+    public void deleteFile(ClusterNode node, String name) {
         try {
             Files.deleteIfExists(file(node, name));
         } catch (IOException e) {
@@ -188,7 +190,7 @@ final class ClusterDirectory {
     }
 
     /** Writes files of a node's {@code conf.d}, which may contain secrets. */
-    void writeAdditions(ClusterNode node, Map<Path, String> files) {
+    public void writeAdditions(ClusterNode node, Map<Path, String> files) {
         Path additions = file(node, "conf.d");
         try {
             for (Map.Entry<Path, String> file : files.entrySet()) {
@@ -201,7 +203,7 @@ final class ClusterDirectory {
     }
 
     /** Returns the names in a node's certificate that are not its own: those of proxies and virtual addresses. */
-    List<String> proxyNames(ClusterNode node) {
+    public List<String> proxyNames(ClusterNode node) {
         return names(file(node, "node.crt"), Stream.concat(node.node().hosts().stream(), ClusterCertificates.LOOPBACK.stream()).toList());
     }
 
@@ -211,7 +213,7 @@ final class ClusterDirectory {
                 : CertificateNames.hosts(certificate(certificate)).stream().filter(name -> !known.contains(name)).sorted().toList();
     }
 
-    static X509Certificate certificate(Path file) {
+    public static X509Certificate certificate(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
         } catch (IOException | CertificateException e) {
@@ -229,7 +231,7 @@ final class ClusterDirectory {
     }
 
     /** Issues new keys and certificates for a node's Raft port and for its clients. */
-    void issueBoth(ClusterNode node, List<String> proxyNames, int days) {
+    public void issueBoth(ClusterNode node, List<String> proxyNames, int days) {
         try {
             ClusterCertificates.open(path.toAbsolutePath()).node(node.name(), node.node().hosts(), proxyNames, days);
         } catch (TlsException | IOException e) {
@@ -238,7 +240,7 @@ final class ClusterDirectory {
     }
 
     /** Issues a new key and certificate for a node's Raft port only. */
-    void issuePeer(ClusterNode node, int days) {
+    public void issuePeer(ClusterNode node, int days) {
         try {
             ClusterCertificates.open(path.toAbsolutePath()).peer(node.name(), node.node().hosts(), days);
         } catch (TlsException | IOException e) {
@@ -246,7 +248,7 @@ final class ClusterDirectory {
         }
     }
 
-    void delete(ClusterNode node) {
+    public void delete(ClusterNode node) {
         try {
             Files.deleteIfExists(file(node));
             Removals.scratch(path.resolve(node.name()));
@@ -255,12 +257,12 @@ final class ClusterDirectory {
         }
     }
 
-    Path haproxy() {
+    public Path haproxy() {
         return path.resolve("haproxy.cfg");
     }
 
     /** Replaces the routers in {@code pgbouncer.ini}, unless the operator has put in hosts that are not nodes. */
-    void writePgbouncer(List<ClusterNode> remaining) {
+    public void writePgbouncer(List<ClusterNode> remaining) {
         Path file = path.resolve(PoolRecipe.PGBOUNCER.file());
         Matcher hosts = Pattern.compile("(?m)(?<=^\\* = host=)\\S+").matcher(Files.exists(file) ? read(file) : "");
         if (hosts.find() && nodes().stream().map(ClusterNode::host).toList().containsAll(List.of(hosts.group().split(",")))) {
@@ -269,7 +271,7 @@ final class ClusterDirectory {
     }
 
     /** Replaces the server lines of {@code haproxy.cfg}. */
-    void writeHaproxy(List<ClusterNode> nodes) {
+    public void writeHaproxy(List<ClusterNode> nodes) {
         Map<String, HostPort> servers = new LinkedHashMap<>();
         nodes.stream().filter(node -> !node.isWitness()).forEach(node -> servers.put(node.name(), config(node).postgresql().connectAddress()));
         if (Files.exists(haproxy())) {

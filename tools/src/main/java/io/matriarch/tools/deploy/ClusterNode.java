@@ -2,6 +2,7 @@ package io.matriarch.tools.deploy;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import io.matriarch.platform.Instance;
 import io.matriarch.tools.deploy.ClusterNode.Kind;
 import io.matriarch.tools.setup.ClusterPlan.Node;
@@ -14,65 +15,66 @@ import java.util.stream.Collectors;
  *
  * @param raft its {@code raft.self_addr}
  */
-record ClusterNode(Node node, HostPort raft, Kind kind, Instance instance) {
+@Internal
+public record ClusterNode(Node node, HostPort raft, Kind kind, Instance instance) {
 
-    static final int REST_PORT = 8008;
-    static final int POSTGRES_PORT = 5432;
+    public static final int REST_PORT = 8008;
+    public static final int POSTGRES_PORT = 5432;
 
     /** Voters and listeners run PostgreSQL; a witness does not. */
-    enum Kind { VOTER, LISTENER, WITNESS }
+    public enum Kind { VOTER, LISTENER, WITNESS }
 
     /** A machine of a cluster that uses the plain units. */
-    ClusterNode(Node node, HostPort raft, Kind kind) {
+    public ClusterNode(Node node, HostPort raft, Kind kind) {
         this(node, raft, kind, Instance.PLAIN);
     }
 
     /** Returns another machine with the Raft port and the instance of this one. */
-    ClusterNode peer(Node other, Kind otherKind) {
+    public ClusterNode peer(Node other, Kind otherKind) {
         return new ClusterNode(other, new HostPort(other.hosts().get(0), raft.port()), otherKind, instance);
     }
 
-    String name() {
+    public String name() {
         return node.name();
     }
 
-    MemberName member() {
+    public MemberName member() {
         return new MemberName(name());
     }
 
-    String host() {
+    public String host() {
         return node.hosts().get(0);
     }
 
-    boolean isWitness() {
+    public boolean isWitness() {
         return kind == Kind.WITNESS;
     }
 
-    String unit() {
+    public String unit() {
         return isWitness() ? instance.witnessUnit() : instance.unit();
     }
 
-    String configDirectory() {
+    public String configDirectory() {
         return instance.configDirectory();
     }
 
-    String fileName() {
+    public String fileName() {
         return isWitness() ? "witness.yml" : "matriarch.yml";
     }
 
     /** Returns the path of its configuration file on the machine itself. */
-    String file() {
+    public String file() {
         return configDirectory() + "/" + fileName();
     }
 
     /** Returns the line of a script that fails if this machine is unfit for a cluster of these nodes. */
-    String checkCommand(List<ClusterNode> all) {
+    public String checkCommand(List<ClusterNode> all) {
         List<Node> witnesses = all.stream().filter(ClusterNode::isWitness).map(ClusterNode::node).toList();
         return "matriarch -c " + file() + " " + checking(witnesses) + " >&2\n";
     }
 
     /** Returns the command that makes a running agent read its files again. A witness needs none. */
-    String reloadCommand() {
+    public String reloadCommand() {
         // During a postponed restart the agent works, but its unit cannot be reloaded.
         return ("if systemctl -q is-active %1$s; then systemctl reload %1$s;"
                 + " elif [ \"$(systemctl is-active %1$s)\" = deactivating ];"
@@ -80,8 +82,9 @@ record ClusterNode(Node node, HostPort raft, Kind kind, Instance instance) {
     }
 
     /** Returns the arguments that check a node. Its file does not say which partners are witnesses. */
-    static String checking(List<Node> witnesses) {
-        return witnesses.stream().map(witness -> " --witness " + ShellWord.of(witness.name() + "=" + witness.hosts().get(0)))
+    public static String checking(List<Node> witnesses) {
+        return witnesses.stream().map(witness -> " --witness "
+                + ShellWord.of(witness.name() + "=" + witness.hosts().get(0)))
                 .collect(Collectors.joining("", "setup --check", ""));
     }
 }

@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.doctor.ApplyDelay;
 import io.matriarch.raft.GroupStatus;
@@ -19,25 +20,26 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** A cluster with its machines and its directory, and the operations that several procedures share. */
-record Deployment(ClusterDirectory directory, Hosts hosts, ClusterControl cluster, Waiting waiting) {
+@Internal
+public record Deployment(ClusterDirectory directory, Hosts hosts, ClusterControl cluster, Waiting waiting) {
 
-    static String names(List<ClusterNode> nodes) {
+    public static String names(List<ClusterNode> nodes) {
         return nodes.stream().map(ClusterNode::name).collect(Collectors.joining(", "));
     }
 
-    static String logAdvice(ClusterNode node) {
+    public static String logAdvice(ClusterNode node) {
         return "See the agent's log on " + node.name() + ": journalctl -u " + node.unit();
     }
 
     /** Returns the node that holds the leader lock. */
-    ClusterNode primary() {
+    public ClusterNode primary() {
         ClusterView view = cluster.view();
         return directory.nodes().stream().filter(node -> view.isLockedBy(node.member())).findFirst()
                 .orElseThrow(() -> new CtlError("the cluster has no primary, or " + directory.path() + " has no files for it; see matriarch explain"));
     }
 
     /** Runs SQL as the superuser of the node's file in the directory: from here, or on the node itself. */
-    String sql(ClusterNode node, String database, String sql) {
+    public String sql(ClusterNode node, String database, String sql) {
         PostgresqlConfig server = directory.config(node).postgresql();
         Credentials login = server.authentication().superuser();
         Supplier<Optional<String>> fromHere =
@@ -60,18 +62,18 @@ record Deployment(ClusterDirectory directory, Hosts hosts, ClusterControl cluste
     }
 
     /** Returns the node's configuration file, or the directory's copy if the operator runs that node's commands. */
-    YamlEdit liveFile(ClusterNode node) {
+    public YamlEdit liveFile(ClusterNode node) {
         return new YamlEdit(hosts.query(node, "cat " + node.file())
                 .orElseGet(() -> ClusterDirectory.read(directory.file(node))));
     }
 
     /** Returns the command that copies the nodes' files to the directory. */
-    String refreshCommand() {
+    public String refreshCommand() {
         return "matriarch setup --from-cluster --dir " + ShellWord.of(directory.path().toString());
     }
 
     /** Refuses a directory whose passwords have been changed on the nodes only. */
-    void requireLogin(ClusterNode primary) {
+    public void requireLogin(ClusterNode primary) {
         try {
             sql(primary, "postgres", "SELECT 1");
         } catch (CtlError e) {
@@ -81,16 +83,16 @@ record Deployment(ClusterDirectory directory, Hosts hosts, ClusterControl cluste
     }
 
     /** Changes the directory's copy of a node's configuration file. */
-    void editCopy(ClusterNode node, UnaryOperator<YamlEdit> change) {
+    public void editCopy(ClusterNode node, UnaryOperator<YamlEdit> change) {
         ClusterDirectory.write(directory.file(node), change.apply(new YamlEdit(ClusterDirectory.read(directory.file(node)))).text());
     }
 
     /** Returns the nodes of the directory that are peers of the group. */
-    List<ClusterNode> members(GroupStatus group) {
+    public List<ClusterNode> members(GroupStatus group) {
         return GroupNodes.members(directory.nodes(), group);
     }
 
-    void awaitStreaming(ClusterNode node) {
+    public void awaitStreaming(ClusterNode node) {
         waiting.until(logAdvice(node), () -> {
             ClusterView view = cluster.view();
             Optional<Member.MemberRecord> member = view.member(node.member()).map(Member::record);
@@ -113,7 +115,7 @@ record Deployment(ClusterDirectory directory, Hosts hosts, ClusterControl cluste
     }
 
     /** Returns the addresses for a node's {@code raft.partner_addrs}. */
-    static List<String> partners(ClusterNode node, List<HostPort> voters) {
+    public static List<String> partners(ClusterNode node, List<HostPort> voters) {
         return voters.stream().filter(voter -> !voter.equals(node.raft())).map(HostPort::toString).sorted().toList();
     }
 }

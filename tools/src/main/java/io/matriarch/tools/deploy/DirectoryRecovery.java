@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.platform.Instance;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.tools.cli.CtlError;
@@ -20,10 +21,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Plans {@code setup --from-cluster}: creates or refreshes the directory of a running cluster. */
-record DirectoryRecovery(Path path, Hosts hosts, ClusterControl cluster, Waiting waiting, TlsProbe probe) {
+@Internal
+public record DirectoryRecovery(Path path, Hosts hosts, ClusterControl cluster, Waiting waiting, TlsProbe probe) {
 
     /** The nodes and witnesses are the operator's names, as for {@link ClusterSurvey}. */
-    Procedure plan(Instance instance, List<Node> nodes, List<Node> witnesses) {
+    public Procedure plan(Instance instance, List<Node> nodes, List<Node> witnesses) {
         ClusterDirectory.requireUsable(path);
         boolean hasAuthorities = ClusterCertificates.areIn(path);
         List<ClusterNode> known = hasAuthorities ? new ClusterDirectory(path).nodes() : List.of();

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.raft.GroupStatus.Part;
 import io.matriarch.raft.GroupStatus.PeerStatus;
@@ -8,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Matches the nodes of a directory with the peers of the Raft group. Pure. */
-final class GroupNodes {
+@Internal
+public final class GroupNodes {
 
     private GroupNodes() {
     }
@@ -25,7 +27,7 @@ final class GroupNodes {
     }
 
     /** Returns the node's peer if it is a voter or a listener. */
-    static Optional<PeerStatus> peer(GroupStatus group, ClusterNode node) {
+    public static Optional<PeerStatus> peer(GroupStatus group, ClusterNode node) {
         return group.peers().stream().filter(peer -> isInGroup(peer) && peer.address().equals(node.raft())).findFirst();
     }
 

@@ -1,6 +1,7 @@
 package io.matriarch.tools.deploy;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import io.matriarch.config.KeyFiles;
 import io.matriarch.tls.AnyTrust;
 import io.matriarch.tls.TlsException;
@@ -29,7 +30,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /** Learns from a TLS handshake what a server has loaded. It sends no request. */
-final class HandshakeProbe implements TlsProbe {
+@Internal
+public final class HandshakeProbe implements TlsProbe {
 
     private static final int TIMEOUT_MILLIS = 5000;
     private static final long SSL_REQUEST = (8L << 32) | 80877103;

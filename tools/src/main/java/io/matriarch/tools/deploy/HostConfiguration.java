@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.cli.ConfigEdits;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.YamlText;
@@ -12,14 +13,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The configuration of an agent or a witness: its file, {@code conf.d}, and the variables of its unit. */
-final class HostConfiguration {
+@Internal
+public final class HostConfiguration {
 
     private final String text;
     private final List<HostFile> additions;
     private final Map<String, String> environment;
     private final Map<String, Object> settings;
 
-    HostConfiguration(String text, List<HostFile> additions, Map<String, String> environment) {
+    public HostConfiguration(String text, List<HostFile> additions, Map<String, String> environment) {
         this.text = text;
         this.additions = additions.stream().sorted(Comparator.comparing(HostFile::path)).toList();
         this.environment = environment;
@@ -31,7 +33,7 @@ final class HostConfiguration {
     }
 
     /** Returns empty if the machine has no such file, or if the operator runs the commands for it. */
-    static Optional<HostConfiguration> read(Hosts hosts, ClusterNode node) {
+    public static Optional<HostConfiguration> read(Hosts hosts, ClusterNode node) {
         String additions = node.configDirectory() + "/conf.d/*";
         List<HostFile> files = hosts.read(node, node.isWitness() ? List.of(node.file())
                 : List.of(node.file(), additions + ".yml", additions + ".yaml"));
@@ -49,26 +51,26 @@ final class HostConfiguration {
         }
     }
 
-    static HostConfiguration ofCopy(ClusterDirectory directory, ClusterNode node) {
+    public static HostConfiguration ofCopy(ClusterDirectory directory, ClusterNode node) {
         List<HostFile> additions = directory.additions(node).stream()
                 .map(file -> HostFile.of(file, "600", "root:root", ClusterDirectory.read(file))).toList();
         return new HostConfiguration(ClusterDirectory.read(directory.file(node)), additions, Map.of());
     }
 
-    String text() {
+    public String text() {
         return text;
     }
 
-    List<HostFile> additions() {
+    public List<HostFile> additions() {
         return additions;
     }
 
-    Map<String, String> environment() {
+    public Map<String, String> environment() {
         return environment;
     }
 
     /** Returns the value that is in effect for a key such as {@code raft.certfile}. */
-    Optional<String> get(String key) {
+    public Optional<String> get(String key) {
         for (String prefix : List.of("MATRIARCH_", "PATRONI_")) {
             String variable = environment.getOrDefault(prefix + key.toUpperCase(Locale.ROOT).replace('.', '_'), "");
             if (!variable.isEmpty()) {
@@ -78,7 +80,7 @@ final class HostConfiguration {
         return find(settings, key);
     }
 
-    static Optional<String> find(Map<String, Object> document, String key) {
+    public static Optional<String> find(Map<String, Object> document, String key) {
         Object value = document;
         for (String name : key.split("\\.", -1)) {
             value = value instanceof Map<?, ?> section ? section.get(name) : null;

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.setup.ShellWord;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,9 +14,10 @@ import java.util.stream.Collectors;
  *
  * @param owner the names of its user and group, with a colon between them
  */
-record HostFile(Path path, String mode, String owner, String base64) {
+@Internal
+public record HostFile(Path path, String mode, String owner, String base64) {
 
-    static HostFile of(Path path, String mode, String owner, String text) {
+    public static HostFile of(Path path, String mode, String owner, String text) {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
         return new HostFile(path, mode, owner, Base64.getEncoder().encodeToString(content));
     }
@@ -24,7 +26,7 @@ record HostFile(Path path, String mode, String owner, String base64) {
      * Returns a script that replaces files from their {@link #base64}, one per line of its standard input. It renames
      * none before it has received all, since a key must match its certificate. The old files get a {@code ~}.
      */
-    static String replacing(List<HostFile> files) {
+    public static String replacing(List<HostFile> files) {
         StringBuilder staging = new StringBuilder();
         StringBuilder renaming = new StringBuilder();
         for (HostFile file : files) {
@@ -40,7 +42,7 @@ record HostFile(Path path, String mode, String owner, String base64) {
     }
 
     /** Returns a script that prints the regular files that match. In a pattern, only {@code *} is special. */
-    static String reading(Collection<String> patterns) {
+    public static String reading(Collection<String> patterns) {
         String words = patterns.stream().map(pattern -> ShellWord.of(pattern).replace("*", "'*'"))
                 .collect(Collectors.joining(" "));
         return """
@@ -53,13 +55,13 @@ record HostFile(Path path, String mode, String owner, String base64) {
     }
 
     /** Parses the output of {@link #reading}, and ignores other lines. */
-    static List<HostFile> parse(String output) {
+    public static List<HostFile> parse(String output) {
         return output.lines().filter(line -> line.startsWith("file ")).map(line -> line.split(" ", 5))
                 .map(fields -> new HostFile(Path.of(fields[4]), fields[1], fields[2], fields[3])).distinct().toList();
     }
 
     /** Returns a script that creates the file from {@link #base64} on its standard input, unless that ends early. */
-    String creating() {
+    public String creating() {
         return """
                 f=%s
                 umask 022
@@ -77,11 +79,11 @@ record HostFile(Path path, String mode, String owner, String base64) {
     }
 
     /** Returns the lasting copy of an operator's file. The one with {@code ~} is lost at the next replacement. */
-    HostFile preserved() {
+    public HostFile preserved() {
         return new HostFile(Path.of(path + ".before-matriarch"), mode, owner, base64);
     }
 
-    String text() {
+    public String text() {
         return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.config.Network;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -9,17 +10,19 @@ import java.util.Arrays;
 import java.util.List;
 
 /** What a host name or an address means on this machine. */
-final class HostNames {
+@Internal
+public final class HostNames {
 
     private HostNames() {
     }
 
     /** Returns whether an address or a host name belongs to this machine. */
-    static boolean isHere(String host) {
+    public static boolean isHere(String host) {
         try {
             InetAddress address = InetAddress.getByName(host);
             // Debian resolves a machine's own name to 127.0.1.1, which no interface has.
-            return NetworkInterface.getByInetAddress(address) != null || (address.isLoopbackAddress() && !isAddress(host));
+            return NetworkInterface.getByInetAddress(address) != null
+                    || (address.isLoopbackAddress() && !isAddress(host));
         } catch (IOException e) {
             // an address of a card that is not here
             return false;
@@ -27,12 +30,12 @@ final class HostNames {
     }
 
     /** A host name may resolve to a loopback address on its own machine, so servers cannot listen on it. */
-    static boolean isAddress(String host) {
+    public static boolean isAddress(String host) {
         return Network.parse(host.replaceFirst("%.*", "")).isPresent();
     }
 
     /** A machine's own name often leads to its loopback address, at which nobody else sees it. */
-    static List<String> addresses(String host) {
+    public static List<String> addresses(String host) {
         try {
             return Arrays.stream(InetAddress.getAllByName(host)).filter(address -> !address.isLoopbackAddress())
                     .map(address -> address.getHostAddress()).toList();

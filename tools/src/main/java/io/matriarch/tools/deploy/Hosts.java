@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.setup.ShellWord;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,7 +9,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** Port: acts as root on the machines of a cluster. Every method throws a {@link CtlError} that names the machine if it fails. */
-interface Hosts {
+@Internal
+public interface Hosts {
 
     /** Runs a shell script, which must not contain secrets. */
     void run(ClusterNode node, String script);

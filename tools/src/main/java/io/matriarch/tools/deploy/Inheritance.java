@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.cli.CtlError;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The files that a new node gets from its model besides {@code matriarch.yml}. A file that it already has is kept. */
-final class Inheritance {
+@Internal
+public final class Inheritance {
 
     private static final Pattern OF_ONE_NODE = Pattern.compile(
             "(MATRIARCH|PATRONI)_(NAME|SITE|RAFT_SELF_ADDR|(RESTAPI|POSTGRESQL)_CONNECT_ADDRESS)");
@@ -90,7 +92,7 @@ final class Inheritance {
         deployment.directory().writeAdditions(added, additions);
     }
 
-    void copy() {
+    public void copy() {
         String preparation = model.prepare();
         if (!preparation.isEmpty()) {
             deployment.hosts().run(added, preparation);

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.platform.Instance;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.Invocation;
@@ -8,7 +9,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** The file in a cluster's directory that names its instance. A cluster of the plain unit has none. */
-final class InstanceFile {
+@Internal
+public final class InstanceFile {
 
     private static final String NAME = "instance.cfg";
 
@@ -16,7 +18,7 @@ final class InstanceFile {
     }
 
     /** Returns the default of {@code --dir}. */
-    static Path usualDirectory(Instance instance) {
+    public static Path usualDirectory(Instance instance) {
         return Path.of("matriarch-cluster" + (instance.isPlain() ? "" : "-" + instance.name()));
     }
 
@@ -43,7 +45,7 @@ final class InstanceFile {
         }
     }
 
-    static Instance read(Path directory) {
+    public static Instance read(Path directory) {
         Path file = directory.resolve(NAME);
         if (!Files.exists(file)) {
             return Instance.PLAIN;
@@ -55,7 +57,7 @@ final class InstanceFile {
         return new Instance(name);
     }
 
-    static void write(Path directory, Instance instance) {
+    public static void write(Path directory, Instance instance) {
         if (!instance.isPlain()) {
             ClusterDirectory.write(directory.resolve(NAME), instance.name() + "\n");
         }

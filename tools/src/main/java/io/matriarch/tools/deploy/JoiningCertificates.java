@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.deploy.HostTls.Identity;
 import java.nio.file.Files;
@@ -13,14 +14,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Gives a new node certificates for the ports on which a member has those of the cluster's directory. */
-final class JoiningCertificates {
+@Internal
+public final class JoiningCertificates {
 
     private final Hosts hosts;
     private final ClusterDirectory directory;
     private final HostTls model;
     private final ClusterTls tls;
 
-    JoiningCertificates(Deployment deployment, ClusterNode member) {
+    public JoiningCertificates(Deployment deployment, ClusterNode member) {
         hosts = deployment.hosts();
         directory = deployment.directory();
         model = HostTls.read(deployment, member, deployment.cluster().view().config().document());
@@ -28,13 +30,13 @@ final class JoiningCertificates {
     }
 
     /** Returns whether {@link #install} writes this file of the member. */
-    boolean provides(Path path) {
+    public boolean provides(Path path) {
         return !tls.issuing(model.trustFiles().getOrDefault(path, Set.of())).isEmpty() || tls.renewed(model).stream()
                 .anyMatch(identity -> identity.certificate().equals(path) || identity.keys().contains(path));
     }
 
     /** Refuses if a member would reject the new node's certificates. */
-    void requireTrust(List<ClusterNode> members) {
+    public void requireTrust(List<ClusterNode> members) {
         List<ClusterNode> lacking = !tls.extendedTrust(model).isEmpty() ? List.of(model.node())
                 : members.stream().filter(node -> TrustChange.isPending(directory, node)).toList();
         if (!lacking.isEmpty()) {
@@ -45,13 +47,13 @@ final class JoiningCertificates {
     }
 
     /** Returns what clients need before they can connect to the new node. */
-    Optional<String> warning() {
+    public Optional<String> warning() {
         return tls.movingTo(Authority.MEMBERS).isEmpty() ? Optional.empty()
                 : Optional.of("A new node has certificates of the new CA. " + TrustChange.clientAdvice(directory));
     }
 
     /** Issues the node's certificates, unless an earlier attempt has. */
-    void issue(ClusterNode added) {
+    public void issue(ClusterNode added) {
         boolean servesClients = !added.isWitness()
                 && tls.issuing(EnumSet.allOf(TlsUse.class)).contains(Authority.MEMBERS);
         boolean isIssued = Files.exists(directory.file(added)) && has(added, Authority.PEERS)
@@ -73,7 +75,7 @@ final class JoiningCertificates {
      *
      * @param site the directory with the node's files; another than the member's for a standby site
      */
-    void install(ClusterDirectory site, ClusterNode added) {
+    public void install(ClusterDirectory site, ClusterNode added) {
         HostConfiguration copy = HostConfiguration.ofCopy(site, added);
         Map<String, String> inherited = added.isWitness() ? Map.of() : model.configuration().environment();
         HostTls host = new HostTls(added, new HostConfiguration(copy.text(), copy.additions(), inherited),

@@ -6,6 +6,7 @@ import io.matriarch.config.ClientConfig;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.identity.MemberIdentity;
 import io.matriarch.raft.ChangeReport;
@@ -32,7 +33,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** The cluster of the command's configuration file, which is not read before the first call. One thread. */
-final class LiveCluster implements ClusterControl, AutoCloseable {
+@Internal
+public final class LiveCluster implements ClusterControl, AutoCloseable {
 
     private static final String INVALID_PASSWORD = "28P01";
     private static final int READ_ATTEMPTS = 4;
@@ -40,11 +42,11 @@ final class LiveCluster implements ClusterControl, AutoCloseable {
     private final Invocation root;
     private CtlSession session;
 
-    LiveCluster(Invocation root) {
+    public LiveCluster(Invocation root) {
         this.root = root;
     }
 
-    CtlSession session() {
+    public CtlSession session() {
         if (session == null) {
             session = CtlSession.open(root, Optional.empty());
         }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.cluster.Jackson;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.config.ProgramRun;
 import io.matriarch.platform.Platform;
@@ -42,7 +43,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The machine that this process runs on. */
-final class LocalMachine implements Machine {
+@Internal
+public final class LocalMachine implements Machine {
 
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     /** Includes the first TLS handshake of this process. A busy agent that misses it would be taken for another program. */
@@ -53,7 +55,7 @@ final class LocalMachine implements Machine {
     private final boolean https;
 
     /** @param https whether REST APIs speak TLS */
-    LocalMachine(CtlConfig ctl, boolean https) {
+    public LocalMachine(CtlConfig ctl, boolean https) {
         this.api = new HttpMemberApi(ctl, false);
         this.https = https;
     }

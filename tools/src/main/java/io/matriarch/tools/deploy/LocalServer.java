@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.doctor.AdviceSql;
 import io.matriarch.platform.Family;
 import io.matriarch.platform.Platform;
@@ -17,7 +18,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The PostgreSQL server on this machine that is to be adopted. Needs root. */
-record LocalServer(Path dataDirectory) {
+@Internal
+public record LocalServer(Path dataDirectory) {
 
     private static final int OLDEST_VERSION = 13;
     /** Lines of {@code postmaster.pid}, counted from zero. */
@@ -25,7 +27,7 @@ record LocalServer(Path dataDirectory) {
     private static final int SOCKET_DIRECTORY = 4;
 
     /** @param name a Debian cluster such as {@code 15/main}, or a data directory */
-    static LocalServer find(String name) {
+    public static LocalServer find(String name) {
         Path data = Path.of(name).toAbsolutePath().normalize();
         if (name.matches("\\d+/[\\w.-]+") && Files.isDirectory(Path.of("/etc/postgresql", name))) {
             data = Path.of(ShellHosts.local("pg_conftool --short " + name.replace('/', ' ') + " show data_directory", "").strip()).normalize();
@@ -43,7 +45,7 @@ record LocalServer(Path dataDirectory) {
         return new LocalServer(data);
     }
 
-    int major() {
+    public int major() {
         return Integer.parseInt(ClusterDirectory.read(dataDirectory.resolve("PG_VERSION")).strip());
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.platform.Instance;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -12,14 +13,15 @@ import java.util.TreeSet;
  * Orders {@code matriarch.service} after the mounts of PostgreSQL's directories. Only the mount of the Raft log is
  * required, so that a member with a failed data volume keeps its vote. Pure.
  */
-record MountOrder(Path raft, Collection<Path> directories, Instance instance) {
+@Internal
+public record MountOrder(Path raft, Collection<Path> directories, Instance instance) {
 
-    static final String NAME = "matriarch-mounts.conf";
-    static final Path FILE = ServiceDropIn.FILE.resolveSibling(NAME);
+    public static final String NAME = "matriarch-mounts.conf";
+    public static final Path FILE = ServiceDropIn.FILE.resolveSibling(NAME);
     /** Where the configuration that {@code setup} writes has the Raft log. */
-    static final Path USUAL_RAFT = Path.of("/var/lib/matriarch/raft");
+    public static final Path USUAL_RAFT = Path.of("/var/lib/matriarch/raft");
 
-    MountOrder(Path raft, Collection<Path> directories) {
+    public MountOrder(Path raft, Collection<Path> directories) {
         this(raft, directories, Instance.PLAIN);
     }
 
@@ -36,13 +38,13 @@ record MountOrder(Path raft, Collection<Path> directories, Instance instance) {
         return List.copyOf(lines);
     }
 
-    String text() {
+    public String text() {
         return "# Written by Matriarch. Add other mounts with: systemctl edit " + instance.unit() + "\n[Unit]\n"
                 + String.join("\n", directives()) + "\n";
     }
 
     /** Returns a script that installs the drop-in on a machine that runs systemd. */
-    String install() {
+    public String install() {
         return "if [ -d /run/systemd/system ]; then\n"
                 + ServiceDropIn.installing(instance.dropIns().resolve(NAME), text()) + "fi\n";
     }

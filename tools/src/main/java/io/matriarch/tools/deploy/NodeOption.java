@@ -49,11 +49,13 @@ public final class NodeOption {
         return ipv6 ? address : HostPort.parse(address, 1).host();
     }
 
-    static Node node(String option, String typed) {
+    public static Node node(String option, String typed) {
         Map.Entry<String, List<String>> node = parse(option, List.of(typed)).entrySet().iterator().next();
         String addresses = typed.substring(typed.indexOf('=') + 1).replaceAll("[\\[\\]\\s]", "");
         if (!addresses.equals(String.join(",", node.getValue()))
-                || !node.getValue().stream().allMatch(host -> host.matches("[A-Za-z0-9_:][A-Za-z0-9_.:%-]*") && !new HostPort(host, 1).isWildcard()
+                || !node.getValue().stream()
+                        .allMatch(host -> host.matches("[A-Za-z0-9_:][A-Za-z0-9_.:%-]*")
+                        && !new HostPort(host, 1).isWildcard()
                         && isNetworkOrName(host.replaceFirst("%.*", "")))) {
             throw new UsageError("Invalid value for option '" + option + "': '" + typed
                     + "' needs an address or a host name that the other nodes can reach, without a port; see --port");
@@ -65,16 +67,18 @@ public final class NodeOption {
         return new Node(node.getKey(), node.getValue());
     }
 
-    static void requireClient(String client) {
+    public static void requireClient(String client) {
         if (!client.equals(client.strip()) || !isNetworkOrName(client)) {
-            throw new UsageError("Invalid value for option '--client': '" + client + "' is not an address, a network or a host name,"
+            throw new UsageError("Invalid value for option '--client': '" + client
+                    + "' is not an address, a network or a host name,"
                     + " as in 10.0.0.7, 10.0.0.0/24 or app.example.org, without a port");
         }
     }
 
-    static void requireProxy(String proxy) {
+    public static void requireProxy(String proxy) {
         if (!proxy.matches("[A-Za-z0-9_:][A-Za-z0-9_.:-]*") || proxy.endsWith(".") || !isNetworkOrName(proxy)) {
-            throw new UsageError("Invalid value for option '--proxy': '" + proxy + "' is not a host name or an address, such as db.example.org, without a port");
+            throw new UsageError("Invalid value for option '--proxy': '" + proxy
+                    + "' is not a host name or an address, such as db.example.org, without a port");
         }
     }
 

@@ -34,7 +34,9 @@ final class NodeRules {
     }
 
     static boolean isRunning(GroupStatus group, ClusterNode node) {
-        return GroupNodes.peer(group, node).filter(peer -> !List.of(Role.UNREACHABLE, Role.STOPPED, Role.UNKNOWN).contains(peer.role())).isPresent();
+        return GroupNodes.peer(group, node)
+                .filter(peer -> !List.of(Role.UNREACHABLE, Role.STOPPED, Role.UNKNOWN).contains(peer.role()))
+                .isPresent();
     }
 
     static boolean isVoter(GroupStatus group, ClusterNode node) {

@@ -5,6 +5,7 @@ import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.SiteChange;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.Credentials;
+import io.matriarch.config.Internal;
 import io.matriarch.config.Secret;
 import io.matriarch.doctor.ApplyDelay;
 import io.matriarch.tools.cli.CtlError;
@@ -22,7 +23,8 @@ import java.util.stream.Stream;
  * Plans the replacement of the agents' passwords. After every single action, each agent has a password that each server and each other agent
  * accepts, so the command may be interrupted anywhere. The directory gets the new passwords first and loses the old ones last.
  */
-final class PasswordRotation {
+@Internal
+public final class PasswordRotation {
 
     /** Passwords from these sources take precedence over the file, so the agent would keep using the old ones. */
     private static final String REQUIRE_FILE_ONLY = """
@@ -38,14 +40,14 @@ final class PasswordRotation {
     private final ClusterDirectory directory;
     private final List<ClusterNode> nodes;
 
-    PasswordRotation(Deployment deployment) {
+    public PasswordRotation(Deployment deployment) {
         this.deployment = deployment;
         directory = deployment.directory();
         nodes = deployment.members(deployment.cluster().group()).stream().filter(node -> !node.isWitness()).toList();
     }
 
     /** @param generated the new passwords, unless an interrupted rotation has chosen others */
-    Procedure plan(Passwords generated) {
+    public Procedure plan(Passwords generated) {
         Procedure procedure = new Procedure();
         requireHealthy(procedure);
         List<YamlEdit> files = nodes.stream().map(node -> new YamlEdit(ClusterDirectory.read(directory.file(node)))).toList();

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.cli.CtlError;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The certificates in the text of a PEM file. Pure. */
-final class PemText {
+@Internal
+public final class PemText {
 
     private static final int LINE_LENGTH = 64;
     private static final Pattern BLOCK =
@@ -25,17 +27,17 @@ final class PemText {
     private PemText() {
     }
 
-    static List<X509Certificate> certificates(String text) {
+    public static List<X509Certificate> certificates(String text) {
         return BLOCK.matcher(text).results().map(block -> parse(block.group())).toList();
     }
 
     /** Compares the public keys, because a CA that was extended has a new certificate. */
-    static boolean contains(Collection<X509Certificate> all, X509Certificate one) {
+    public static boolean contains(Collection<X509Certificate> all, X509Certificate one) {
         return all.stream().anyMatch(other -> other.getPublicKey().equals(one.getPublicKey()));
     }
 
     /** Appends the certificates that the text lacks. */
-    static String with(String text, Collection<X509Certificate> added) {
+    public static String with(String text, Collection<X509Certificate> added) {
         String result = text;
         for (X509Certificate certificate : added) {
             if (!contains(certificates(result), certificate)) {
@@ -46,11 +48,11 @@ final class PemText {
         return result;
     }
 
-    static String without(String text, Collection<X509Certificate> removed) {
+    public static String without(String text, Collection<X509Certificate> removed) {
         return BLOCK.matcher(text).replaceAll(block -> contains(removed, parse(block.group())) ? "" : "$0");
     }
 
-    static String of(X509Certificate certificate) {
+    public static String of(X509Certificate certificate) {
         try {
             Base64.Encoder encoder = Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'});
             return "-----BEGIN CERTIFICATE-----\n" + encoder.encodeToString(certificate.getEncoded())
@@ -61,7 +63,7 @@ final class PemText {
     }
 
     /** Returns the candidates that have signed a certificate of the chain, directly or through one another. */
-    static Set<X509Certificate> issuers(List<X509Certificate> chain, Collection<X509Certificate> candidates) {
+    public static Set<X509Certificate> issuers(List<X509Certificate> chain, Collection<X509Certificate> candidates) {
         Set<X509Certificate> found = new LinkedHashSet<>();
         List<X509Certificate> signed = new ArrayList<>(chain);
         for (int i = 0; i < signed.size(); i++) {
@@ -74,7 +76,7 @@ final class PemText {
         return found;
     }
 
-    static boolean isIssuer(X509Certificate issuer, X509Certificate certificate) {
+    public static boolean isIssuer(X509Certificate issuer, X509Certificate certificate) {
         if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
             return false;
         }

@@ -81,7 +81,7 @@ public enum PoolRecipe {
     }
 
     /** Returns the name under which users save the recipe. */
-    String file() {
+    public String file() {
         return file;
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.Terminal;
@@ -11,7 +12,8 @@ import java.util.Optional;
  * The steps of a change to a cluster. Building a procedure changes nothing. Every step can be repeated, so an interrupted command is resumed by
  * running it again.
  */
-final class Procedure {
+@Internal
+public final class Procedure {
 
     private record Step(String text, Runnable action) {
     }
@@ -27,17 +29,17 @@ final class Procedure {
         return this;
     }
 
-    void step(String text, Runnable action) {
+    public void step(String text, Runnable action) {
         steps.add(new Step(text, action));
     }
 
     /** Adds something to know before the first step. */
-    void note(String text) {
+    public void note(String text) {
         notes.add(text);
     }
 
     /** Adds something that the procedure makes out of date, or leaves to the operator. A step may call this, too. */
-    void followUp(String text) {
+    public void followUp(String text) {
         followUps.add(text);
     }
 
@@ -46,7 +48,7 @@ final class Procedure {
      *
      * @param question must be answered with yes first
      */
-    void run(Terminal terminal, boolean planOnly, Optional<String> question) {
+    public void run(Terminal terminal, boolean planOnly, Optional<String> question) {
         terminal.result().put("steps", steps.stream().map(Step::text).toList()).put("steps_done", 0)
                 .put("remarks", notes).put("left_to_do", followUps);
         terminal.line("Plan:");

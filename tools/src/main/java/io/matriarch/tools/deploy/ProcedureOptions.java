@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.cli.Waiting;
@@ -12,7 +13,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that {@code node} and {@code rotate} share. */
-final class ProcedureOptions {
+@Internal
+public final class ProcedureOptions {
 
     @Option(names = "--dir", paramLabel = "DIR",
             description = "The directory that setup wrote. Default: matriarch-cluster[-INSTANCE]")
@@ -28,7 +30,8 @@ final class ProcedureOptions {
     private SshLogin login;
 
     /** Runs a procedure as the other method does, and while no other long command runs in the cluster. */
-    void run(Invocation root, LongCommand command, Optional<String> question, Function<Deployment, Procedure> planner) {
+    public void run(Invocation root, LongCommand command, Optional<String> question,
+            Function<Deployment, Procedure> planner) {
         try (LiveCluster cluster = new LiveCluster(root); OperationGate gate = new OperationGate(cluster::session, command)) {
             Runnable pass = () -> {
                 cluster.view(); // waits for peers that are just starting
@@ -46,7 +49,7 @@ final class ProcedureOptions {
     }
 
     /** Builds a procedure and runs it, while no other command uses the directory. It need not use the store. */
-    void run(Invocation root, Optional<String> question, Function<Deployment, Procedure> planner) {
+    public void run(Invocation root, Optional<String> question, Function<Deployment, Procedure> planner) {
         try (LiveCluster cluster = new LiveCluster(root)) {
             run(root, cluster, question, planner);
         }

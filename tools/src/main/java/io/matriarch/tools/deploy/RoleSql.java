@@ -1,6 +1,7 @@
 package io.matriarch.tools.deploy;
 
 import io.matriarch.config.Credentials;
+import io.matriarch.config.Internal;
 import io.matriarch.config.PostgresqlConfig.Authentication;
 import io.matriarch.config.Secret;
 import io.matriarch.tools.cli.CtlError;
@@ -12,7 +13,8 @@ import java.util.regex.Pattern;
 import org.postgresql.util.PasswordUtil;
 
 /** SQL for the agents' roles. Passwords are hashed here, so that their clear text reaches neither the server nor its log. */
-final class RoleSql {
+@Internal
+public final class RoleSql {
 
     private static final Pattern SCRAM = Pattern.compile("SCRAM-SHA-256\\$(\\d{1,9}):([A-Za-z0-9+/=]+)\\$.*");
 
@@ -20,7 +22,7 @@ final class RoleSql {
     }
 
     /** Returns statements that set the three passwords. Sent as one query, they are one transaction. */
-    static String setPasswords(Authentication roles, Passwords passwords) {
+    public static String setPasswords(Authentication roles, Passwords passwords) {
         return alter(roles.superuser(), passwords.superuser()) + alter(roles.replication(), passwords.replication())
                 + alter(roles.rewind().orElseThrow(), passwords.rewind());
     }
@@ -30,7 +32,7 @@ final class RoleSql {
     }
 
     /** A role with an MD5 verifier keeps that method, since its other clients may not support SCRAM. */
-    static String setPassword(String role, Secret password, String oldVerifier) {
+    public static String setPassword(String role, Secret password, String oldVerifier) {
         try {
             String method = oldVerifier.startsWith("md5") ? "md5" : "scram-sha-256";
             return "ALTER ROLE \"" + role.replace("\"", "\"\"") + "\" PASSWORD '"
@@ -41,11 +43,11 @@ final class RoleSql {
     }
 
     /** Returns the query for the hash of a role's password. */
-    static String verifier(String role) {
+    public static String verifier(String role) {
         return "SELECT rolpassword FROM pg_authid WHERE rolname = E'" + role.replaceAll("['\\\\]", "$0$0") + "'";
     }
 
-    static boolean matches(String verifier, String role, Secret password) {
+    public static boolean matches(String verifier, String role, Secret password) {
         Matcher scram = SCRAM.matcher(verifier);
         char[] clear = password.reveal().toCharArray();
         if (scram.matches()) {

@@ -60,7 +60,7 @@ public record RunningServer(String user, Optional<String> replicationUser, Strin
     }
 
     /** Parses the JSON object that a query has returned. */
-    static Map<?, ?> json(String json) {
+    public static Map<?, ?> json(String json) {
         try {
             return (Map<?, ?>) JsonText.read(json);
         } catch (IOException e) {

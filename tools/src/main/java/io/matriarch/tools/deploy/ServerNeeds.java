@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.setup.ShellWord;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,8 @@ import java.util.stream.Stream;
  * @param files       paths of the server program, libraries and TLS files
  * @param directories locations of tablespaces and of the server log
  */
-record ServerNeeds(SortedSet<String> files, SortedSet<String> locales, SortedSet<String> directories) {
+@Internal
+public record ServerNeeds(SortedSet<String> files, SortedSet<String> locales, SortedSet<String> directories) {
 
     private static final String OF_SERVER = """
             SELECT json_build_object(
@@ -38,7 +40,7 @@ record ServerNeeds(SortedSet<String> files, SortedSet<String> locales, SortedSet
     private static final String OF_DATABASE = "SELECT json_build_object('libraries', ARRAY(SELECT DISTINCT probin FROM pg_proc WHERE probin <> ''))";
 
     /** @param sql runs a query, the second argument, in a database */
-    static ServerNeeds ask(BinaryOperator<String> sql) {
+    public static ServerNeeds ask(BinaryOperator<String> sql) {
         Map<?, ?> server = RunningServer.json(sql.apply("postgres", OF_SERVER));
         SortedSet<String> files = texts(server, "files");
         Stream.concat(Stream.of(server), texts(server, "databases").stream().map(database -> RunningServer.json(sql.apply(database, OF_DATABASE))))
@@ -52,14 +54,14 @@ record ServerNeeds(SortedSet<String> files, SortedSet<String> locales, SortedSet
     }
 
     /** Returns a script that fails if the machine lacks a file or a locale. */
-    String check() {
+    public String check() {
         return "for f in " + words(files) + "; do test -e \"$f\" || { echo \"$f is missing; install it as on the primary\" >&2; exit 1; }; done\n"
                 + "for l in " + words(locales) + "; do test -z \"$(env LC_ALL=\"$l\" locale 2>&1 >/dev/null)\""
                 + " || { echo \"the locale $l is missing; generate it as on the primary\" >&2; exit 1; }; done\n";
     }
 
     /** Returns a script that creates the missing directories. The agent must also be able to rename them, for which it needs their parents. */
-    String prepare(Path dataDirectory) {
+    public String prepare(Path dataDirectory) {
         SortedSet<String> all = new TreeSet<>(directories);
         Stream.concat(directories.stream().map(Path::of), Stream.of(dataDirectory)).forEach(directory -> all.add(String.valueOf(directory.getParent())));
         return "for d in " + words(all) + "; do test -d \"$d\" || install -d -o postgres -g postgres -m 0700 \"$d\"; done\n";
@@ -70,7 +72,7 @@ record ServerNeeds(SortedSet<String> files, SortedSet<String> locales, SortedSet
     }
 
     /** Returns a script that fails if a directory contains anything. */
-    static String requireEmpty(Path directory) {
+    public static String requireEmpty(Path directory) {
         Matcher debian = Pattern.compile("/var/lib/postgresql/(\\d+)/([\\w.-]+)").matcher(directory.toString());
         String ofPackage = !debian.matches() ? "" : ". If it is the unused cluster of Debian's package, delete it with:"
                 + " pg_dropcluster --stop " + debian.group(1) + " " + debian.group(2);
@@ -80,7 +82,7 @@ record ServerNeeds(SortedSet<String> files, SortedSet<String> locales, SortedSet
     }
 
     /** Returns a script that fails unless Matriarch is installed, and runs {@code otherwise} unless the machine already has this certificate. */
-    static String unlessConfigured(Path certificate, String content, String otherwise) {
+    public static String unlessConfigured(Path certificate, String content, String otherwise) {
         return "command -v matriarch >/dev/null || { echo 'Matriarch is not installed' >&2; exit 1; }\n"
                 + "if ! grep -qsF -- " + ShellWord.of(signature(content)) + " " + certificate + "; then\n"
                 + otherwise.indent(2) + "fi\n";

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.setup.ShellWord;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,9 +15,10 @@ import java.util.regex.Pattern;
  * @param directories those that the server or the agent writes
  * @param limits      the content of the postmaster's {@code /proc/PID/limits}
  */
-record ServiceDropIn(Collection<Path> directories, List<SocketDirectory> sockets, String limits) {
+@Internal
+public record ServiceDropIn(Collection<Path> directories, List<SocketDirectory> sockets, String limits) {
 
-    static final Path FILE = Path.of("/etc/systemd/system/matriarch.service.d/adopted.conf");
+    public static final Path FILE = Path.of("/etc/systemd/system/matriarch.service.d/adopted.conf");
 
     private static final long EIGHT_MEGABYTES = 8L << 20;
     private static final List<Limit> LIMITS = List.of(new Limit("stack size", "LimitSTACK", EIGHT_MEGABYTES),
@@ -27,7 +29,7 @@ record ServiceDropIn(Collection<Path> directories, List<SocketDirectory> sockets
                     + " && chgrp -h \"$2\" \"$0\"; }";
 
     /** A directory of {@code unix_socket_directories}. One below {@code /run} is gone after each reboot. */
-    record SocketDirectory(Path path, String mode, String group) {
+    public record SocketDirectory(Path path, String mode, String group) {
 
         private List<String> command() {
             return List.of("/bin/sh", "-c", CREATE_SOCKET_DIRECTORY, path.toString(), mode, group);
@@ -38,7 +40,7 @@ record ServiceDropIn(Collection<Path> directories, List<SocketDirectory> sockets
     private record Limit(String name, String directive, long usual) {
     }
 
-    String text() {
+    public String text() {
         List<String> lines = new ArrayList<>(List.of("# What PostgreSQL had before its adoption.", "[Unit]"));
         lines.addAll(new MountOrder(MountOrder.USUAL_RAFT, directories).directives());
         lines.add("[Service]");
@@ -58,7 +60,7 @@ record ServiceDropIn(Collection<Path> directories, List<SocketDirectory> sockets
     }
 
     /** Returns a script that installs the drop-in, and creates the socket directories for the checks that follow. */
-    String install() {
+    public String install() {
         StringBuilder script = new StringBuilder();
         for (SocketDirectory socket : sockets) {
             script.append(String.join(" ", socket.command().stream().map(ShellWord::of).toList())).append('\n');
@@ -67,13 +69,13 @@ record ServiceDropIn(Collection<Path> directories, List<SocketDirectory> sockets
     }
 
     /** Returns a script that installs any drop-in. */
-    static String installing(Path file, String text) {
+    public static String installing(Path file, String text) {
         return "mkdir -p " + ShellWord.of(file.getParent().toString()) + "\nprintf '%s\\n' "
                 + String.join(" ", text.lines().map(ShellWord::of).toList()) + " >" + ShellWord.of(file.toString())
                 + "\nsystemctl daemon-reload\n";
     }
 
-    String note() {
+    public String note() {
         return "Each node gets " + FILE + ", which waits for the server's mounts, creates its socket directories, and"
                 + " keeps its limits for stack, locked memory and open files where they are higher than the agent's."
                 + " Otherwise the limits and the OOM score of matriarch.service apply, and core dumps are allowed."

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.platform.Instance;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What the operator has added to {@code matriarch.service}: its drop-ins, and the environment files that they name. */
-record ServiceFiles(List<HostFile> units, List<HostFile> environmentFiles) {
+@Internal
+public record ServiceFiles(List<HostFile> units, List<HostFile> environmentFiles) {
 
     private static final String UNITS = "/etc/systemd/system/";
     private static final String TEMPLATE = UNITS + "matriarch@.service";
@@ -26,7 +28,7 @@ record ServiceFiles(List<HostFile> units, List<HostFile> environmentFiles) {
     }
 
     /** An instance also has what was added to the template. */
-    static ServiceFiles read(Instance instance, Function<List<String>, List<HostFile>> files) {
+    public static ServiceFiles read(Instance instance, Function<List<String>, List<HostFile>> files) {
         String own = UNITS + instance.unit() + ".service";
         List<String> patterns = instance.isPlain() ? List.of(own, own + ".d/*.conf")
                 : List.of(TEMPLATE, own, TEMPLATE + ".d/*.conf", own + ".d/*.conf");
@@ -37,19 +39,19 @@ record ServiceFiles(List<HostFile> units, List<HostFile> environmentFiles) {
         return new ServiceFiles(units, named.isEmpty() ? List.of() : files.apply(named));
     }
 
-    List<HostFile> all() {
+    public List<HostFile> all() {
         return Stream.concat(units.stream(), environmentFiles.stream()).toList();
     }
 
     /** Returns the commands that systemd runs around the agent. */
-    List<String> commands() {
+    public List<String> commands() {
         return Stream.of("ExecStartPre", "ExecStartPost", "ExecStopPost").flatMap(key -> values(units, key).stream())
                 .filter(command -> !command.startsWith("-")).map(command -> command.replaceFirst("^[+!:@]+", ""))
                 .toList();
     }
 
     /** Returns the variables. As in systemd, those of an environment file take precedence. */
-    Map<String, String> environment() {
+    public Map<String, String> environment() {
         Map<String, String> variables = new TreeMap<>();
         units.forEach(unit -> variables.putAll(variables(unit)));
         environmentFiles.forEach(file -> variables.putAll(variables(file)));
@@ -58,7 +60,7 @@ record ServiceFiles(List<HostFile> units, List<HostFile> environmentFiles) {
     }
 
     /** Returns the variables that one of the files sets. */
-    Map<String, String> variables(HostFile file) {
+    public Map<String, String> variables(HostFile file) {
         Map<String, String> variables = new TreeMap<>();
         if (!units.contains(file)) {
             for (MatchResult line : assignments(file.text().replace("\\\n", "").lines())) {

@@ -5,6 +5,7 @@ import io.matriarch.config.AtomicFile;
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.Credentials;
+import io.matriarch.config.Internal;
 import io.matriarch.platform.Instance;
 import io.matriarch.tls.TlsException;
 import io.matriarch.tools.cli.CtlError;
@@ -31,11 +32,12 @@ import java.util.stream.Stream;
  * The directory that {@code setup} writes: what {@code tls init} makes, and beside the certificates of each node its
  * configuration.
  */
-final class SetupFiles {
+@Internal
+public final class SetupFiles {
 
-    static final int DAYS = 365;
-    static final String DATA_DIR = "postgresql.data_dir";
-    static final String SLOT_LIMIT = "bootstrap.dcs.postgresql.parameters.max_slot_wal_keep_size";
+    public static final int DAYS = 365;
+    public static final String DATA_DIR = "postgresql.data_dir";
+    public static final String SLOT_LIMIT = "bootstrap.dcs.postgresql.parameters.max_slot_wal_keep_size";
     private static final String CONFIGURATION = "matriarch.yml";
     private static final String OF_WITNESS = "witness.yml";
     private static final String HAPROXY = "haproxy.cfg";
@@ -49,23 +51,24 @@ final class SetupFiles {
      * @param pgbouncer whether the nodes run routers, with PgBouncer in front of them
      * @param proxies   further names for the nodes' certificates
      */
-    SetupFiles(Path directory, boolean force, boolean pgbouncer, List<String> proxies) {
+    public SetupFiles(Path directory, boolean force, boolean pgbouncer, List<String> proxies) {
         this.directory = directory;
         this.force = force;
         this.pgbouncer = pgbouncer;
         this.proxies = List.copyOf(proxies);
     }
 
-    boolean hasRouters() {
+    public boolean hasRouters() {
         return pgbouncer;
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
     /** Writes the files, and tells whether the passwords are those of before. */
-    boolean write(ClusterPlan plan, Path dataDirectory, Optional<String> slotLimit, UnaryOperator<YamlEdit> adapt) {
+    public boolean write(ClusterPlan plan, Path dataDirectory, Optional<String> slotLimit,
+            UnaryOperator<YamlEdit> adapt) {
         return write(plan, Optional.empty(), Optional.empty(), (node, text) -> {
             YamlEdit file = adapt.apply(new YamlEdit(text).setPath(DATA_DIR, dataDirectory));
             return (slotLimit.isPresent() ? file.set(SLOT_LIMIT, slotLimit.get()) : file).text();
@@ -73,17 +76,17 @@ final class SetupFiles {
     }
 
     /** Writes the files for the adoption of a data directory, or rewrites those of an earlier attempt. */
-    void writeAdopted(ClusterPlan plan, Path dataDirectory, BiFunction<Node, String, String> adapt) {
+    public void writeAdopted(ClusterPlan plan, Path dataDirectory, BiFunction<Node, String, String> adapt) {
         write(plan, Optional.of(dataDirectory), Optional.empty(), adapt);
     }
 
     /** Writes the files of a standby site, whose passwords {@code adapt} takes from the site in the other directory. */
-    void writeBeside(Path otherSite, ClusterPlan plan, BiFunction<Node, String, String> adapt) {
+    public void writeBeside(Path otherSite, ClusterPlan plan, BiFunction<Node, String, String> adapt) {
         write(plan, Optional.empty(), Optional.of(otherSite), adapt);
     }
 
     /** Refuses a directory that {@link #writeAdopted} would refuse. */
-    void requireUsable(Path dataDirectory) {
+    public void requireUsable(Path dataDirectory) {
         try {
             if (isMadeBefore(true)) {
                 passwords(Optional.of(dataDirectory));
@@ -106,7 +109,8 @@ final class SetupFiles {
                 InstanceFile.require(directory, instance);
             }
             Optional<Passwords> kept = again && otherSite.isEmpty() ? passwords(adopted) : Optional.empty();
-            ClusterFiles files = new ClusterFiles(plan, kept.orElseGet(() -> Passwords.generated(SetupFiles::secret)), HostNames::addresses);
+            ClusterFiles files = new ClusterFiles(plan, kept.orElseGet(() -> Passwords.generated(SetupFiles::secret)),
+                    HostNames::addresses);
             Map<Path, String> texts = texts(plan, files, adapt);
             Path absolute = directory.toAbsolutePath();
             ClusterCertificates certificates = again ? ClusterCertificates.open(absolute) : ClusterCertificates.create(absolute, otherSite);
@@ -195,12 +199,12 @@ final class SetupFiles {
     }
 
     /** Whole or not at all, and never open to others for a moment when it holds a secret. */
-    static void put(Path file, String text) throws IOException {
+    public static void put(Path file, String text) throws IOException {
         boolean secret = file.endsWith(CONFIGURATION);
         AtomicFile.replace(file, secret ? "rw-------" : "rw-r--r--", text.getBytes(StandardCharsets.UTF_8));
     }
 
-    static String secret() {
+    public static String secret() {
         byte[] bytes = new byte[16];
         new SecureRandom().nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);

@@ -19,7 +19,8 @@ final class SetupMachines {
     private static final String NONE = "none";
 
     @Option(names = "--node", paramLabel = "NAME=ADDRESS[,ADDRESS]",
-            description = "A database node, and the address or host name at which the other nodes reach it; may be repeated.")
+            description = "A database node, and the address or host name at which the other nodes reach it; may be"
+                    + " repeated.")
     private List<String> nodes = new ArrayList<>();
 
     @Option(names = "--witness", paramLabel = "NAME=ADDRESS",
@@ -27,14 +28,17 @@ final class SetupMachines {
     private List<String> witnesses = new ArrayList<>();
 
     @Option(names = "--client", paramLabel = "ADDRESS[/BITS]",
-            description = "Clients that may connect to PostgreSQL, such as 10.0.0.0/24; include HAProxy's host. May be repeated.")
+            description = "Clients that may connect to PostgreSQL, such as 10.0.0.0/24; include HAProxy's host. May be"
+                    + " repeated.")
     private List<String> clients = new ArrayList<>();
 
-    @Option(names = "--proxy", paramLabel = "NAME", description = {"A host name or address at which clients reach HAProxy or a virtual IP address.",
+    @Option(names = "--proxy", paramLabel = "NAME",
+            description = {"A host name or address at which clients reach HAProxy or a virtual IP address.",
         "The nodes' certificates get it, for sslmode=verify-full. May be repeated."})
     private List<String> proxies = new ArrayList<>();
 
-    @Option(names = "--pgbouncer", description = "Start a router on each node, and write a pgbouncer.ini for the machines named by --client.")
+    @Option(names = "--pgbouncer",
+            description = "Start a router on each node, and write a pgbouncer.ini for the machines named by --client.")
     private boolean pgbouncer;
 
     boolean hasNodes() {
@@ -66,7 +70,8 @@ final class SetupMachines {
         clients.forEach(NodeOption::requireClient);
         proxies.forEach(NodeOption::requireProxy);
         if (pgbouncer && (clients.isEmpty() || clients.stream().anyMatch(client -> Network.parse(client).isEmpty()))) {
-            throw new UsageError("--pgbouncer needs --client with the addresses of PgBouncer's machines, as in 10.0.0.0/24. Routers cannot admit"
+            throw new UsageError("--pgbouncer needs --client with the addresses of PgBouncer's machines, as in"
+                    + " 10.0.0.0/24. Routers cannot admit"
                     + " clients by host name.");
         }
     }

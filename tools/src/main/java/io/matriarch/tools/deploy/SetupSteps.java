@@ -1,6 +1,7 @@
 package io.matriarch.tools.deploy;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import io.matriarch.platform.Instance;
 import io.matriarch.platform.Platform;
 import io.matriarch.tools.host.AgentUser;
@@ -15,22 +16,23 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** What was written, and what is left to type. */
-final class SetupSteps {
+@Internal
+public final class SetupSteps {
 
-    static final int OCCUPIED = 3;
+    public static final int OCCUPIED = 3;
 
     private final Path directory;
     private final ClusterPlan plan;
     private final Instance instance;
 
-    SetupSteps(Path directory, ClusterPlan plan) {
+    public SetupSteps(Path directory, ClusterPlan plan) {
         this.directory = directory;
         this.plan = plan;
         this.instance = plan.placement().instance();
     }
 
     /** @param kept whether the passwords are those of before */
-    String written(boolean kept, Path dataDirectory) {
+    public String written(boolean kept, Path dataDirectory) {
         StringBuilder out = new StringBuilder("Written to ").append(directory).append(kept ? ", with the existing passwords and CAs" : "")
                 .append(". Read access to this directory gives full control of the cluster.\n").append(backup()).append('\n');
         out.append(plan.postgres().map(found -> "PostgreSQL: " + found.version() + " in " + found.directory() + ", on every node")
@@ -51,13 +53,13 @@ final class SetupSteps {
     }
 
     /** For those who send the files themselves. */
-    String toSend(SshLogin login) {
+    public String toSend(SshLogin login) {
         StringBuilder out = new StringBuilder("Install Matriarch and PostgreSQL on the nodes, then send each node its files:\n\n");
         plan.voters().forEach(node -> out.append("  ").append(sending(node, login)).append('\n'));
         return out.toString();
     }
 
-    String toStart() {
+    public String toStart() {
         return "\nThen on each node, as root:\n\n  matriarch " + ClusterNode.checking(plan.witnesses())
                 + (instance.isPlain() ? "" : " --instance " + instance.name())
                 + "\n  systemctl enable --now " + instance.unit() + "\n"
@@ -71,7 +73,7 @@ final class SetupSteps {
     }
 
     /** Returns what firewalld and SELinux require for the ports of the plan. */
-    List<String> systemAdvice(Platform platform, boolean withRouters) {
+    public List<String> systemAdvice(Platform platform, boolean withRouters) {
         if (plan.placement().hasUsualPorts()) {
             return SystemAdvice.of(platform, ClusterNode.POSTGRES_PORT, withRouters);
         }
@@ -86,19 +88,19 @@ final class SetupSteps {
         return plan.placement().port(port);
     }
 
-    String backup() {
+    public String backup() {
         return "Keep a current backup of " + directory + " on another machine. matriarch node and matriarch rotate"
                 + " need it, and its CA keys cannot be recreated.";
     }
 
-    String console() {
+    public String console() {
         return "The console is at https://" + new HostPort(plan.nodes().get(0).hosts().get(0), port(Port.REST))
                 + "/console. Trust the CA " + directory.resolve("ca.crt")
                 + ", and log in with restapi.authentication from matriarch.yml.";
     }
 
     /** @param proxy the name under which clients reach HAProxy, if the certificates have one */
-    String toConnect(Optional<String> proxy) {
+    public String toConnect(Optional<String> proxy) {
         boolean usualPort = port(Port.POSTGRES) == ClusterNode.POSTGRES_PORT;
         String option = usualPort ? "" : " --port " + port(Port.POSTGRES);
         String hosts = proxy.isPresent() ? proxy.get() + " port=" + port(Port.PRIMARY)
@@ -113,7 +115,7 @@ final class SetupSteps {
     }
 
     /** What brings a machine its files. Those that are there already are kept, with ~ at the end of their names. */
-    String sending(Node node, SshLogin login) {
+    public String sending(Node node, SshLogin login) {
         String host = node.hosts().get(0);
         String here = AgentUser.isRoot() ? NodeArchive.UNPACKING : login.asRoot(NodeArchive.UNPACKING);
         String unpacking = HostNames.isHere(host) ? here : "ssh " + login.at(host)
@@ -122,7 +124,7 @@ final class SetupSteps {
     }
 
     /** Returns the commands that print a machine's archives. */
-    List<String> packings(Node node) {
+    public List<String> packings(Node node) {
         // The drop-in must belong to root, and an archive gets only one owner.
         String dropIn = "tar -C " + ShellWord.of(directory.toString()) + " --owner=root --group=root --transform 's,^,"
                 + Path.of("/etc").relativize(instance.dropIns()) + "/,' -c " + MountOrder.NAME;
@@ -131,7 +133,7 @@ final class SetupSteps {
     }
 
     /** Returns a script that exits with {@link #OCCUPIED} if the machine has a Raft log but not this cluster's CA. */
-    String probing() {
+    public String probing() {
         String authority = PemText.of(ClusterDirectory.certificate(directory.resolve("raft-ca.crt")));
         return "grep -qsF -- " + ShellWord.of(ServerNeeds.signature(authority)) + " "
                 + instance.configDirectory() + "/raft-ca.crt || [ -z \"$(ls -A " + instance.raftDirectory()

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.config.ProgramRun;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
@@ -16,13 +17,14 @@ import java.util.function.UnaryOperator;
 /**
  * Runs commands in a local shell for this machine. For other machines it uses ssh, or prints the command and waits for the operator.
  */
-record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hosts {
+@Internal
+public record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hosts {
 
     /** Unpacks the output of {@link #pack}. */
-    static final String UNPACKING_BASE64 = "base64 -d | " + NodeArchive.UNPACKING;
+    public static final String UNPACKING_BASE64 = "base64 -d | " + NodeArchive.UNPACKING;
 
     /** The exit code and the streams of a command. */
-    record Result(int code, String output, String errors) {
+    public record Result(int code, String output, String errors) {
 
         private String outputOrThrow(String where) {
             if (code != 0) {
@@ -106,7 +108,7 @@ record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hos
      *
      * @param model the file whose owner and mode it gets; like {@code file}, a word of the shell
      */
-    static String replacing(String file, String model, String content) {
+    public static String replacing(String file, String model, String content) {
         return """
                 umask 077
                 rm -f %1$s.new
@@ -152,7 +154,7 @@ record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hos
     }
 
     /** Runs a script as root on any machine. Returns the result of ssh or sudo instead if that has failed. */
-    Result attempt(String name, String host, String script, String input) {
+    public Result attempt(String name, String host, String script, String input) {
         if (HostNames.isHere(host)) {
             String command = "sh -ec " + ShellWord.of(script);
             return execute(name, List.of("sh", "-c", AgentUser.isRoot() ? command : login.asRoot(command)), input);
@@ -173,12 +175,12 @@ record ShellHosts(Terminal terminal, boolean ssh, SshLogin login) implements Hos
     }
 
     /** Runs a command that prints an archive, and encodes that as text. */
-    static Result pack(String name, String packing) {
+    public static Result pack(String name, String packing) {
         return execute(name, List.of("bash", "--posix", "-o", "pipefail", "-c", packing + " | base64"), "");
     }
 
     /** Runs a script on this machine, and returns its output. The first failing command ends it. */
-    static String local(String script, String input) {
+    public static String local(String script, String input) {
         return execute("this machine", List.of("sh", "-ec", "cd /\n" + script), input).outputOrThrow("this machine");
     }
 

@@ -1,12 +1,14 @@
 package io.matriarch.tools.deploy;
 
 import io.matriarch.config.Credentials;
+import io.matriarch.config.Internal;
 import io.matriarch.config.Secret;
 import io.matriarch.tools.setup.ShellWord;
 import java.nio.file.Path;
 
 /** Runs SQL on a server's own machine, for a superuser that cannot log in from elsewhere. Pure. */
-final class SocketSql {
+@Internal
+public final class SocketSql {
 
     /** Like the agent, the client runs as the owner of the data, and finds the server in {@code postmaster.pid}. */
     private static final String SCRIPT = """
@@ -40,12 +42,12 @@ final class SocketSql {
     }
 
     /** Returns a script that runs its {@link #input} as one transaction. */
-    static String script(Path dataDirectory, Credentials login, String database) {
+    public static String script(Path dataDirectory, Credentials login, String database) {
         return "data=" + ShellWord.of(dataDirectory.toString()) + "\nexport PGUSER=" + ShellWord.of(login.username())
                 + " PGDATABASE=" + ShellWord.of(database) + "\n" + SCRIPT;
     }
 
-    static String input(Credentials login, String sql) {
+    public static String input(Credentials login, String sql) {
         return login.password().map(Secret::reveal).orElse("") + "\n"
                 + login.alternate().map(Secret::reveal).orElse("") + "\n" + sql;
     }

@@ -1,10 +1,12 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.cli.UsageError;
 import picocli.CommandLine.Option;
 
 /** The option {@code --ssh-user}: how a command becomes root on other machines. */
-final class SshLogin {
+@Internal
+public final class SshLogin {
 
     private static final String ROOT = "root";
     private static final int SSH_FAILED = 255;
@@ -14,7 +16,7 @@ final class SshLogin {
     private String user = ROOT;
 
     /** Refuses a name that ssh would take for an option, or that a shell would change. */
-    void validate() {
+    public void validate() {
         if (!user.matches("\\w[\\w.@-]*")) {
             throw new UsageError("Invalid value for option '--ssh-user': '" + user + "' is not a user name");
         }
@@ -24,17 +26,17 @@ final class SshLogin {
         return !user.equals(ROOT);
     }
 
-    String at(String host) {
+    public String at(String host) {
         return user + "@" + host;
     }
 
     /** Returns a command line that runs as root. sudo must not prompt, because standard input carries files. */
-    String asRoot(String command) {
+    public String asRoot(String command) {
         return usesSudo() ? "sudo -n " + command : command;
     }
 
     /** Returns the fix for a session that did not reach root. sudo's own message may be in any language. */
-    String advice(int exitCode) {
+    public String advice(int exitCode) {
         if (!usesSudo()) {
             return "Root must be able to log in there by ssh. To log in as a user with sudo, add --ssh-user USER";
         }

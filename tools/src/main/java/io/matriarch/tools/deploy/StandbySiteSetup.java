@@ -3,6 +3,7 @@ package io.matriarch.tools.deploy;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import io.matriarch.rest.ClusterMode;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.Terminal;
@@ -19,7 +20,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** {@code setup --standby-of}: writes the files of a standby cluster, and lets the running cluster admit it. */
-final class StandbySiteSetup {
+@Internal
+public final class StandbySiteSetup {
     private static final LoginRules LOGIN_RULES = new LoginRules(HostNames::addresses);
 
     private final Deployment first;
@@ -30,7 +32,7 @@ final class StandbySiteSetup {
     private final Optional<ModelNode> live;
     private final NodeAdmission rules;
 
-    StandbySiteSetup(Deployment first, Terminal terminal) {
+    public StandbySiteSetup(Deployment first, Terminal terminal) {
         this.first = first;
         this.terminal = terminal;
         members = first.members(first.cluster().group());
@@ -44,17 +46,17 @@ final class StandbySiteSetup {
         rules = new NodeAdmission(first, members);
     }
 
-    String scope() {
+    public String scope() {
         return model.scope();
     }
 
     /** Returns whether the standby site needs a {@code pgbouncer.ini}, too. */
-    boolean hasPgbouncer() {
+    public boolean hasPgbouncer() {
         return Files.exists(first.directory().path().resolve(PoolRecipe.PGBOUNCER.file()));
     }
 
     /** Writes the files, and then changes the dynamic configuration. Returns what is to be copied after the files. */
-    List<Inheritance> write(ClusterPlan plan, SetupFiles files) {
+    public List<Inheritance> write(ClusterPlan plan, SetupFiles files) {
         requireOtherMachines(plan);
         live.ifPresent(found -> found.certificates().requireTrust(members));
         List<ClusterNode> nodes = plan.nodes().stream().map(node -> at(node, ClusterNode.Kind.VOTER)).toList();
@@ -114,13 +116,13 @@ final class StandbySiteSetup {
         ClusterDirectory.write(site.haproxy(), hasTls ? text : text.replace(" check-ssl verify none", ""));
     }
 
-    Path dataDirectory() {
+    public Path dataDirectory() {
         Path inDirectory = model.postgresql().dataDir();
         return live.map(found -> found.path(SetupFiles.DATA_DIR, inDirectory)).orElse(inDirectory);
     }
 
     /** Returns the files besides the configuration that the new nodes need as this site has them. */
-    List<String> furtherFiles() {
+    public List<String> furtherFiles() {
         return live.stream().flatMap(found -> found.copied().stream()).map(file -> file.path().toString()).toList();
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.platform.Family;
 import io.matriarch.platform.Platform;
 import io.matriarch.platform.Platform.Feature;
@@ -7,13 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The advice for firewalld and SELinux. Pure. */
-final class SystemAdvice {
+@Internal
+public final class SystemAdvice {
 
     private SystemAdvice() {
     }
 
     /** Returns what firewalld and SELinux require, if the other machines are like this one. */
-    static List<String> of(Platform platform, int postgresPort, boolean withRouters) {
+    public static List<String> of(Platform platform, int postgresPort, boolean withRouters) {
         return of(platform, platform.openNode(postgresPort, withRouters));
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.tools.deploy;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.PythonJson;
 import io.matriarch.tools.cli.YamlText;
@@ -23,13 +24,14 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /** Changes single keys of a YAML file, and keeps its other text and comments. A key is a path such as {@code raft.self_addr}. Pure. */
-final class YamlEdit {
+@Internal
+public final class YamlEdit {
 
     private final String text;
     private final Node root;
 
     /** @throws CtlError if the text is not valid YAML; the message does not quote it, since it may contain passwords */
-    YamlEdit(String text) {
+    public YamlEdit(String text) {
         this.text = text;
         try {
             root = new Yaml().compose(new StringReader(text));
@@ -38,17 +40,17 @@ final class YamlEdit {
         }
     }
 
-    String text() {
+    public String text() {
         return text;
     }
 
     /** Returns the value of a key if it is a scalar. */
-    Optional<String> get(String key) {
+    public Optional<String> get(String key) {
         return find(key).filter(ScalarNode.class::isInstance).map(node -> ((ScalarNode) node).getValue());
     }
 
     /** Returns the scalars of a list; none if the key has no list. */
-    List<String> lines(String key) {
+    public List<String> lines(String key) {
         if (find(key).orElse(null) instanceof SequenceNode list) {
             return list.getValue().stream().filter(ScalarNode.class::isInstance)
                     .map(item -> ((ScalarNode) item).getValue()).toList();
@@ -57,13 +59,13 @@ final class YamlEdit {
     }
 
     /** Returns whether a key has a value other than null or an empty string. */
-    boolean has(String key) {
+    public boolean has(String key) {
         return find(key).filter(node -> !node.getTag().equals(Tag.NULL)).isPresent()
                 && !get(key).equals(Optional.of(""));
     }
 
     /** Replaces the value of a key, or adds the key and its missing sections. */
-    YamlEdit set(String key, Object value) {
+    public YamlEdit set(String key, Object value) {
         return withoutAliases().put(key, value);
     }
 
@@ -101,7 +103,7 @@ final class YamlEdit {
     }
 
     /** Replaces a path, without quotes if it needs none. */
-    YamlEdit setPath(String key, Path path) {
+    public YamlEdit setPath(String key, Path path) {
         Optional<Node> present = find(key);
         if (!has(key) || !withoutAliases().text.equals(text) || !path.toString().matches("/[\\w./-]*")) {
             return set(key, path.toString());
@@ -110,7 +112,7 @@ final class YamlEdit {
     }
 
     /** Removes a key, if it is present. A section that has no other key is removed with it. */
-    YamlEdit remove(String key) {
+    public YamlEdit remove(String key) {
         return find(key).isEmpty() ? this : withoutAliases().removeLast(key).remove(key);
     }
 

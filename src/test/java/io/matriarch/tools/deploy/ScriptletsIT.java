@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.tools.deploy.hosts.ShellHosts;
 import io.matriarch.tools.setup.ShellWord;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.harness.Part;
-import io.matriarch.tools.deploy.HostShell;
+import io.matriarch.tools.deploy.hosts.HostShell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.matriarch.postgres.CommitRule;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.HttpMemberApi;
-import io.matriarch.tools.deploy.MigrationHosts;
+import io.matriarch.tools.deploy.migration.MigrationHosts;
 import io.matriarch.tools.migrate.PatroniHosts;
 import io.matriarch.tools.migrate.PatroniUnit;
 import java.io.IOException;

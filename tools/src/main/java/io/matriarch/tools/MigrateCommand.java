@@ -10,7 +10,7 @@ import io.matriarch.tools.cli.Fields;
 import io.matriarch.tools.cli.HelpOption;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.Terminal;
-import io.matriarch.tools.deploy.SendOptions;
+import io.matriarch.tools.deploy.migration.SendOptions;
 import io.matriarch.tools.migrate.Check;
 import java.nio.file.Path;
 import java.util.ArrayList;

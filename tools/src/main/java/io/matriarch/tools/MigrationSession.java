@@ -20,7 +20,7 @@ import io.matriarch.tools.cli.HttpMemberApi;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.Pause;
 import io.matriarch.tools.cli.UsageError;
-import io.matriarch.tools.deploy.MigrationHosts;
+import io.matriarch.tools.deploy.migration.MigrationHosts;
 import io.matriarch.tools.gate.LongCommand;
 import io.matriarch.tools.gate.OperationGate;
 import io.matriarch.tools.migrate.Check;

@@ -5,6 +5,7 @@ import io.matriarch.raft.GroupStatus;
 import io.matriarch.raft.GroupStatus.Part;
 import io.matriarch.raft.GroupStatus.PeerStatus;
 import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.deploy.hosts.ClusterNode;
 import java.util.List;
 import java.util.Optional;
 

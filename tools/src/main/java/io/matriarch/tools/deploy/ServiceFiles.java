@@ -2,6 +2,7 @@ package io.matriarch.tools.deploy;
 
 import io.matriarch.config.Internal;
 import io.matriarch.platform.Instance;
+import io.matriarch.tools.deploy.hosts.HostFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

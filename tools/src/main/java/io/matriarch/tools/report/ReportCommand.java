@@ -7,7 +7,7 @@ import io.matriarch.tools.cli.CtlContext;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.Terminal;
-import io.matriarch.tools.deploy.HostShell;
+import io.matriarch.tools.deploy.hosts.HostShell;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;

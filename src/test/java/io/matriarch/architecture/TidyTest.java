@@ -56,7 +56,9 @@ class TidyTest {
             Map.entry("etcdapi", Set.of("tls", "dcs", "store", "cluster", "config")),
             Map.entry("tools", Set.of("identity", "removal", "site", "platform", "backup", "tls", "tools.drill",
                     "tools.bench", "tools.migrate", "tools.roll", "tools.setup", "explain", "doctor", "postgres",
-                    "tools.cli", "tools.gate", "tools.backup", "tools.upgrade", "tools.deploy", "tools.diagnose", "tools.site",
+                    "tools.cli", "tools.gate", "tools.backup", "tools.upgrade", "tools.diagnose", "tools.site",
+                    "tools.deploy", "tools.deploy.clients", "tools.deploy.migration", "tools.deploy.nodes",
+                    "tools.deploy.rotation", "tools.deploy.setup",
                     "tools.report", "rest.console", "rest", "raft", "etcd", "dcs",
                     "store", "cluster", "config")),
             Map.entry("tools.cli", Set.of("identity", "tools.setup", "cluster", "config", "dcs", "doctor", "raft",
@@ -66,12 +68,27 @@ class TidyTest {
             Map.entry("tools.upgrade", Set.of("cluster", "config", "dcs", "doctor", "ha", "raft", "rest",
                     "tools.backup", "tools.cli", "tools.gate")),
             Map.entry("tools.backup", Set.of("tools.cli", "tools.gate", "tools.setup", "backup", "cluster", "config", "dcs", "doctor", "rest")),
-            Map.entry("tools.deploy", Set.of("identity", "removal", "tools.cli", "tools.gate", "tools.host",
-                    "tools.setup",
-                    "tools.migrate",
-                    "cluster", "config", "dcs", "doctor", "platform", "postgres", "postgres.backup",
-                    "raft", "rest", "tls")),
-            Map.entry("tools.report", Set.of("tools.cli", "tools.deploy", "cluster", "config", "platform")),
+            Map.entry("tools.deploy.hosts", Set.of("tools.cli", "tools.host", "tools.setup", "cluster", "config",
+                    "platform", "postgres")),
+            Map.entry("tools.deploy.clients", Set.of("tools.cli", "tools.setup", "cluster", "config", "rest")),
+            Map.entry("tools.deploy", Set.of("tools.deploy.clients", "tools.deploy.hosts", "tools.cli", "tools.gate",
+                    "tools.host", "tools.setup", "cluster", "config", "dcs", "doctor", "identity", "platform", "raft",
+                    "removal", "rest", "tls")),
+            Map.entry("tools.deploy.certificates", Set.of("tools.deploy", "tools.deploy.hosts", "tools.cli",
+                    "tools.setup", "cluster", "config", "platform", "raft", "tls")),
+            Map.entry("tools.deploy.adoption", Set.of("tools.deploy", "tools.deploy.hosts", "tools.cli", "tools.setup",
+                    "cluster", "config", "dcs", "doctor", "platform")),
+            Map.entry("tools.deploy.migration", Set.of("tools.deploy", "tools.deploy.hosts", "tools.cli",
+                    "tools.migrate", "tools.setup", "cluster", "config")),
+            Map.entry("tools.deploy.rotation", Set.of("tools.deploy", "tools.deploy.certificates", "tools.deploy.hosts",
+                    "tools.cli", "tools.gate", "tools.setup", "cluster", "config", "doctor")),
+            Map.entry("tools.deploy.nodes", Set.of("tools.deploy", "tools.deploy.certificates", "tools.deploy.clients",
+                    "tools.deploy.hosts", "tools.cli", "tools.gate", "tools.setup", "cluster", "config", "doctor",
+                    "raft", "rest")),
+            Map.entry("tools.deploy.setup", Set.of("tools.deploy", "tools.deploy.adoption", "tools.deploy.certificates",
+                    "tools.deploy.hosts", "tools.deploy.nodes", "tools.cli", "tools.host", "tools.setup", "cluster",
+                    "config", "platform", "postgres.backup")),
+            Map.entry("tools.report", Set.of("tools.cli", "tools.deploy.hosts", "cluster", "config", "platform")),
             Map.entry("tools.diagnose", Set.of("identity", "tools.cli", "tools.roll", "cluster", "config", "dcs",
                     "doctor", "explain", "rest")),
             Map.entry("tools.bench", Set.of("platform", "tools.drill", "config")),
@@ -116,8 +133,10 @@ class TidyTest {
             "org\\.apache\\.ratis\\.thirdparty\\.io\\.grpc", Set.of("raft", "tools.bench"),
             "org\\.apache\\.ratis\\.thirdparty\\.io\\.netty", Set.of("raft", "router", "etcdapi", "agent"),
             "io\\.javalin", Set.of("rest"),
-            "org\\.yaml\\.snakeyaml", Set.of("config", "tools.cli", "tools.deploy", "tools.drill"),
-            "picocli", Set.of("tools", "tools.cli", "tools.gate", "tools.backup", "tools.upgrade", "tools.site", "tools.deploy", "tools.diagnose",
+            "org\\.yaml\\.snakeyaml", Set.of("config", "tools.cli", "tools.deploy.hosts", "tools.drill"),
+            "picocli", Set.of("tools", "tools.cli", "tools.gate", "tools.backup", "tools.upgrade", "tools.site",
+                    "tools.deploy", "tools.deploy.clients", "tools.deploy.hosts", "tools.deploy.migration",
+                    "tools.deploy.nodes", "tools.deploy.rotation", "tools.deploy.setup", "tools.diagnose",
                     "tools.report", "tools.drill", "agent"));
 
     private static final Pattern VAGUE = Pattern.compile(
@@ -260,7 +279,8 @@ class TidyTest {
         found.addAll(Wording.inScripts("api/src/main/resources/io/matriarch/rest/console", "packaging/archives", "packaging/deb",
                 "packaging/guard/matriarch-guard.sh", "packaging/scriptlets", "tools/matriarch"));
         found.addAll(Wording.inDocuments("config/samples", "packaging/container", "packaging/haproxy", "packaging/monitoring", "packaging/systemd",
-                "packaging/src/main/resources", "tools/src/main/resources/io/matriarch/tools/setup", "tools/src/main/resources/io/matriarch/tools/deploy/recipes"));
+                "packaging/src/main/resources", "tools/src/main/resources/io/matriarch/tools/setup",
+                "tools/src/main/resources/io/matriarch/tools/deploy/clients/recipes"));
         assertEquals(List.of(), found);
     }
 

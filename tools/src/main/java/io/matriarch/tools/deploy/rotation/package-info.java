@@ -1,0 +1,2 @@
+/** The command {@code rotate}. Start at {@link RotateCommand} and {@link PasswordRotation}. */
+package io.matriarch.tools.deploy.rotation;

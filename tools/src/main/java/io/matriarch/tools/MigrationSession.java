@@ -27,6 +27,7 @@ import io.matriarch.tools.migrate.Check;
 import io.matriarch.tools.migrate.CommandOrders;
 import io.matriarch.tools.migrate.Configurations;
 import io.matriarch.tools.migrate.HttpMemberDoor;
+import io.matriarch.tools.migrate.InterruptWindow;
 import io.matriarch.tools.migrate.Means;
 import io.matriarch.tools.migrate.MemberHosts;
 import io.matriarch.tools.migrate.Migration;
@@ -51,7 +52,6 @@ import java.util.function.Consumer;
 final class MigrationSession implements AutoCloseable {
 
     private static final Duration POLL = Duration.ofMillis(250);
-    private static final Duration TO_INTERRUPT = Duration.ofSeconds(10);
     private static final String NEW_STORE = "the new store (raft)";
 
     private final Invocation root;
@@ -204,8 +204,7 @@ final class MigrationSession implements AutoCloseable {
             return all;
         }
         all.stream().map(Check::line).forEach(say);
-        say.accept("  => to act on a notice first, press Ctrl-C within " + TO_INTERRUPT.toSeconds() + " s");
-        Pause.millis(TO_INTERRUPT.toMillis());
+        InterruptWindow.offer("to act on a notice first", say, time -> Pause.millis(time.toMillis()));
         return List.of();
     }
 

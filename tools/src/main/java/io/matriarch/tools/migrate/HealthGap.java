@@ -2,7 +2,6 @@ package io.matriarch.tools.migrate;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HumanUnits;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
@@ -19,14 +18,11 @@ record HealthGap(MemberName member, String apiUrl, long lastAnswer) {
             + " with 'inter 3s fall 3' drops the primary after 6 to 9 s. Set 'fall 40' first (120 s divided by inter,"
             + " or by fastinter if that is set) and reload HAProxy; undo that afterwards");
 
-    private static final Duration TO_INTERRUPT = Duration.ofSeconds(10);
-
     /** A rollback has no plan, so it leaves time to act on the notice. That of an unfinished run may be urgent. */
     static void announceRollback(Note note, Means means) {
         means.say().accept(NOTICE.line());
         if (note.finished()) {
-            means.say().accept("  => to do that first, press Ctrl-C within " + HumanUnits.duration(TO_INTERRUPT));
-            means.patience().sleep(TO_INTERRUPT);
+            InterruptWindow.offer("to do that first", means.say(), means.patience()::sleep);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.tools.migrate;
 
+import io.matriarch.cluster.MemberName;
 import java.util.function.Consumer;
 
 /**
@@ -14,5 +15,11 @@ public record Means(MemberDoor door, Orders orders, Patience patience, Consumer<
 
     public Means(MemberDoor door, Orders orders, Patience patience, Consumer<String> say) {
         this(door, orders, patience, say, false);
+    }
+
+    /** Says that a program is started on a member, and orders that. Does not wait for it. */
+    void start(MemberName member, String host, Orders.Agent agent) {
+        say.accept(member + ": starting " + Movers.word(agent));
+        orders.start(member, host, agent);
     }
 }

@@ -86,8 +86,7 @@ record Movers(Side from, Side to, Orders.Agent old, Means means) {
         }
         String url = url(member);
         if (isClosed(url)) {
-            means.say().accept(member + ": starting " + word(next()));
-            means.orders().start(member, host(url), next());
+            means.start(member, host(url), next());
         }
         means.patience().until(word(next()) + " on " + member + " has adopted PostgreSQL (its key is in " + to.name() + ")",
                 () -> to.read().isLive(member) && document(means.door(), url).isPresent());

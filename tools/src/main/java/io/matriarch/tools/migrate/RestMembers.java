@@ -89,8 +89,7 @@ record RestMembers(RestProgress progress, PatroniHosts hosts, Means means) {
     /** Has a program started if none runs. Does not wait for it. */
     void start(MemberName member, Orders.Agent agent) {
         if (running(member).isEmpty()) {
-            means.say().accept(member + ": starting " + Movers.word(agent));
-            means.orders().start(member, host(member), agent);
+            means.start(member, host(member), agent);
         }
     }
 

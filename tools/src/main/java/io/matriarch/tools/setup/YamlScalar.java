@@ -1,19 +1,26 @@
 package io.matriarch.tools.setup;
 
+import io.matriarch.config.Internal;
+import java.util.Locale;
 import java.util.Set;
 
 /** Text as a value of YAML that every reader takes for that very text. Pure. */
-final class YamlScalar {
+@Internal
+public final class YamlScalar {
 
     private static final Set<String> WORDS = Set.of("y", "n", "yes", "no", "on", "off", "true", "false", "null");
 
     private YamlScalar() {
     }
 
-    /** Without quotes where nobody could take it for something else. */
+    /** Checks whether a text needs no quotes, because no reader could take it for something else. */
+    public static boolean isPlain(String text) {
+        return text.matches("[A-Za-z/][\\w./-]*(?::\\d+)?|\\d+(?:\\.\\d+){3}:\\d+")
+                && !WORDS.contains(text.toLowerCase(Locale.ROOT));
+    }
+
     static String of(String text) {
-        boolean plain = text.matches("[A-Za-z/][\\w./-]*(?::\\d+)?|\\d+(?:\\.\\d+){3}:\\d+") && !WORDS.contains(text.toLowerCase(java.util.Locale.ROOT));
-        if (plain) {
+        if (isPlain(text)) {
             return text;
         }
         StringBuilder quoted = new StringBuilder("\"");

@@ -4,6 +4,7 @@ import io.matriarch.config.Internal;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.PythonJson;
 import io.matriarch.tools.cli.YamlText;
+import io.matriarch.tools.setup.YamlScalar;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -105,7 +106,7 @@ public final class YamlEdit {
     /** Replaces a path, without quotes if it needs none. */
     public YamlEdit setPath(String key, Path path) {
         Optional<Node> present = find(key);
-        if (!has(key) || !withoutAliases().text.equals(text) || !path.toString().matches("/[\\w./-]*")) {
+        if (!has(key) || !withoutAliases().text.equals(text) || !YamlScalar.isPlain(path.toString())) {
             return set(key, path.toString());
         }
         return replace(present.orElseThrow().getStartMark(), end(present.get()), path.toString());

@@ -90,8 +90,9 @@ public final class Selection implements PostDiscoveryFilter {
     }
 
     boolean includes(String testClass, String method) {
-        return globs.isEmpty() || globs.stream()
-                .anyMatch(glob -> glob.hasExecution(execution) && glob.hasClass(testClass) && glob.hasMethod(method));
+        // Maven first lists the classes for its forks in its own JVM, which does not know the execution.
+        return globs.isEmpty() || globs.stream().filter(glob -> execution.isEmpty() || glob.hasExecution(execution))
+                .anyMatch(glob -> glob.hasClass(testClass) && glob.hasMethod(method));
     }
 
     @Override

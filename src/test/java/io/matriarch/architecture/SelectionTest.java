@@ -95,6 +95,11 @@ class SelectionTest {
     }
 
     @Test
+    void mavenItselfSeesTheClassesOfAllExecutions() {
+        assertTrue(new Selection("merge", "").includes("ha.DeciderTest", "any"));
+    }
+
+    @Test
     void anUnknownNameIsRefused() {
         assertThrows(IllegalArgumentException.class, () -> new Selection("bakup", "newest"));
     }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
+import io.matriarch.harness.ClusterSettings;
+import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -81,7 +83,7 @@ class WitnessIT {
     @Test
     void noClientFillsItsMemory() throws Exception {
         HostPort address = FreeAddresses.address();
-        Files.writeString(file, settings.replace("etcd_adapter: off", "etcd_adapter: {listen: '" + address + "', open_writes: true}") + "INFO}\n");
+        ClusterSettings.openAdapter(YamlSettings.parse(settings + "INFO}\n"), address).write(file);
         Process witness = start("");
         try {
             await("Witness of group /service listening for peers");

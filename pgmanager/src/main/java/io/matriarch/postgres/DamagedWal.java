@@ -3,6 +3,9 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.postgres.Heartbeat.Replay;
+import io.matriarch.postgres.RejoinDecision.Refetch;
+import io.matriarch.postgres.RejoinDecision.Sender;
+import io.matriarch.postgres.RejoinFacts.Positions;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -49,16 +52,16 @@ record DamagedWal(LocalSql sql, Path dataDir) {
             return false;
         }
         Lsn position = damage.get().position();
-        if (damage.get().replay().isPaused()) {
-            LOG.warn("the WAL record at {} is damaged; waiting for pg_wal_replay_resume()", position);
-            return false;
-        }
-        if (!canRepair(source, damage.get().replay())) {
-            LOG.warn("the WAL record at {} is damaged; waiting until {} can send it intact", position, source);
-            return false;
-        }
-        LOG.warn("the WAL record at {} is damaged; restarting PostgreSQL to fetch it again", position);
-        return true;
+        Replay replay = damage.get().replay();
+        Refetch refetch = RejoinDecision.ofDamage(new Positions(replay.received(), replay.replayed()),
+                replay.isPaused(), () -> ask(source));
+        String next = switch (refetch) {
+            case AWAIT_RESUME -> "waiting for pg_wal_replay_resume()";
+            case AWAIT_SOURCE -> "waiting until " + source + " can send it intact";
+            case RESTART -> "restarting PostgreSQL to fetch it again";
+        };
+        LOG.warn("the WAL record at {} is damaged; {}", position, next);
+        return refetch == Refetch.RESTART;
     }
 
     private Optional<Damage> check(BooleanSupplier goesOn) {
@@ -77,20 +80,19 @@ record DamagedWal(LocalSql sql, Path dataDir) {
         }
     }
 
-    /** A standby passes on what it has received, damage included. Only its replay proves that its copy is intact. */
-    private static boolean canRepair(UpstreamServer source, Replay damage) {
+    private static Optional<Sender> ask(UpstreamServer source) {
         try {
             UpstreamServer.Identity other = source.identify();
             if (!other.inRecovery()) {
-                return true;
+                return Optional.of(new Sender(false, Positions.UNKNOWN));
             }
             try (Connection connection = source.connect()) {
                 Lsn replayed = Lsn.parse(LocalSql.ask(connection, "SELECT pg_last_wal_replay_lsn()").orElse("0/0"));
-                return replayed.compareTo(damage.replayed()) > 0 && other.position().compareTo(damage.received()) >= 0;
+                return Optional.of(new Sender(true, new Positions(other.position(), replayed)));
             }
         } catch (OperationFailedException | SQLException e) {
             LOG.warn("the WAL position of {} is unknown: {}", source, e.getMessage());
-            return false;
+            return Optional.empty();
         }
     }
 

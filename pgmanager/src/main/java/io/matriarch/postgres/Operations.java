@@ -243,12 +243,12 @@ public final class Operations {
         if (rejoin.mayConfirmCommits(upstream)) {
             disconnectUnlessFrom(following);
         }
-        Rejoin.Step step = rejoin.compare(work, origin(upstream), upstream);
-        if (step == Rejoin.Step.WAIT) {
+        RejoinDecision.Step step = rejoin.compare(work, origin(upstream), upstream);
+        if (step == RejoinDecision.Step.WAIT) {
             work.conclude(Outcome.Kind.NOT_CONNECTED);
             return "not following " + upstream.name() + " yet";
         }
-        if (step == Rejoin.Step.RESTART) {
+        if (step == RejoinDecision.Step.RESTART) {
             halt(work, StopMode.FAST, patience());
             return startReplica(work, source, patience());
         }

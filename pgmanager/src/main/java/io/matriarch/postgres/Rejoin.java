@@ -1,9 +1,12 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.Timeline;
-import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.ha.ControlData;
 import io.matriarch.ha.RewindAdvice;
+import io.matriarch.postgres.RejoinDecision.Approach;
+import io.matriarch.postgres.RejoinDecision.Repair;
+import io.matriarch.postgres.RejoinDecision.Start;
+import io.matriarch.postgres.RejoinDecision.Step;
 import io.matriarch.removal.Proof;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,20 +20,20 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has a server follow an upstream whose history its data has left: by a rewind, or by a clone where that is impossible. */
+/**
+ * Has a server follow an upstream whose history its data has left: by a rewind, or by a clone where that is impossible.
+ * {@link RejoinDecision} chooses; this class asks, waits and acts.
+ */
 final class Rejoin {
 
     private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
     private static final Duration TO_CHECKPOINT = Duration.ofSeconds(10);
-    private static final Duration TO_LEAVE_SYNC = Duration.ofSeconds(10);
-    private static final Duration TO_SETTLE = Duration.ofSeconds(2);
     private static final Duration PROMOTION_POLL = Duration.ofMillis(25);
     /** Every question needs a new connection. */
     private static final Duration POLL = Duration.ofMillis(100);
 
     private final Operations.Parts parts;
     private final Supplier<ServerSettings> settings;
-    private final Comparison comparison;
     private final DivergedWal diverged;
     /** The timeline of the primary with which the stopped data was last compared. */
     private volatile Timeline startedTowards = Timeline.UNKNOWN;
@@ -40,7 +43,6 @@ final class Rejoin {
         this.diverged = diverged;
         this.parts = parts;
         this.settings = settings;
-        this.comparison = new Comparison(parts.dataDirectory(), parts.control(), parts.sql());
     }
 
     void advise(RewindAdvice now) {
@@ -60,10 +62,16 @@ final class Rejoin {
             if (parts.dataDirectory().isFreshCopy()) {
                 upstream.writeRecord();
             }
-            return mayConnect || comparison.hasNoWal();
+            return mayConnect || hasNoWal();
         } catch (IOException e) {
             throw new OperationFailedException("cannot compare the local WAL with that of " + upstream + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Checks whether the data is a copy without WAL. It has no position to report, and cannot start by itself. */
+    private boolean hasNoWal() {
+        return parts.dataDirectory().isFreshCopy()
+                && parts.control().read().map(new WalOnDisk(parts.dataDirectory().path())::isAbsent).orElse(true);
     }
 
     private boolean bringInto(Work work, UpstreamServer upstream, UpstreamServer source, UpstreamServer.Session session)
@@ -71,63 +79,76 @@ final class Rejoin {
         ControlFile.Contents contents = parts.control().read().orElseThrow(() -> new OperationFailedException(
                 "the control file of " + parts.dataDirectory().path() + " cannot be read"));
         ControlData data = contents.data();
-        if (parts.dataDirectory().marks().isHalfRewound()) {
+        RejoinDecision decision =
+                new RejoinDecision(new LocalRejoinFacts(parts, contents, upstream), upstream.isRemote());
+        Approach approach = decision.approach();
+        if (approach == Approach.REPLACE) {
             LOG.warn("an earlier rewind was interrupted; reinitializing");
             session.close();
             replaceData(work, source, settings.get());
             return true;
         }
-        boolean replica = Rewind.wasReplica(data);
         UpstreamServer.Identity other;
         try {
-            other = replica || upstream.isRemote() ? upstream.identify() : awaitPromotion(work, upstream);
+            other = approach == Approach.AWAIT_PROMOTION ? awaitPromotion(work, upstream) : upstream.identify();
         } catch (OperationFailedException e) {
-            if (!replica) {
+            Start start = decision.withoutAnswer(mayConfirmCommits(source));
+            if (start == Start.REFUSED) {
                 throw e;
             }
             work.goOn();
             LOG.info("{}; starting as the replica it was", e.getMessage());
-            return !mayConfirmCommits(source);
+            return start == Start.WITH_SOURCE;
         }
-        if (!other.systemIdentifier().equals(data.systemIdentifier())) {
-            throw new OperationFailedException("system identifier " + data.systemIdentifier() + " of " + parts.dataDirectory().path()
-                    + " differs from " + other.systemIdentifier() + " of " + upstream + ": the data of another cluster");
-        }
-        if (other.inRecovery() && !upstream.isRemote()) {
-            if (!replica && !data.isShutDownCleanly()) {
-                throw new OperationFailedException(upstream + " is still in recovery; cannot determine yet whether the local data has diverged");
+        return switch (decision.examine(other)) {
+            case OTHER_CLUSTER -> throw new OperationFailedException("system identifier " + data.systemIdentifier()
+                    + " of " + parts.dataDirectory().path() + " differs from " + other.systemIdentifier() + " of "
+                    + upstream + ": the data of another cluster");
+            case TOO_EARLY -> throw new OperationFailedException(
+                    upstream + " is still in recovery; cannot determine yet whether the local data has diverged");
+            case BEHIND_STANDBY -> {
+                LOG.info("{} is still in recovery; starting as a secondary", upstream);
+                yield true;
             }
-            // If the promotion never ends, this member may be the only successor. It is judged later, as a running replica.
-            boolean behind = comparison.isBehind(contents, upstream, other);
-            LOG.info("{} is still in recovery; starting as a secondary{}", upstream, behind ? "" : " without a source");
-            return behind;
-        }
-        if (comparison.isOnLaterTimeline(contents, upstream, other)) {
-            LOG.info("{} is a standby that is still on timeline {}; keeping the local data", upstream, other.timeline());
-            return true;
-        }
-        startedTowards = other.timeline();
-        Divergence.Verdict verdict = comparison.ofStopped(contents, upstream, other);
-        session.close(); // a rewind or a clone takes long, and may need the walsender
-        LOG.info("local data: {} on timeline {} at {}; {} is on timeline {}: rewind {}", data.clusterState(), data.checkpointTimeline(),
-                data.checkpoint(), upstream.name(), other.timeline(), verdict);
-        if (verdict == Divergence.Verdict.NEED || verdict == Divergence.Verdict.TWIN) {
+            case AHEAD_OF_STANDBY -> {
+                LOG.info("{} is still in recovery; starting as a secondary without a source", upstream);
+                yield false;
+            }
+            case ON_LATER_TIMELINE -> {
+                LOG.info("{} is a standby that is still on timeline {}; keeping the local data", upstream,
+                        other.timeline());
+                yield true;
+            }
+            case COMPARABLE -> {
+                startedTowards = other.timeline();
+                Divergence.Verdict verdict = decision.verdict(other);
+                session.close(); // a rewind or a clone takes long, and may need the walsender
+                LOG.info("local data: {} on timeline {} at {}; {} is on timeline {}: rewind {}", data.clusterState(),
+                        data.checkpointTimeline(), data.checkpoint(), upstream.name(), other.timeline(), verdict);
+                perform(work, decision.repair(verdict, other), contents, upstream, other, source);
+                yield RejoinDecision.connectsAfter(verdict, mayConfirmCommits(source));
+            }
+        };
+    }
+
+    private void perform(Work work, Repair repair, ControlFile.Contents contents, UpstreamServer upstream,
+            UpstreamServer.Identity other, UpstreamServer source) throws OperationFailedException, IOException {
+        if (repair.givesUpData()) {
             awaitSubstitute(work, upstream);
-            boolean twin = verdict == Divergence.Verdict.TWIN;
-            boolean clones = twin || parts.rewind().obstacle(settings.get(), data).isPresent();
+            boolean twin = repair == Repair.REPLACE;
+            boolean clones = twin || parts.rewind().obstacle(settings.get(), contents.data()).isPresent();
             diverged.keep(work, contents, other, occasion(twin, clones));
         }
-        if (verdict == Divergence.Verdict.NEED) {
-            bringBack(work, upstream, source, data);
-        } else if (verdict == Divergence.Verdict.TWIN) {
+        if (repair == Repair.REWIND) {
+            bringBack(work, upstream, source, contents.data());
+        } else if (repair == Repair.REPLACE) {
             LOG.warn("timeline {} of {} differs from the local timeline with the same number; reinitializing",
                     other.timeline(), upstream.name());
             replaceData(work, source, settings.get());
-        } else if (replica && comparison.hasWalOutside(contents, other)) {
+        } else if (repair == Repair.REMOVE_WAL) {
             diverged.keep(work, contents, other, occasion(false, false));
             new AbandonedWal(parts.dataDirectory(), contents).removeOutside(other);
         }
-        return verdict != Divergence.Verdict.UNDECIDED || !mayConfirmCommits(source);
     }
 
     private DivergedWal.Occasion occasion(boolean twin, boolean clones) {
@@ -146,9 +167,11 @@ final class Rejoin {
             if (other.inRecovery() && own.compareTo(other.timeline()) > 0) {
                 return; // the source may only lag
             }
-            Divergence.Verdict verdict = comparison.ofStopped(contents.get(), source, other);
+            Comparison comparison =
+                    new Comparison(new LocalRejoinFacts(parts, contents.get(), source), other, source.isRemote());
+            Divergence.Verdict verdict = comparison.ofStopped();
             boolean twin = verdict == Divergence.Verdict.TWIN;
-            if (twin || verdict == Divergence.Verdict.NEED || comparison.hasWalOutside(contents.get(), other)) {
+            if (twin || verdict == Divergence.Verdict.NEED || comparison.hasWalOutside()) {
                 diverged.keep(work, contents.get(), other, occasion(twin, true));
             }
         } catch (IOException e) {
@@ -158,25 +181,26 @@ final class Rejoin {
 
     /** Checks whether the source would take the position that this member reports for a confirmation of commits. */
     boolean mayConfirmCommits(UpstreamServer source) {
-        return settings.get().isSynchronous() && settings.get().standbyCluster().isEmpty() && source.leader().isEmpty();
+        return RejoinDecision.mayConfirmCommits(settings.get().isSynchronous(),
+                settings.get().standbyCluster().isPresent(), source.leader().isPresent());
     }
 
-    /** A server that is about to be promoted tells its new timeline only afterwards. */
     private UpstreamServer.Identity awaitPromotion(Work work, UpstreamServer upstream) throws OperationFailedException {
-        long deadline = System.nanoTime() + TO_SETTLE.toNanos();
+        long deadline = System.nanoTime() + RejoinDecision.TO_SETTLE.toNanos();
         while (upstream.isInRecovery() && System.nanoTime() - deadline < 0) {
             work.pause(PROMOTION_POLL);
         }
         return upstream.identify();
     }
 
-    /** Keeps the data while an election would need it. The wait has a limit, because commits may be waiting for this member. */
+    /** Keeps the data while an election would need it. */
     private void awaitSubstitute(Work work, UpstreamServer upstream) throws OperationFailedException {
-        if (advice == RewindAdvice.POSTPONE) {
-            LOG.info("waiting up to {} s for another standby to replace this member in the sync key", TO_LEAVE_SYNC.toSeconds());
+        if (RejoinDecision.postpones(advice, Duration.ZERO)) {
+            LOG.info("waiting up to {} s for another standby to replace this member in the sync key",
+                    RejoinDecision.TO_LEAVE_SYNC.toSeconds());
         }
-        long deadline = System.nanoTime() + TO_LEAVE_SYNC.toNanos();
-        while (advice == RewindAdvice.POSTPONE && System.nanoTime() - deadline < 0) {
+        long begun = System.nanoTime();
+        while (RejoinDecision.postpones(advice, Duration.ofNanos(System.nanoTime() - begun))) {
             work.pause(POLL);
             upstream.identify(); // fails if the primary is lost, which frees this member to vote
         }
@@ -264,15 +288,6 @@ final class Rejoin {
         parts.creation().run(work, Optional.of(source), copying);
     }
 
-    /** What a running standby has to do to follow a source. */
-    enum Step {
-        CONNECT,
-        /** Stay without a source, and compare again later. */
-        WAIT,
-        /** Stop, settle and start. */
-        RESTART
-    }
-
     /**
      * Compares the running standby with the server whose history counts.
      *
@@ -281,39 +296,25 @@ final class Rejoin {
     Step compare(Work work, UpstreamServer upstream, UpstreamServer source) throws OperationFailedException {
         try (UpstreamServer.Session session = upstream.session()) {
             UpstreamServer.Identity other = upstream.identify();
-            return switch (comparison.ofRunning(upstream, other)) {
-                case BEHIND -> prepareHistory(upstream, other);
-                case AHEAD -> Step.WAIT;
-                case DIVERGED -> Step.RESTART;
-            };
+            Step step = new RejoinDecision(LocalRejoinFacts.read(parts, upstream), upstream.isRemote())
+                    .ofRunning(other, startedTowards);
+            if (step == Step.CONNECT) {
+                releaseHistory(other);
+            }
+            return step;
         } catch (OperationFailedException | SQLException | IOException e) {
             work.goOn();
-            boolean waits = mayConfirmCommits(source);
-            LOG.info("{}; {}", e.getMessage(), waits ? "not following it without a comparison" : "following it without a comparison");
-            return waits ? Step.WAIT : Step.CONNECT;
+            Step step = RejoinDecision.withoutComparison(mayConfirmCommits(source));
+            LOG.info("{}; {}", e.getMessage(),
+                    step == Step.WAIT ? "not following it without a comparison" : "following it without a comparison");
+            return step;
         }
     }
 
-    /** A standby that has the history file of an abandoned timeline keeps that as its recovery target until it is restarted. */
-    private Step prepareHistory(UpstreamServer upstream, UpstreamServer.Identity other) throws IOException {
-        ControlFile.Contents contents = parts.control().read().orElseThrow(() -> new IOException("the control file cannot be read"));
-        HistoryFiles files = new HistoryFiles(parts.dataDirectory());
-        boolean mayLagArchive = upstream.isRemote() && other.inRecovery();
-        List<Timeline> unreached = files.above(WalOnDisk.dataTimeline(parts.dataDirectory().path(), contents));
-        // The source sends all its history files, abandoned ones too, and would do so again after each restart. Only the newest counts then.
-        boolean cameFromSource = other.timeline().equals(startedTowards) && unreached.contains(other.timeline());
-        for (Timeline known : unreached) {
-            if (cameFromSource && known.compareTo(other.timeline()) < 0) {
-                continue;
-            }
-            TimelineHistory history = parts.dataDirectory().history(known).orElse(TimelineHistory.ABSENT);
-            if (!other.contains(known, history) && !mayLagArchive) {
-                return Step.RESTART;
-            }
-        }
+    /** Removes the placeholders that would keep the standby from fetching the history files of its upstream. */
+    private void releaseHistory(UpstreamServer.Identity other) throws IOException {
         List<Timeline> wanted = new ArrayList<>(List.of(other.timeline()));
         other.history().entries().forEach(entry -> wanted.add(new Timeline(entry.timeline())));
-        files.release(wanted);
-        return Step.CONNECT;
+        new HistoryFiles(parts.dataDirectory()).release(wanted);
     }
 }

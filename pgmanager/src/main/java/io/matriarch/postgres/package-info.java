@@ -26,6 +26,7 @@
  * <li>Before data is moved or removed: {@link ClonePrograms}, {@link ProgramSearch}, {@link MovableLinks},
  * {@link LinkedPlaces}; after a refusal, {@link FailedReinit}
  * <li>Data that has left the history of the leader (is rewound or made anew): {@link Rejoin}, {@link Comparison}, {@link Divergence},
+ * {@link RejoinDecision}, {@link RejoinFacts}, {@link LocalRejoinFacts},
  * {@link CrashRecovery}, {@link Rewind}, {@link CommonWal}, {@link DivergedWal}, {@link ReadyWal}
  * <li>Following (and being cut off from a former leader): {@link FollowedSource}, {@link UpstreamServer}, {@link ReceiverEnd},
  * {@link Cut}, {@link CutFile}, {@link CommitRule}

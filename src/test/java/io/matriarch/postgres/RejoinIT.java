@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,8 +9,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.config.PostgresqlConfig;
+import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.Operation.StopMode;
+import io.matriarch.ha.RewindAdvice;
 import io.matriarch.ha.SlotName;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +43,67 @@ class RejoinIT extends TwoMembers {
         TestMember.await("replayed", () -> "9".equals(a.quietly("SELECT max(i) FROM t")));
         assertEquals("0", a.ask("SELECT count(*) FROM t WHERE i = 7"), "what nobody else had is gone");
         assertFalse(Files.exists(a.config.dataDir().resolveSibling("data.aside-1")), "nothing had to be cloned");
+    }
+
+    @Test
+    void aPostponedRewindKeepsTheDataUntilTheAdviceChanges() throws Exception {
+        pair();
+        diverge();
+        byte[] control = controlFile();
+        beginPostponedRewind();
+        assertArrayEquals(control, controlFile(), "not even crash recovery has begun");
+        a.postgres.advise(RewindAdvice.PROCEED);
+        long asked = questionsToB();
+        LongTaskStatus.Outcome outcome = awaitOutcome();
+        assertTrue(outcome.success(), outcome.message());
+        assertTrue(questionsToB() - asked < 10, "it went on waiting until the limit");
+        a.awaitStreamingFrom(b);
+        assertEquals("0", a.ask("SELECT count(*) FROM t WHERE i = 7"));
+    }
+
+    @Test
+    void aPostponedRewindEndsWithItsDataWhenThePrimaryIsLost() throws Exception {
+        pair();
+        diverge();
+        byte[] control = controlFile();
+        beginPostponedRewind();
+        assertTrue(b.postgres.fence(Duration.ofSeconds(5)));
+        LongTaskStatus.Outcome outcome = awaitOutcome();
+        assertFalse(outcome.success());
+        assertTrue(outcome.message().startsWith("cannot ask"), outcome.message());
+        assertArrayEquals(control, controlFile());
+        a.mustRun(new Operation.StartReplica(Optional.empty(), START));
+        TestMember.await("it has its own commit", () -> "7".equals(a.quietly("SELECT max(i) FROM t")));
+    }
+
+    /** Returns when {@code a} has asked {@code b} more often than a comparison does, which only the wait explains. */
+    private void beginPostponedRewind() throws Exception {
+        b.sql("ALTER SYSTEM SET log_replication_commands = on");
+        b.ask("SELECT pg_reload_conf()");
+        a.postgres.advise(RewindAdvice.POSTPONE);
+        Operation start = new Operation.StartReplica(Optional.of(b.asUpstream()), START);
+        assertTrue(a.postgres.begin(start, TestMember.now(), () -> true));
+        TestMember.await("repeated questions", () -> questionsToB() >= 5 || !isRunning());
+        assertTrue(isRunning(), "the rewind was not postponed");
+    }
+
+    private long questionsToB() {
+        return ThreeMembers.serverLog(b).lines().filter(line -> line.contains("IDENTIFY_SYSTEM")).count();
+    }
+
+    private boolean isRunning() {
+        return a.postgres.task().orElseThrow().isRunning();
+    }
+
+    private LongTaskStatus.Outcome awaitOutcome() {
+        TestMember.await("the end of the start", () -> !isRunning());
+        LongTaskStatus.Outcome outcome = a.postgres.task().orElseThrow().outcome().orElseThrow();
+        a.postgres.acknowledge();
+        return outcome;
+    }
+
+    private byte[] controlFile() throws Exception {
+        return Files.readAllBytes(a.config.dataDir().resolve("global/pg_control"));
     }
 
     /** The log of an idle primary may end with the switch to a new segment; what is replayed then ends before what pg_rewind asks for. */

@@ -55,6 +55,10 @@ final class Operations {
         return streaming;
     }
 
+    Rejoining rejoining() {
+        return rejoining;
+    }
+
     /** Starts and promotions take this many times longer from now on. */
     void slowDown(double factor) {
         slowness = factor;

@@ -376,6 +376,7 @@ final class PgServer {
     /** Starts the processes; ready after a while. */
     void launch(boolean primary, long duration) {
         life.begin();
+        replay.launched();
         process = Process.STARTING;
         asPrimary = primary;
         standbyFile = !primary;
@@ -497,7 +498,7 @@ final class PgServer {
     private void ended() {
         life.end();
         process = Process.DOWN;
-        replay.release();
+        replay.ended();
         commits.abandon();
         promoting = false;
         stopping = false;

@@ -15,6 +15,7 @@ import io.matriarch.ha.GuardState;
 import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
+import io.matriarch.ha.RewindAdvice;
 import io.matriarch.ha.SlotName;
 import io.matriarch.ha.SlotStep;
 import io.matriarch.ha.StandbyCluster;
@@ -70,6 +71,7 @@ final class SimulatedPostgres implements Postgres {
         this.operations = operations;
         this.chance = chance;
         server.guard().ifPresent(guard -> guard.starters(this::firstWatch));
+        operations.rejoining().agentStarted(server);
     }
 
     void restoreIn(World world, Host host) {
@@ -89,6 +91,11 @@ final class SimulatedPostgres implements Postgres {
     @Override
     public void advise(ArchiveAdvice advice) {
         archive.ifPresent(access -> access.advise(advice));
+    }
+
+    @Override
+    public void advise(RewindAdvice advice) {
+        operations.rejoining().advise(server, advice);
     }
 
     @Override
@@ -249,8 +256,8 @@ final class SimulatedPostgres implements Postgres {
         server.cachedConfig(dynamicConfig);
         machine.spend(machine.work(2 * MILLI));
         server.timelines().remote(StandbyCluster.of(dynamicConfig).flatMap(StandbyCluster::upstream));
-        server.timelines().synchronous(dynamicConfig.containsKey("synchronous_mode")
-                && StandbyCluster.of(dynamicConfig).isEmpty());
+        server.timelines().synchronous(dynamicConfig.containsKey("synchronous_mode"));
+        server.timelines().standbyCluster(StandbyCluster.of(dynamicConfig).isPresent());
         return true;
     }
 

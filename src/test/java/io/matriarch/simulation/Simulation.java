@@ -77,6 +77,7 @@ final class Simulation {
         tally.count("elections of a Raft leader", world.raft().elections());
         tally.count("messages lost", world.raft().lostMessages());
         tally.count("log entries", world.raft().committed());
+        world.operations().rejoining().choices().forEach(tally::count);
         world.invariants().forEach(invariant -> tally.checked(invariant.name() + ": " + invariant.looksAt(),
                 tally.of(invariant.looksAt())));
         tally.checked("I7 liveness: healings", healing > 0 ? 1 : 0);

@@ -11,7 +11,10 @@ enum TimelineBug implements Defect {
     NUMBER_NOT_RESERVED(TimelinesAreUnique.class, Fault.LOSS_AFTER_PROMOTION),
     /** The files of a timeline that the WAL has not reached count in a vote, and stay at a start. */
     UNREACHED_TIMELINE_COUNTS(SyncCommitsKept.class, Fault.BREAK_IN_FORK_SEGMENT),
-    /** A standby gets its new source first, and is compared with it if it does not stream. */
+    /**
+     * A standby gets its new source first, and is compared with it if it does not stream. The product's decision is
+     * told that no mode is synchronous, and that a new source does not answer.
+     */
     CONNECTS_BEFORE_COMPARING(ConfirmationsAreTrue.class, Fault.LOSS_AFTER_PROMOTION),
     /** A primary does not recreate the history files that its base backup lacked. */
     HISTORY_NOT_COMPLETED(Liveness.class, Fault.LOSS_AFTER_PROMOTION),

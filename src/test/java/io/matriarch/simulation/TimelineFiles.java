@@ -16,6 +16,7 @@ final class TimelineFiles {
     /** The content of the file that names the timeline which a former primary wrote; 0 if there is none. */
     private int own;
     private boolean synchronous;
+    private boolean standbyCluster;
     private Optional<Upstream> remote = Optional.empty();
 
     TimelineFiles(PgServer server) {
@@ -32,7 +33,20 @@ final class TimelineFiles {
 
     /** Whether the settings that the agent applied last have a synchronous mode. */
     boolean isSynchronous() {
-        return synchronous;
+        return synchronous && !has(TimelineBug.CONNECTS_BEFORE_COMPARING);
+    }
+
+    /** Returns the answer that the decision about a running standby gets from the server whose history counts. */
+    Optional<PgServer> answerBeforeFollowing(Optional<PgServer> origin, boolean hasThatSource) {
+        return has(TimelineBug.CONNECTS_BEFORE_COMPARING) && !hasThatSource ? Optional.empty() : origin;
+    }
+
+    boolean isStandbyCluster() {
+        return standbyCluster;
+    }
+
+    void standbyCluster(boolean is) {
+        standbyCluster = is;
     }
 
     void synchronous(boolean on) {
@@ -89,10 +103,9 @@ final class TimelineFiles {
         return !granted.isKnown() || has(TimelineBug.NUMBER_NOT_RESERVED) || server.wal().hasHistory(granted.value());
     }
 
-    /** Whether the standby has the history file of a timeline that is not in the history of its source. */
-    boolean hasTimelineOutside(Branch source) {
-        return !has(TimelineBug.UNREACHED_TIMELINE_COUNTS) && server.wal().unreached().stream()
-                .anyMatch(known -> source.ancestry().noneMatch(known::readsLike));
+    /** The timelines above that of the data whose history files the agent heeds. */
+    List<Branch> unreached() {
+        return has(TimelineBug.UNREACHED_TIMELINE_COUNTS) ? List.of() : server.wal().unreached();
     }
 
     /** Removes the placeholders that would keep a standby from fetching the history files of its source. */
@@ -116,8 +129,7 @@ final class TimelineFiles {
         Branch data = reportedEnd().branch();
         boolean primary = server.process() == PgServer.Process.PRIMARY || !server.hasStandbyFile();
         boolean written = primary || own == data.timeline();
-        int unreached = has(TimelineBug.UNREACHED_TIMELINE_COUNTS) ? 0
-                : server.wal().unreached().stream().mapToInt(Branch::timeline).max().orElse(0);
+        int unreached = unreached().stream().mapToInt(Branch::timeline).max().orElse(0);
         List<TimelineHistory.Entry> forks = has(TimelineBug.UNGRANTED_TIMELINE_COUNTS) ? List.of() : data.history();
         return new Lineage(new Timeline(data.timeline()), forks, written, new Timeline(unreached));
     }

@@ -35,6 +35,7 @@ final class TwoSites implements AutoCloseable {
     private final World first;
     private final World second;
     private World active;
+    private Optional<PgServer> pinned = Optional.empty();
 
     TwoSites(long seed, SyncSettings.Mode mode) {
         first = new World(Options.quiet().with(new SyncSettings(mode, false, 1, -1)), seed, Variation.NONE, null);
@@ -74,6 +75,11 @@ final class TwoSites implements AutoCloseable {
         return site == first ? "first" : "second";
     }
 
+    /** Has the proxy of the active site lead to this server; if empty, to the leader again. */
+    void pin(Optional<PgServer> server) {
+        pinned = server;
+    }
+
     static ClusterView view(World site) {
         return site.keyHistory().view();
     }
@@ -97,7 +103,9 @@ final class TwoSites implements AutoCloseable {
             first.runUntil(first.now() + STEP);
             for (World site : List.of(first, second)) {
                 assertEquals(Optional.empty(), site.violation(), this::journals);
-                leader(site).flatMap(Host::server).ifPresent(server -> first.operations().route(proxy(site), server));
+                Optional<PgServer> target = site == active && pinned.isPresent() ? pinned
+                        : leader(site).flatMap(Host::server);
+                target.ifPresent(server -> first.operations().route(proxy(site), server));
             }
         }
     }

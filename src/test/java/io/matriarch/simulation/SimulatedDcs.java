@@ -21,6 +21,7 @@ import io.matriarch.dcs.WriteResult;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -155,6 +156,47 @@ class SimulatedDcs implements Dcs {
     @Override
     public WriteResult clearFailover(Revision expected, Duration timeout) {
         return real.clearFailover(expected, timeout);
+    }
+
+    @Override
+    public Duration lasts(LeaseId lease, Duration asked) {
+        return real.lasts(lease, asked);
+    }
+
+    @Override
+    public boolean lastsOtherwise(LeaseId lease, Duration wanted) {
+        return real.lastsOtherwise(lease, wanted);
+    }
+
+    @Override
+    public WriteResult requestSwitchover(MemberName leader, String site, Optional<String> scheduledAt,
+                                         Optional<Duration> drain, Duration timeout) {
+        return real.requestSwitchover(leader, site, scheduledAt, drain, timeout);
+    }
+
+    @Override
+    public CompletableFuture<WriteResult> shareEvents(MemberName me, String events, Duration timeout) {
+        return store.asynchronously(() -> real.shareEvents(me, events, timeout));
+    }
+
+    @Override
+    public void forgetEvents(Set<MemberName> of, Duration timeout) {
+        real.forgetEvents(of, timeout);
+    }
+
+    @Override
+    public Map<MemberName, String> sharedEvents(Duration timeout) {
+        return real.sharedEvents(timeout);
+    }
+
+    @Override
+    public boolean reachesMajority() {
+        return real.reachesMajority();
+    }
+
+    @Override
+    public Optional<String> identity() {
+        return real.identity();
     }
 
     @Override

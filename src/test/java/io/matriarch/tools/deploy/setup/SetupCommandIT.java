@@ -150,16 +150,16 @@ class SetupCommandIT {
         assertTrue(resent.contains("Sent to w"), resent);
     }
 
-    /** Like ssh, the program in its place waits for a silent machine unless it is given timeouts. */
+    /** The program in place of ssh reports a silent machine only if it is given timeouts. */
     @Test
     void sendingGivesUpOnASilentMachine() throws Exception {
         Path ssh = Files.writeString(directory.resolve("ssh"), """
                 #!/bin/sh
                 case "$*" in *ConnectTimeout=*ServerAliveInterval=*) echo timed out >&2; exit 255; esac
-                exec sleep 100
+                echo would wait without limit >&2; exit 255
                 """);
         Files.setPosixFilePermissions(ssh, PosixFilePermissions.fromString("rwx------"));
-        String setup = "PATH=\"$1:$PATH\" timeout 50 \"$0\" setup --send --dir \"$1/made\" --node n=203.0.113.1";
+        String setup = "PATH=\"$1:$PATH\" \"$0\" setup --send --dir \"$1/made\" --node n=203.0.113.1";
         String output = TestCertificates.run("sh", "-c", setup + " 2>&1 || echo \"failed with $?\"",
                 System.getProperty("matriarch.home") + "/bin/matriarch", directory.toString());
         assertTrue(output.matches("(?s).*timed out\n.*--ssh-user.*not sent to any machine.*failed with 1\n"), output);

@@ -182,10 +182,6 @@ public final class Founding {
                 DurableFiles.write(passwordFile, password.get().reveal() + "\n", false);
                 arguments.add("--pwfile=" + passwordFile);
             }
-            if (password.isPresent() && rulesRequireScram()) {
-                // PostgreSQL 13 would hash the password with MD5. A later option of the user overrides this one.
-                arguments.add(0, "--auth-host=scram-sha-256");
-            }
             arguments.add("--pgdata=" + dataDirectory.staging().path());
             work.goOn();
             Programs.Result result = programs.run("initdb", arguments, Map.of(), TO_INITDB);
@@ -200,11 +196,6 @@ public final class Founding {
         } finally {
             clean(passwordFile);
         }
-    }
-
-    /** Checks {@code postgresql.pg_hba}, which replaces the rules that initdb writes. */
-    private boolean rulesRequireScram() {
-        return settings().hba(PostgresRole.PRIMARY).stream().anyMatch(line -> line.contains("scram-sha-256"));
     }
 
     private void clean(Path passwordFile) {

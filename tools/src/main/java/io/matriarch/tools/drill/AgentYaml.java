@@ -71,6 +71,7 @@ record AgentYaml(String scope, Path binDir, Logins logins, Replication replicati
                   initdb:
                   - encoding: UTF8
                   - data-checksums
+                  - auth-host: scram-sha-256
 
                 """.formatted(replication.mode()));
     }

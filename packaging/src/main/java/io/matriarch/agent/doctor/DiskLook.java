@@ -63,7 +63,17 @@ final class DiskLook {
         return new DiskFacts(volumes, founded ? oldest(data.resolve("pg_wal")) : "", "", raft.isPresent() ? syncMillis(raft.get()) : Optional.empty(),
                 Optional.empty(), Tablespaces.missing(data).stream().map(Path::toString).toList(),
                 WalLocation.problem(data), Optional.empty(),
-                founded ? new WalOnDisk(data).unknownMagic() : Optional.empty());
+                founded ? unknownMagic(data) : Optional.empty());
+    }
+
+    /** An unreadable segment must not hide the other facts, such as the free space. */
+    private static Optional<String> unknownMagic(Path data) {
+        try {
+            return new WalOnDisk(data).unknownMagic();
+        } catch (IOException e) {
+            LOG.warn("cannot read the format of the WAL in {}: {}", data, e.toString());
+            return Optional.empty();
+        }
     }
 
     private Volume volume(String holds, Path directory) throws IOException {

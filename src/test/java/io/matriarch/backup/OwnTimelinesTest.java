@@ -86,6 +86,40 @@ class OwnTimelinesTest {
         assertEquals("4 []", lost());
     }
 
+    @Test
+    void aBackupAfterARestoreIsLaterEvidenceThanThatRestore() {
+        branch(2, 1, 4, true, Optional.of(hour(3)));
+        backup(1, 6, 5, "own");
+        assertEquals("1 []", lost());
+    }
+
+    @Test
+    void theLastBackupWithAnOwnerNamesThePredecessor() {
+        branch(2, 1, 4, true, Optional.of(hour(2)));
+        backup(2, 5, 3, "own");
+        branch(3, 1, 3, true, Optional.of(hour(4)));
+        backup(3, 4, 5, null);
+        branch(4, 1, 5, true, Optional.of(hour(6)));
+        backup(4, 6, 7, "trial");
+        assertEquals("4 [2]", lost());
+    }
+
+    @Test
+    void aRestoreThatWasUndoneLikeAFailoverCountsOnlyIfItHasBackups() {
+        branch(2, 1, 4, true, Optional.of(hour(3)));
+        branch(3, 1, 10, false, Optional.empty());
+        assertEquals(List.of(3), at(3, 5));
+        backup(2, 5, 4, "own");
+        assertEquals(List.of(2), at(3, 5));
+    }
+
+    @Test
+    void aParentGoesOnIfItHasTheWholeSegmentThatBeginsAtTheFork() {
+        Fork fork = new Fork(new Timeline(1), new Lsn(9 * BackupSamples.SEGMENT));
+        branches.add(new Branch(new Timeline(2), Instant.EPOCH, false, List.of(fork), Optional.empty()));
+        assertEquals("1 [2]", lost());
+    }
+
     private static Instant hour(int hour) {
         return Instant.parse("2026-12-26T00:00:00Z").plus(Duration.ofHours(hour));
     }
@@ -93,7 +127,7 @@ class OwnTimelinesTest {
     private void backup(int timeline, int segment, int hour, String owner) {
         Backup backup = BackupSamples.backup(timeline, segment, hour(hour));
         backups.add(backup);
-        sets.add(new BackupSet(List.of(backup.label()), backup.finished(), 1, Optional.of(owner)));
+        sets.add(new BackupSet(List.of(backup.label()), backup.finished(), 1, Optional.ofNullable(owner)));
     }
 
     private void branch(int timeline, int parent, int segment, boolean restored, Optional<Instant> restoredAt) {

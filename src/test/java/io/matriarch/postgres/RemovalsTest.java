@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,12 +15,16 @@ import io.matriarch.postgres.backup.LocalRestoreSite;
 import io.matriarch.postgres.upgrade.DataExchange;
 import io.matriarch.postgres.upgrade.UpgradeHome;
 import io.matriarch.postgres.upgrade.UpgradeHome.Marker;
+import io.matriarch.removal.MountTable;
+import io.matriarch.removal.Proof;
+import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -198,5 +203,108 @@ class RemovalsTest {
         try (LocalRestoreSite site = new LocalRestoreSite(live, null, null, () -> { })) {
             assertTrue(site.files().kept().stream().anyMatch(RestoreFiles.KeptData::blocksClone));
         }
+    }
+
+    @Test
+    void dataOnTheSameTimelineIsSupersededFromItsOwnPositionOn() {
+        OldData own = new OldData(live, live.path());
+        assertTrue(own.isSupersededBy(source("1", 3, "0/1000028")));
+        assertFalse(own.isSupersededBy(source("1", 3, "0/1000027")));
+    }
+
+    @Test
+    void dataThatStillRunsMayGiveWayOnlyToItsOwnClusterOnNoEarlierTimeline() {
+        OldData own = new OldData(live, live.path());
+        assertTrue(own.mayBeSupersededBy(source("1", 3, "0/1")));
+        assertFalse(own.mayBeSupersededBy(source("1", 2, "0/2000000")));
+        assertFalse(own.mayBeSupersededBy(source("2", 4, "0/2000000")));
+    }
+
+    private static UpstreamServer.Identity source(String cluster, int timeline, String position) {
+        return new UpstreamServer.Identity(cluster, new Timeline(timeline), Lsn.parse(position), true,
+                TimelineHistory.ABSENT);
+    }
+
+    @Test
+    void dataStaysUnlessItsSuccessorHasAVersionAndAControlFile() throws IOException {
+        Path aside = older();
+        Path successor = FakeData.write(volume.resolve("successor"), 1, 3, "new");
+        Proof proof = OldData.replacedBy(successor, "it was replaced");
+        Executable removal = () -> new OldData(live, aside).remove(List.of(), proof);
+
+        Files.delete(successor.resolve("PG_VERSION"));
+        assertThrows(IOException.class, removal);
+        FakeData.write(successor, 1, 3, "new");
+        Files.write(successor.resolve("global/pg_control"), new byte[0]);
+        assertThrows(IOException.class, removal);
+        assertWhole(aside);
+
+        FakeData.write(successor, 1, 3, "new");
+        assertDoesNotThrow(removal);
+        assertFalse(Files.exists(aside));
+    }
+
+    @Test
+    void dataIntoWhichANeighborLinksStaysUnlessItIsAFreshCopy() throws IOException {
+        Path aside = older();
+        Files.createSymbolicLink(live.sibling("aside-2").resolve("pg_wal"),
+                Files.createDirectory(aside.resolve("pg_wal")));
+        OldData data = new OldData(live, aside);
+
+        assertThrows(IOException.class, () -> data.remove(List.of(), OldData.replacedBy(live.path(), "it is old")));
+        assertWhole(aside);
+
+        data.remove(List.of(), Proof.ownCopy("it has never served", MountTable.read()));
+        assertFalse(Files.exists(aside));
+    }
+
+    @Test
+    void dataStaysIfTheVolumeOfItsProofIsNoLongerMounted() throws IOException {
+        Path aside = older();
+        MountTable before = new MountTable(MountTable.read().text() + volume.toRealPath() + "\n");
+
+        assertThrows(IOException.class, () -> Removals.remove(aside, Proof.ownCopy("it has never served", before)));
+        assertWhole(aside);
+
+        MountTable elsewhere = new MountTable(MountTable.read().text() + volume.toRealPath() + "-other\n");
+        Removals.remove(aside, Proof.ownCopy("it has never served", elsewhere));
+        assertFalse(Files.exists(aside));
+    }
+
+    @Test
+    void aDirectoryThatArrivesAfterTheExaminationKeepsItsFilesAndNoServerCanStartOnTheRest() throws IOException {
+        Path aside = older();
+        Path arrived = aside.resolve("arrived/file");
+        Proof proof = Proof.of(Proof.Kind.ORDERED, "it was ordered",
+                () -> Files.writeString(Files.createDirectory(arrived.getParent()).resolve("file"), "rows"));
+
+        assertThrows(IOException.class, () -> Removals.remove(aside, proof));
+
+        assertTrue(Files.exists(arrived));
+        assertTrue(Files.exists(aside.resolve("PG_VERSION")), "a repeated removal must recognize the directory");
+        assertTrue(Files.exists(aside.resolve(Removals.CONDEMNED_CONTROL)));
+        assertFalse(Files.exists(aside.resolve("global/pg_control")));
+    }
+
+    @Test
+    void dataThatReplacesTheExaminedDirectoryKeepsItsControlFile() throws IOException {
+        Path aside = older();
+        Proof proof = Proof.of(Proof.Kind.ORDERED, "it was ordered", () -> {
+            Files.move(aside, volume.resolve("moved"));
+            FakeData.write(aside, 2, 1, "other");
+        });
+
+        assertThrows(IOException.class, () -> Removals.remove(aside, proof));
+
+        assertWhole(aside);
+    }
+
+    @Test
+    void workingFilesThatContainADataDirectoryStay() throws IOException {
+        Path inside = FakeData.write(volume.resolve("work/data"), 1, 1, "rows");
+
+        assertThrows(IOException.class, () -> Removals.scratch(inside.getParent()));
+
+        assertWhole(inside);
     }
 }

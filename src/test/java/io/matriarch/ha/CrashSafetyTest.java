@@ -170,4 +170,11 @@ class CrashSafetyTest {
         assertFalse(isCandidate(crashed().synchronous(QUORUM, A, 0, B), ready()));
         assertTrue(isCandidate(crashed().synchronous(Changes.PRIORITY, A, 0, B), useless.get(0)));
     }
+
+    @Test
+    void aLockThatWasHandedOverIsNeverAdoptedAgain() {
+        Decision decision = CrashHandover.decide(facts(replaying(ready())), Recovery::startAgain);
+        assertEquals(Rule.CRASH_HANDS_OVER, decision.rule());
+        assertEquals(Optional.of(Situation.LEASE), decision.memory().dropped());
+    }
 }

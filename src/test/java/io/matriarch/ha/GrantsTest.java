@@ -19,6 +19,8 @@ import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Lineage;
 import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Member;
+import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
@@ -368,6 +370,45 @@ class GrantsTest {
                 FOUNDED_BY_B);
         publishing(situation, B, Map.of("highest_timeline", 2, "ungranted_timeline", true));
         assertEquals(vote(2, 5000), new Ungranted(view(situation), A, lineage(2, false)).limit(vote(2, 5000)));
+    }
+
+    @Test
+    void aTimelineThatAMemberOnlyReportsIsSkippedToo() {
+        Situation situation = promoting(FOUNDED_BY_B);
+        MemberRecord r = situation.members.get(C).record();
+        situation.members.put(C, new Member(C, KEY, new MemberRecord(r.connUrl(), r.apiUrl(), r.state(), r.role(),
+                r.version(), r.xlogLocation(), r.receiveLsn(), r.replayLsn(), r.replicationState(),
+                Optional.of(timeline(6)), r.pause(), r.tags(), r.extra())));
+        assertEquals(7, promotedTo(situation));
+    }
+
+    @Test
+    void aNumberInTheRepositoryIsSkippedUpToAHundredAhead() {
+        Situation situation = promoting(FOUNDED_BY_B);
+        situation.backup = repository(SYSTEM, 101);
+        assertEquals(102, promotedTo(situation));
+    }
+
+    @Test
+    void theOldestGrantOfTheKeyCountsOnlyForItsMember() {
+        Situation situation = upgraded(Situation.unlocked(), TimelineGrants.of(SYSTEM, timeline(2), B));
+        assertTrue(new Ungranted(view(situation), A, lineage(2, true)).holds());
+        assertFalse(new Ungranted(view(situation), A, lineage(2, false)).holds());
+    }
+
+    @Test
+    void aStandbyOnALaterTimelineShowsThatTheKeyIsRightAlthoughAnotherSharesTheFork() {
+        Situation situation = upgraded(Situation.unlocked(), FOUNDED_BY_B);
+        publishing(situation, B, Map.of("highest_timeline", 2, "ungranted_timeline", true,
+                TimelineGrants.FORK_FIELD, new Lsn(4000).toString()));
+        MemberRecord r = situation.members.get(C).record();
+        for (int number : List.of(1, 2)) {
+            situation.members.put(C, new Member(C, KEY, new MemberRecord(r.connUrl(), r.apiUrl(), r.state(), r.role(),
+                    r.version(), Optional.of(new Lsn(4000)), r.receiveLsn(), r.replayLsn(), r.replicationState(),
+                    Optional.of(timeline(number)), r.pause(), r.tags(), r.extra())));
+            assertEquals(number == 1 ? vote(2, 5000) : vote(1, 4000),
+                    new Ungranted(view(situation), A, lineage(2, false)).limit(vote(2, 5000)));
+        }
     }
 
     private static Situation promoting(TimelineGrants key) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -148,5 +149,14 @@ class SitePreferenceTest {
         Situation tagged = Situation.following().member(C, PostgresRole.REPLICA, Map.of("clonefrom", true));
         assertEquals(C, cloneSource(tagged));
         assertEquals(B, cloneSource(at("xxy", tagged)));
+    }
+
+    @ParameterizedTest(name = "sites {0}, quorum {1}")
+    @CsvSource({"xxxy, 0, [d]", "xxxy, 1, []", "xyxy, 2, '[b, d]'"})
+    void votersAtAnotherSiteStayInTheKeyOnlyIfOneOfThemHasEveryCommit(String sites, int lacking, String expected) {
+        SyncSettings remote = quorum(true, 1, SyncPlacement.REMOTE_ONLY);
+        Facts facts = Changes.facts(at(sites, Situation.racing()).synchronous(remote, B, lacking, A, C, D));
+        assertEquals(expected, new TreeSet<>(Election.promoted(facts, Election.key(facts).orElseThrow()).voters())
+                .toString());
     }
 }

@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What proves a lock, for how long, and what does not. */
 class LeaderLockKeeperTest {
@@ -340,5 +342,127 @@ class LeaderLockKeeperTest {
         assertEquals(1, changes.get());
         assertTrue(keeper.session().takeLost());
         assertFalse(keeper.session().takeLost());
+    }
+
+    private Optional<Tick> after(Tick sent, long millis) {
+        return Optional.of(sent.plus(Duration.ofMillis(millis)));
+    }
+
+    @Test
+    void postgresMayLiveAsLongAsTheHoldOrTheLenientSpanWhicheverIsLonger() {
+        assertEquals(Optional.empty(), keeper.writableUntil());
+        Tick sent = clock.now();
+        acquire();
+        assertEquals(after(sent, PROVEN), keeper.writableUntil());
+        keeper.lenient(Optional.of(Duration.ofSeconds(10)));
+        assertEquals(after(sent, 10_000), keeper.writableUntil());
+        keeper.lenient(Optional.of(Duration.ofSeconds(1)));
+        assertEquals(keeper.hold().validUntil(), keeper.writableUntil());
+    }
+
+    @Test
+    void theLoopActsAtTheEndOfTheProofIfALapseIsReported() {
+        keeper.reportsLapse(true);
+        assertEquals(Optional.empty(), keeper.actionDue());
+        keeper.lenient(Optional.of(Duration.ofSeconds(10)));
+        acquire();
+        assertEquals(keeper.hold().validUntil(), keeper.actionDue());
+        keeper.reportsLapse(false);
+        assertEquals(after(clock.now(), 10_000), keeper.actionDue());
+    }
+
+    @ParameterizedTest(name = "atomic: {0}")
+    @CsvSource({"true, 1000", "false, 0"})
+    void aNewLeaseCountsFromTheLastRenewalOnlyIfItBeganWhenTheFormerOneEnded(boolean atomic, long later) {
+        acquire();
+        LeaderLockKeeper.Moment sent = keeper.moment();
+        keeper.poll(clock.pass(500));
+        keeper.poll(clock.pass(500));
+        dcs.renewals.get(1).complete(FakeDcs.applied());
+        dcs.renewals.get(0).complete(FakeDcs.applied());
+        keeper.moved(new LeaderLock(lock.holder(), new LeaseId(2), new Revision(6)), sent, LEASE, atomic);
+        assertEquals(after(sent.at(), later + PROVEN), keeper.hold().validUntil());
+    }
+
+    @Test
+    void aShorterSpanCountsForEarlierAndLaterProofsAndTheGuardIsToldAtOnce() {
+        keeper.acquired(lock, keeper.moment(), Duration.ofSeconds(30));
+        List<Duration> told = deadlines();
+        keeper.changesLease(true);
+        assertTrue(keeper.countAtMost(LEASE));
+        assertEquals(List.of(Duration.ofMillis(PROVEN)), told);
+        assertEquals(after(clock.now(), PROVEN), keeper.hold().validUntil());
+        keeper.changesLease(true);
+        keeper.poll(clock.pass(100));
+        dcs.renewals.get(0).complete(FakeDcs.applied());
+        assertEquals(after(clock.now(), PROVEN), keeper.hold().validUntil());
+    }
+
+    @Test
+    void aLeaseIsNotShortenedWithoutAProofOrIfLessThanASecondWouldBeLeft() {
+        assertFalse(keeper.countAtMost(LEASE));
+        keeper.acquired(lock, keeper.moment(), Duration.ofSeconds(30));
+        clock.pass(PROVEN - 1000);
+        assertFalse(keeper.countAtMost(LEASE));
+    }
+
+    @Test
+    void aLockOutlastsEveryDeadlineThatAnEarlierAgentGaveTheGuard() {
+        keeper.adopt(lock, clock.now(), LEASE);
+        keeper.outlasts(clock.boot().plus(Duration.ofSeconds(7)));
+        Duration first = keeper.reliedOn();
+        assertTrue(first.compareTo(Duration.ofSeconds(7)) > 0, first::toString);
+        keeper.outlastsToo(clock.boot().plus(Duration.ofSeconds(4)));
+        assertEquals(first, keeper.reliedOn());
+        keeper.outlastsToo(clock.boot().plus(Duration.ofSeconds(20)));
+        assertTrue(keeper.reliedOn().compareTo(Duration.ofSeconds(20)) > 0);
+    }
+
+    @Test
+    void aNewLockDoesNotOutlastTheDeadlineOfAFormerOne() {
+        keeper.endsNotBefore(clock.boot().plus(Duration.ofSeconds(60)));
+        acquire();
+        assertEquals(LEASE, keeper.reliedOn());
+    }
+
+    @Test
+    void theGuardGetsNoDeadlineFromTheProofOfALockThatIsGoneOrReplaced() {
+        List<Runnable> endings = List.of(keeper::forget,
+                () -> keeper.adopt(new LeaderLock(lock.holder(), new LeaseId(2), new Revision(6)), clock.now(), LEASE));
+        for (Runnable ending : endings) {
+            keeper.lenient(Optional.empty());
+            acquire();
+            ending.run();
+            List<Duration> told = deadlines();
+            keeper.lenient(Optional.of(Duration.ofSeconds(10)));
+            assertEquals(List.of(), told);
+        }
+    }
+
+    @Test
+    void adoptingTheLockThatIsHeldKeepsItsProofAndAdoptingAnotherDoesNot() {
+        acquire();
+        keeper.adopt(lock, clock.now(), LEASE);
+        assertTrue(isHeld());
+        keeper.adopt(new LeaderLock(lock.holder(), new LeaseId(2), new Revision(6)), clock.now(), LEASE);
+        assertFalse(isHeld());
+    }
+
+    @Test
+    void aMachineThatSleptLosesTheProofOfALapsedLockToo() {
+        acquire();
+        keeper.poll(clock.pass(500));
+        dcs.renewals.get(0).complete(FakeDcs.rejected());
+        assertTrue(keeper.hold().proof().isPresent());
+        clock.sleep(3000);
+        assertEquals(Optional.empty(), keeper.hold().proof());
+    }
+
+    @Test
+    void aMachineThatSleptRenewsAtOnce() {
+        acquire();
+        clock.sleep(3000);
+        keeper.poll(clock.pass(1));
+        assertEquals(1, dcs.renewals.size());
     }
 }

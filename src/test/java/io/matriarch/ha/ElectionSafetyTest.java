@@ -212,4 +212,17 @@ class ElectionSafetyTest {
         Situation limited = configured(confirming(), s -> s.maximumLagOnFailover = 100);
         assertEquals(new Lsn(3899), LagLimit.lastRefused(facts(limited), CONFIRMED));
     }
+
+    @Test
+    void aViewOfTheVeryRevisionOfARequestShowsThatItsLockDoesNotExist() {
+        Situation asked = with(Situation.following(), s -> s.intent = new OperatorIntent(false, Optional.empty(),
+                Optional.empty(), false, Optional.of(new OperatorIntent.CutRequest(new Revision(10), B))));
+        assertEquals(Optional.of("the store shows no such lock"), CutRules.refusal(asked.seen()));
+    }
+
+    @Test
+    void aKeyWithoutAnAddressDoesNotEndTheGrants() {
+        Situation situation = Situation.leading().memberOverwritten(C, 6);
+        assertEquals(List.of(A, B), TimelineGrants.unaware(situation.seen().cluster().orElseThrow()));
+    }
 }

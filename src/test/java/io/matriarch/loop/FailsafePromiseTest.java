@@ -95,4 +95,11 @@ class FailsafePromiseTest {
         keeper.acquired(lock, keeper.moment(), TTL);
         assertEquals(clock.now().plus(Duration.ofSeconds(3)), keeper.poll(clock.now()));
     }
+
+    @Test
+    void theEndOfTheLastPromiseIsKnown() {
+        assertEquals(Optional.empty(), promise.lasting());
+        assertTrue(promise.give(B, Map.of(), TTL, () -> false));
+        assertEquals(Optional.of(clock.now().plus(TTL)), promise.lasting());
+    }
 }

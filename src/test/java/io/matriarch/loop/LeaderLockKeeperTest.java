@@ -465,4 +465,13 @@ class LeaderLockKeeperTest {
         keeper.poll(clock.pass(1));
         assertEquals(1, dcs.renewals.size());
     }
+
+    @Test
+    void aSpanThatIsLongerThanTheLeaseDoesNotLengthenItsProofs() {
+        acquire();
+        assertTrue(keeper.countAtMost(Duration.ofSeconds(30)));
+        keeper.poll(clock.pass(500));
+        dcs.renewals.get(0).complete(FakeDcs.applied());
+        assertEquals(after(clock.now(), PROVEN), keeper.hold().validUntil());
+    }
 }

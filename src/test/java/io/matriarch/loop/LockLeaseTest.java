@@ -176,4 +176,28 @@ class LockLeaseTest {
         formerLeaseIsGone();
         assertEquals(Optional.empty(), held());
     }
+
+    @Test
+    void aLockThatIsNotHeldAnyMoreIsNotExtended() {
+        loops.keeper.forget();
+        LockLease lease = new LockLease(loops.ports, loops.keeper);
+        assertTrue(lease.extend(Situation.leading().seen(), Duration.ofSeconds(10)).isPresent());
+        assertEquals(List.of(), changes());
+    }
+
+    @ParameterizedTest(name = "given up meanwhile: {0}")
+    @CsvSource({"false", "true"})
+    void aViewCompletesAChangeWithAnUnknownOutcomeUnlessTheHoldWasGivenUp(boolean givenUp) {
+        LockLease lease = new LockLease(new HaPorts(loops.dcs, loops.postgres, loops.ports.peers(), loops.clock,
+                () -> Situation.WALL, loops.ports.settings(), () -> Situation.LEASE, loops.board), loops.keeper);
+        loops.keeper.acquired(new LeaderLock(Situation.A, NEXT, new Revision(4)), loops.keeper.moment(),
+                Duration.ofSeconds(30));
+        loops.dcs.result = FakeDcs.unknown();
+        assertTrue(lease.extend(Situation.leading().seen(), Duration.ofSeconds(10)).isPresent());
+        if (givenUp) {
+            loops.keeper.forget();
+        }
+        lease.seen(Situation.leading().seen().cluster().orElseThrow());
+        assertEquals(givenUp ? Optional.empty() : Optional.of(before), held());
+    }
 }

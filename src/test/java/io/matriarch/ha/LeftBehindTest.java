@@ -107,4 +107,14 @@ class LeftBehindTest {
         after(0, REMOVED);
         assertTrue(after(3600, REMOVED).rule() != Rule.REPLACE_LEFT_BEHIND);
     }
+
+    @Test
+    void onlyALookThatSucceededShowsThatWalIsMissing() {
+        for (boolean succeeded : new boolean[] {true, false}) {
+            Situation situation = Situation.following();
+            situation.task = Optional.of(new LongTaskStatus(new Operation.Follow(Optional.empty()), Situation.NOW,
+                    Optional.of(new LongTaskStatus.Outcome(succeeded, "", LongTaskStatus.Outcome.Kind.WAL_REMOVED))));
+            assertEquals(succeeded, Changes.facts(situation).memory().upkeep().leftBehind().isPresent());
+        }
+    }
 }

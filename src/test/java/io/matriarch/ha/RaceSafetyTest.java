@@ -392,4 +392,21 @@ class RaceSafetyTest {
         assertEquals(Optional.empty(), beforePromotion(publishedAt(alone, 5000)));
         assertEquals(Optional.of(Rule.RELEASE_STALE_DATA), beforePromotion(publishedAt(alone, 9_000_000)));
     }
+
+    @Test
+    void aPrimaryWithAnUnknownEndOfWalStartsAsAStandbyUnlessItHasJustCrashed() {
+        PostgresStatus unknown = shutDown().with(f -> f.walEnd = Lsn.ZERO);
+        assertEquals("DisarmGuard BeginStartReplica",
+                RuleTable.told(StaleData.beforeStart(facts(toStart().postgres(unknown))).orElseThrow()));
+        assertEquals(Optional.empty(), beforeStart(toStart().postgres(unknown.with(f -> f.mayWrite = true))));
+    }
+
+    @Test
+    void aFormerPrimaryThatKeptItsLockAsksWhetherAMemberHasMoreWal() {
+        Situation former = toPromote().postgres(Situation.replica()
+                .with(f -> f.lineage = new Lineage(new Timeline(1), List.of(), true, Timeline.UNKNOWN)));
+        assertEquals(Optional.of(Rule.START_ASKS), beforePromotion(former));
+        assertEquals(Optional.empty(), beforePromotion(former.asked(Purpose.GIVE_UP).answer(B, replicaAt(5000))));
+        assertEquals(Optional.of(Rule.RELEASE_STALE_DATA), beforePromotion(former.answer(C, replicaAt(5001))));
+    }
 }

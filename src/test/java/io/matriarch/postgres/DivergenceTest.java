@@ -81,4 +81,12 @@ class DivergenceTest {
         Local local = new Local(kind, new Timeline(1), Lsn.parse("0/4000000"), Optional.empty(), TimelineHistory.ABSENT);
         assertEquals(Verdict.NOT_NEEDED, Divergence.judge(local, new Timeline(1), TimelineHistory.ABSENT));
     }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STOPPED_PRIMARY", "CRASHED_PRIMARY"})
+    void aCheckpointAtTheSwitchPointHasDivergedEvenIfTheWalSeemsToEndThere(Kind kind) {
+        Lsn fork = Lsn.parse("0/5000060");
+        Local local = new Local(kind, new Timeline(5), fork, Optional.of(fork), TimelineHistory.ABSENT);
+        assertEquals(Verdict.NEED, Divergence.judge(local, new Timeline(6), HISTORY));
+    }
 }

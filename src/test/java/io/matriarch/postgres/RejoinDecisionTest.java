@@ -240,6 +240,23 @@ class RejoinDecisionTest {
         assertFalse(asked.contains("source"));
     }
 
+    @Test
+    void aPrimaryThatCrashedBeforeItsFirstCheckpointIsJudgedOnItsNewTimeline() throws Exception {
+        Facts facts = new Facts(Data.CRASHED, "1/50", "2/120");
+        facts.recorded = new Timeline(2);
+        assertEquals(Verdict.TWIN, decision(facts, Other.PRIMARY).verdict(identity(Other.PRIMARY, "2/300")));
+    }
+
+    @Test
+    void aHistoryFileWithTheNumberOfTheSourceButAnotherForkNeedsARestart() throws Exception {
+        Facts facts = new Facts(Data.STANDBY, "1/50", "1/90");
+        facts.positions = positions(90, 90);
+        facts.unreached = List.of(new Timeline(2));
+        Identity source = new Identity(SYSTEM, new Timeline(2), new Lsn(300), false,
+                new TimelineHistory(true, List.of(fork(1, 95))));
+        assertEquals(Step.RESTART, decision(facts, Other.PRIMARY).ofRunning(source, new Timeline(2)));
+    }
+
     private static RejoinDecision decision(Facts facts, Other other) {
         return new RejoinDecision(facts, other == Other.REMOTE_PRIMARY || other == Other.REMOTE_STANDBY);
     }
@@ -279,6 +296,7 @@ class RejoinDecisionTest {
         private final List<String> asked = new ArrayList<>();
         private final ControlData control;
         private final Optional<WalEnd> end;
+        private Timeline recorded;
         private boolean halfRewound;
         private boolean fresh;
         private boolean twin;
@@ -289,6 +307,7 @@ class RejoinDecisionTest {
             boolean standby = data == Data.STANDBY;
             control = new ControlData(SYSTEM, data.state, timeline(at), standby ? new Lsn(1) : position(at),
                     standby ? position(at) : Lsn.ZERO, standby ? timeline(at) : Timeline.UNKNOWN, true, true);
+            recorded = timeline(at);
             end = Optional.ofNullable(wal).map(point -> new WalEnd(timeline(point), position(point)));
         }
 
@@ -309,7 +328,7 @@ class RejoinDecisionTest {
 
         @Override
         public Timeline recordedTimeline() {
-            return control.checkpointTimeline();
+            return recorded;
         }
 
         @Override

@@ -159,4 +159,13 @@ class SitePreferenceTest {
         assertEquals(expected, new TreeSet<>(Election.promoted(facts, Election.key(facts).orElseThrow()).voters())
                 .toString());
     }
+
+    @ParameterizedTest(name = "quorum {0}")
+    @CsvSource({"0, [c]", "1, []"})
+    void aStrictPrimaryKeepsTheVoterAtAnotherSiteOnlyIfThatHasEveryCommit(int lacking, String expected) {
+        Situation situation = at("xxy", Situation.leading()).names("ANY 1 (b,c)").waited("ANY 1 (b,c)", 60, 1, Set.of())
+                .synchronous(quorum(true, 1, SyncPlacement.REMOTE_ONLY), A, lacking, B, C);
+        List<Effect> effects = SyncReplication.next(Changes.facts(situation)).orElseThrow().effects();
+        assertEquals(expected, ((Effect.WriteSync) effects.get(effects.size() - 1)).sync().standbys().toString());
+    }
 }

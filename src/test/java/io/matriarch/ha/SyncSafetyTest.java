@@ -305,4 +305,45 @@ class SyncSafetyTest {
         assertEquals(Set.of(B), naming(left).shared());
         assertEquals(Set.of(), naming(streaming(left)).shared());
     }
+
+    @Test
+    void aKeyMayPromiseLessBeforeAnyVoterHasCaughtUp() {
+        MemberName d = new MemberName("d");
+        Situation situation = streaming(waiting(QUORUM, "ANY 2 (b,c,d)", 60), row("b", "quorum", 10),
+                row("c", "quorum", 10), row("d", "quorum", 10)).member(d, PostgresRole.REPLICA, Map.of());
+        assertEquals(List.of(key(2, Set.of(B, C, d), new Revision(7))),
+                step(situation.synchronous(QUORUM, A, 1, B, C, d)));
+    }
+
+    @Test
+    void aNewStandbyRaisesTheQuorumBeforeItMayConfirmCommits() {
+        StandbyRule onlyB = StandbyRule.any(1, Set.of(B));
+        SyncStep.Key wider = new SyncStep.Key(A, 1, Set.of(B, C));
+        assertEquals(wider, QuorumSteps.admitting(A, new SyncStep.Key(A, 0, Set.of(B)).state(), onlyB, Set.of(B, C)));
+        assertEquals(new SyncStep.Names(StandbyRule.any(1, Set.of(B, C))),
+                QuorumSteps.admitting(A, wider.state(), onlyB, Set.of(B, C)));
+    }
+
+    @Test
+    void theLeaderOfTheKeyCountsAmongThoseThatMayLackACommit() {
+        StandbyRule onlyB = StandbyRule.any(1, Set.of(B));
+        assertTrue(onlyB.keeps(new SyncStep.Key(A, 0, Set.of(B)).state(), A));
+        assertFalse(onlyB.keeps(new SyncStep.Key(C, 0, Set.of(B)).state(), A));
+    }
+
+    @Test
+    void theUsersOwnNamesAreSatisfiedOnlyByEnoughStandbysThatTheyName() {
+        assertTrue(StandbyRule.isSatisfiedBy("", List.of()));
+        assertTrue(StandbyRule.isSatisfiedBy("B", List.of(B)));
+        assertTrue(StandbyRule.isSatisfiedBy("ANY 2 (*)", List.of(B, C)));
+        assertFalse(StandbyRule.isSatisfiedBy("b", List.of(C)));
+        assertFalse(StandbyRule.isSatisfiedBy("ANY 2 (b,c)", List.of(B)));
+    }
+
+    @Test
+    void aPrimaryThatAwaitsItsNamesOrAStandbyIsNotSettled() {
+        for (int seconds : List.of(0, 2)) {
+            assertTrue(SyncReplication.next(facts(waiting(PRIORITY, "b", seconds))).isPresent());
+        }
+    }
 }

@@ -22,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
@@ -224,5 +225,22 @@ class ElectionSafetyTest {
     void aKeyWithoutAnAddressDoesNotEndTheGrants() {
         Situation situation = Situation.leading().memberOverwritten(C, 6);
         assertEquals(List.of(A, B), TimelineGrants.unaware(situation.seen().cluster().orElseThrow()));
+    }
+
+    @Test
+    void aRivalThatIsStillReplayingKeepsItsHigherPosition() {
+        PeerReport replaying = new PeerReport(NOW, true, PostgresRole.REPLICA, new Lsn(5000), new Timeline(1), false,
+                Map.of(), true);
+        Situation situation = remembering(Situation.racing().answer(C, replaying),
+                m -> m.upkeep.rivals = Map.of(C, replicaAt(6000)));
+        assertEquals(Set.of(C), RivalsAhead.of(facts(situation)).keySet());
+    }
+
+    @Test
+    void theCandidateOfALaterSwitchoverStillWaitsForAMemberThatMayHaveMore() {
+        Situation situation = with(Situation.racing(), s -> s.failover = Optional.of(new FailoverRequest(
+                Optional.of(B), Optional.of(A), Optional.of("2027-01-01T00:00:00Z"), new Revision(9))));
+        assertEquals(Set.of(C), Liveness.awaited(facts(situation), Map.of(), true));
+        assertEquals(Set.of(), Liveness.awaited(facts(situation.failover(B, A)), Map.of(), true));
     }
 }

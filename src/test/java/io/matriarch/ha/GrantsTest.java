@@ -24,9 +24,11 @@ import io.matriarch.cluster.Member.MemberRecord;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineGrants;
+import io.matriarch.cluster.TimelineGrants.Abandoned;
 import io.matriarch.cluster.TimelineGrants.Grant;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.cluster.Versioned;
@@ -409,6 +411,33 @@ class GrantsTest {
             assertEquals(number == 1 ? vote(2, 5000) : vote(1, 4000),
                     new Ungranted(view(situation), A, lineage(2, false)).limit(vote(2, 5000)));
         }
+    }
+
+    @Test
+    void dataCountsOnlyUpToWhereItEnteredAnAbandonedTimeline() {
+        Abandoned second = new Abandoned(timeline(2), Optional.empty());
+        Lineage third = new Lineage(timeline(3), List.of(fork(1, 4000), fork(2, 4500)), false, Timeline.UNKNOWN);
+        assertEquals(Optional.of(fork(1, 4000)), second.forkIn(third));
+        assertEquals(Optional.of(fork(2, 4500)), new Abandoned(timeline(3), Optional.empty()).forkIn(third));
+        ClusterView view = view(upgraded(Situation.unlocked(), FOUNDED_BY_B.withAbandoned(List.of(second))));
+        assertEquals(vote(1, 4000), new Ungranted(view, A, lineage(2, false)).limit(vote(2, 5000)));
+        assertEquals(Optional.of(new Lsn(4500).toString()), new Ungranted(view, A, third).start());
+    }
+
+    @Test
+    void aPrimaryRemovesItsOwnTimelineFromTheAbandonedOnes() {
+        Abandoned other = new Abandoned(timeline(2), Optional.empty());
+        TimelineGrants key = FOUNDED_BY_B.withAbandoned(List.of(other, new Abandoned(timeline(3), Optional.empty())));
+        Effect write = Grants.recordTimeline(Changes.facts(leadingOn(3, key.withoutGrants()))).orElseThrow();
+        assertEquals(Optional.of(List.of(other)), ((Effect.WriteTimelines) write).key().abandoned());
+    }
+
+    @Test
+    void theNumbersThatAreReservedForALostSiteAreSkipped() {
+        Situation situation = promoting(FOUNDED_BY_B);
+        situation.operations = SampleSiteChange.stored(SampleSiteChange.promotedBlindly(SYSTEM));
+        Timeline reserved = SiteChange.openingIn(view(situation)).flatMap(SiteChange.Opening::reserved).orElseThrow();
+        assertEquals(reserved, Grants.highest(Changes.facts(situation)));
     }
 
     private static Situation promoting(TimelineGrants key) {

@@ -40,6 +40,8 @@
     <jetcd.version>0.8.7</jetcd.version>
     <json-schema.version>2.0.8</json-schema.version> <!-- 3.x needs Jackson 3 -->
     <errorprone.version>2.42.0</errorprone.version> <!-- the last one that runs on Java 17 -->
+    <pitest.version>1.30.2</pitest.version>
+    <pitest.junit5.version>1.2.3</pitest.junit5.version>
     <junit.version>5.14.5</junit.version>
     <junit.platform.version>1.14.5</junit.platform.version>
     <testcontainers.version>2.0.5</testcontainers.version>
@@ -126,6 +128,18 @@
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
         <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
         <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId></dependency>
+      </dependencies>
+    </profile>
+    <!-- .ci/mutate asks for these jars: PIT, and JUnit to run the tests -->
+    <profile>
+      <id>mutate</id>
+      <dependencies>
+        <dependency><groupId>org.pitest</groupId><artifactId>pitest-command-line</artifactId>
+          <version>${pitest.version}</version></dependency>
+        <dependency><groupId>org.pitest</groupId><artifactId>pitest-junit5-plugin</artifactId>
+          <version>${pitest.junit5.version}</version></dependency>
+        <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
+        <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -39,7 +39,11 @@ public record ServerNeeds(SortedSet<String> files, SortedSet<String> locales, So
                 UNION SELECT setting FROM pg_settings WHERE name = 'log_directory' AND setting ~ '^/' AND current_setting('logging_collector')::bool))""";
     private static final String OF_DATABASE = "SELECT json_build_object('libraries', ARRAY(SELECT DISTINCT probin FROM pg_proc WHERE probin <> ''))";
 
-    /** @param sql runs a query, the second argument, in a database */
+    /**
+     * Asks a running server.
+     *
+     * @param sql runs a query, the second argument, in a database
+     */
     public static ServerNeeds ask(BinaryOperator<String> sql) {
         Map<?, ?> server = RunningServer.json(sql.apply("postgres", OF_SERVER));
         SortedSet<String> files = texts(server, "files");

@@ -34,6 +34,7 @@ import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.ha.HaMemory.Purpose;
 import io.matriarch.ha.PostgresStatus.Replica;
+import io.matriarch.harness.SampleUpgrade;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -242,5 +243,17 @@ class ElectionSafetyTest {
                 Optional.of(B), Optional.of(A), Optional.of("2027-01-01T00:00:00Z"), new Revision(9))));
         assertEquals(Set.of(C), Liveness.awaited(facts(situation), Map.of(), true));
         assertEquals(Set.of(), Liveness.awaited(facts(situation.failover(B, A)), Map.of(), true));
+    }
+
+    @Test
+    void aMemberDoesNotVoteWithDataThatAnUpgradeHasReplaced() {
+        Situation asked = with(Situation.following(), s -> s.intent = new OperatorIntent(false, Optional.empty(),
+                Optional.empty(), false, Optional.of(new OperatorIntent.CutRequest(new Revision(6), B))));
+        assertTrue(CutRules.decide(facts(asked)).isPresent());
+
+        asked.upgrading(SampleUpgrade.committed(Situation.SYSTEM, Changes.OTHER_SYSTEM));
+        asked.initialize = Optional.of(Changes.OTHER_SYSTEM);
+        assertEquals(Optional.of("the data is of another major version"), CutRules.refusal(asked.seen()));
+        assertEquals(Optional.empty(), CutRules.decide(facts(asked)));
     }
 }

@@ -46,6 +46,17 @@ class QuorumStepsTest {
         assertEquals(steps, text.isEmpty() ? "-" : text);
     }
 
+    /** Commits wait for three of four, and b alone is left. It may be the voter that lacks a commit. */
+    @Test
+    void theKeyPromisesNothingWhenNeitherTheVotersNorTheNamesCanShrink() {
+        MemberName a = new MemberName("a");
+        SyncStep.Key key = new SyncStep.Key(a, 1, members("bcd"));
+        StandbyRule rule = StandbyRule.any(3, members("bcde"));
+        assertEquals(List.of(new SyncStep.Key(a, 0, Set.of())),
+                QuorumSteps.of(key, rule, new QuorumSteps.Replicas(a, 1, members("b"), 1)));
+        follow(a, key, rule, members("b"));
+    }
+
     private static Set<MemberName> members(String letters) {
         return letters.equals("-") ? Set.of()
                 : letters.chars().mapToObj(c -> new MemberName(String.valueOf((char) c))).collect(Collectors.toSet());

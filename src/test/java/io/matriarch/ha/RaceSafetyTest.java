@@ -32,7 +32,10 @@ import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.cluster.UpgradeOperation;
+import io.matriarch.cluster.UpgradeOperation.Commit;
 import io.matriarch.ha.HaMemory.Purpose;
+import io.matriarch.harness.SampleUpgrade;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -408,5 +411,25 @@ class RaceSafetyTest {
         assertEquals(Optional.of(Rule.START_ASKS), beforePromotion(former));
         assertEquals(Optional.empty(), beforePromotion(former.asked(Purpose.GIVE_UP).answer(B, replicaAt(5000))));
         assertEquals(Optional.of(Rule.RELEASE_STALE_DATA), beforePromotion(former.answer(C, replicaAt(5001))));
+    }
+
+    /** The upgraded data is in place, no primary has run with it, and the end of its WAL is unknown. */
+    private static Optional<Rule> beforeFirstStart(String clusterState) {
+        UpgradeOperation upgrade = SampleUpgrade.committed(Changes.OTHER_SYSTEM, Situation.SYSTEM).with(next ->
+                next.commit = Optional.of(new Commit(Situation.WALL, new Lsn(6000), Optional.empty(),
+                        Optional.empty())));
+        Observation s = toStart().upgrading(upgrade)
+                .postgres(Situation.stopped(PostgresRole.PRIMARY, clusterState, false)).seen();
+        UpgradeFiles installed = new UpgradeFiles(upgrade.id(), UpgradeFiles.Phase.INSTALLED, Optional.empty(), false,
+                Optional.empty(), Optional.empty(), Optional.empty());
+        Observation seen = new Observation(s.now(), s.wall(), s.cluster(), s.lock(), s.postgres(), s.peers(), s.task(),
+                s.intent(), s.settings(), s.memory(), s.cuts(), s.restore(), installed);
+        return StaleData.beforeStart(new Facts(seen, seen.memory())).map(Decision::rule);
+    }
+
+    @Test
+    void upgradedDataStartsAsThePrimaryWithoutAKnownEndOfWalOnlyAfterACleanShutdown() {
+        assertEquals(Optional.empty(), beforeFirstStart("shut down"));
+        assertEquals(Optional.of(Rule.START_READONLY), beforeFirstStart("in production"));
     }
 }

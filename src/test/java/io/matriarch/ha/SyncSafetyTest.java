@@ -343,7 +343,8 @@ class SyncSafetyTest {
     @Test
     void aPrimaryThatAwaitsItsNamesOrAStandbyIsNotSettled() {
         for (int seconds : List.of(0, 2)) {
-            assertTrue(SyncReplication.next(facts(waiting(PRIORITY, "b", seconds))).isPresent());
+            Facts waits = facts(waiting(PRIORITY, "b", seconds));
+            assertEquals(Optional.of(Facts.SOON), SyncReplication.next(waits).map(SyncReplication.Move::next));
         }
     }
 }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Removals next to a data directory that has unusual links. */
@@ -105,5 +106,19 @@ class DataLinksTest {
         live.marks().markFounding();
         Path moved = hasFailed ? live.asides().moveToFailed() : live.asides().moveAside();
         assertTrue(Files.exists(moved.resolve("pg_wal/needed")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"main, server.key, false", "main.kept-r1, pg_tblspc/16384, true", "main.kept-r1, pg_wal, false"})
+    void oneLinkOfAnyKindKeepsItsTargetAmongTheWorkingFiles(String user, String link, boolean hasTablespaces)
+            throws IOException {
+        Path needed = fileIn("main.restore/linked");
+        Path data = data(user);
+        if (!hasTablespaces) {
+            Files.delete(data.resolve("pg_tblspc"));
+        }
+        Files.createSymbolicLink(data.resolve(link), needed.getParent());
+        copy.remove();
+        assertTrue(Files.exists(needed));
     }
 }

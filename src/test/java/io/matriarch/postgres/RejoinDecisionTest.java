@@ -257,6 +257,14 @@ class RejoinDecisionTest {
         assertEquals(Step.RESTART, decision(facts, Other.PRIMARY).ofRunning(source, new Timeline(2)));
     }
 
+    @Test
+    void aSourceWithoutACommonTimelineIsNoTwin() throws Exception {
+        Facts facts = new Facts(Data.STANDBY, "2/110", "2/110");
+        facts.twin = true;
+        Identity source = new Identity(SYSTEM, new Timeline(4), new Lsn(300), false, TimelineHistory.ABSENT);
+        assertEquals(Verdict.NEED, decision(facts, Other.PRIMARY).verdict(source));
+    }
+
     private static RejoinDecision decision(Facts facts, Other other) {
         return new RejoinDecision(facts, other == Other.REMOTE_PRIMARY || other == Other.REMOTE_STANDBY);
     }

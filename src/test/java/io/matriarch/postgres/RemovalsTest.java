@@ -307,4 +307,18 @@ class RemovalsTest {
 
         assertWhole(inside);
     }
+
+    /** A full disk may refuse the new name. Here a directory is in its way. */
+    @Test
+    void noServerCanStartOnHalfRemovedDataWhoseControlFileCannotBeRenamed() throws IOException {
+        Path aside = older();
+        Files.createDirectory(aside.resolve(Removals.CONDEMNED_CONTROL));
+        Proof proof = Proof.of(Proof.Kind.ORDERED, "it was ordered",
+                () -> Files.createFile(Files.createDirectory(aside.resolve("arrived")).resolve("file")));
+
+        assertThrows(IOException.class, () -> Removals.remove(aside, proof));
+
+        assertTrue(Files.exists(aside.resolve("PG_VERSION")));
+        assertFalse(Files.exists(aside.resolve("global/pg_control")));
+    }
 }

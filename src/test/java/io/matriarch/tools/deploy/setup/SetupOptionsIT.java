@@ -71,6 +71,16 @@ class SetupOptionsIT {
         assertEquals(files, files("shop"));
     }
 
+    /** Under another scope, a restarted replica would find no leader. */
+    @Test
+    void rewrittenFilesKeepTheScope() throws Exception {
+        run(0, "", "named", NODES + " --scope 007");
+        run(0, "", "named", NODES + " --force");
+        assertEquals("007", config("named").scope());
+        run(0, "", "named", NODES + " --force --scope shop");
+        assertEquals("shop", config("named").scope());
+    }
+
     @Test
     void oneHaproxyServesBothClusters() throws Exception {
         run(0, "", "main", NODES);

@@ -53,7 +53,8 @@ public final class SetupCommand implements Callable<Integer> {
     private VersionConsent consent;
 
     @Option(names = "--scope", paramLabel = "NAME",
-            description = "Name of the PostgreSQL cluster. Default: main, or the name of the instance")
+            description = "Name of the PostgreSQL cluster. Default: main, or the name of the instance; with --force,"
+                    + " the earlier one")
     private Optional<String> scope = Optional.empty();
 
     @Option(names = "--dir", paramLabel = "DIR",
@@ -151,7 +152,8 @@ public final class SetupCommand implements Callable<Integer> {
     private ClusterPlan plan(Instance instance, boolean isNewCluster) {
         Terminal terminal = root.context().terminal();
         Placement place = isNewCluster ? placement.choose(directory) : Placement.USUAL;
-        String usualScope = instance.isPlain() ? "main" : instance.name();
+        Optional<String> earlierScope = force ? SetupBackup.earlier(directory).get("scope") : Optional.empty();
+        String usualScope = earlierScope.orElse(instance.isPlain() ? "main" : instance.name());
         if (!machines.hasNodes()) {
             scope = scope.or(() -> Optional.of(terminal.ask("Name of the PostgreSQL cluster", usualScope)));
             machines.ask(terminal);

@@ -134,6 +134,7 @@ class SetupCommandIT {
                 + ".*\nAfter=var-lib.mount\n.*RequiresMountsFor=\"" + MountOrder.USUAL_RAFT + "\"\n.*"), dropIn);
 
         String partly = TestCertificates.run("sh", "-c", setup + "--force --node m=203.0.113.2 2>&1 || echo \"failed with $?\"", matriarch, directory.toString());
+        assertTrue(partly.contains("m (203.0.113.2) was not checked for the files of another cluster"), partly);
         assertTrue(partly.contains("no route\nSent to n, 203.0.113.1\nSent to w"), partly);
         assertTrue(partly.matches("(?s).*not sent to 1 of 3 machines, for the reason above. To try again, run:\n  tar -C \\S+made [^\n]* -c m \\| ssh"
                 + " root@203.0.113.2 tar -C /etc --backup -x\nfailed with 1\n"), partly);

@@ -43,6 +43,10 @@ final class SetupSending {
                 if (code != TAR_FAILED) {
                     advice.add(login.advice(code));
                 }
+                if (probes.get(node) != 0) {
+                    advice.add(node.name() + " (" + node.hosts().get(0) + ") was not checked for the files of another"
+                            + " cluster, and the command below does not check. Repeating setup with --force does.");
+                }
             }
         }
         if (!left.isEmpty()) {

@@ -10,16 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every step towards the wanted quorum, from every state of three replicas and however many have confirmed. */
+/** Every step towards the wanted quorum, from every state of a few replicas and however many have confirmed. */
 class QuorumSafetyTest {
 
-    private static final List<Set<MemberName>> SETS = Stream.of("", "b", "c", "d", "bc", "bd", "cd", "bcd")
-            .map(letters -> Set.copyOf(letters.chars().mapToObj(c -> new MemberName(Character.toString(c))).toList()))
-            .toList();
+    private static final List<Set<MemberName>> OF_THREE = sets("", "b", "c", "d", "bc", "bd", "cd", "bcd");
+    private static final List<Set<MemberName>> OF_FOUR = Stream.concat(OF_THREE.stream(),
+            sets("e", "be", "ce", "de", "bce", "bde", "cde", "bcde").stream()).toList();
 
     private record State(SyncStep.Key key, StandbyRule rule) {
 
@@ -40,10 +40,15 @@ class QuorumSafetyTest {
         }
     }
 
-    private static List<State> states() {
+    private static List<Set<MemberName>> sets(String... words) {
+        return Stream.of(words).map(letters -> Set.copyOf(
+                letters.chars().mapToObj(c -> new MemberName(Character.toString(c))).toList())).toList();
+    }
+
+    private static List<State> states(List<Set<MemberName>> sets) {
         List<State> states = new ArrayList<>();
-        for (Set<MemberName> voters : SETS) {
-            for (Set<MemberName> names : SETS) {
+        for (Set<MemberName> voters : sets) {
+            for (Set<MemberName> names : sets) {
                 for (int quorum = 0; quorum < Math.max(1, voters.size()); quorum++) {
                     for (int number = Math.min(1, names.size()); number <= names.size(); number++) {
                         states.add(new State(new SyncStep.Key(A, quorum, voters), StandbyRule.any(number, names)));
@@ -56,12 +61,23 @@ class QuorumSafetyTest {
 
     @Test
     void aStepKeepsOrRestoresThePromiseAndCountsOnlyStandbysThatHaveConfirmed() {
-        for (State state : states()) {
-            for (Set<MemberName> active : SETS) {
+        inEveryCase(OF_THREE, QuorumSafetyTest::check);
+    }
+
+    /** With four replicas, a key may count a standby too early. {@link SyncReplication} holds such a key back. */
+    @Test
+    void withFourReplicasAStepKeepsOrRestoresThePromise() {
+        inEveryCase(OF_FOUR, QuorumSafetyTest::checkedFirstStep);
+    }
+
+    private static void inEveryCase(List<Set<MemberName>> sets, BiConsumer<State, QuorumSteps.Replicas> check) {
+        int replicas = sets.get(sets.size() - 1).size();
+        for (State state : states(sets)) {
+            for (Set<MemberName> active : sets) {
                 long waitedFor = state.rule.members().stream().filter(active::contains).count();
                 for (int confirmed = 0; confirmed <= waitedFor; confirmed++) {
-                    for (int wanted = 1; wanted <= 3; wanted++) {
-                        check(state, new QuorumSteps.Replicas(A, confirmed, active, wanted));
+                    for (int wanted = 1; wanted <= replicas; wanted++) {
+                        check.accept(state, new QuorumSteps.Replicas(A, confirmed, active, wanted));
                     }
                 }
             }
@@ -78,10 +94,15 @@ class QuorumSafetyTest {
     }
 
     private static void check(State before, QuorumSteps.Replicas replicas) {
+        State after = checkedFirstStep(before, replicas);
+        assertTrue(after.promised() <= Math.max(before.promised(), replicas.confirmed()),
+                () -> before + " " + replicas + ": " + after);
+    }
+
+    private static State checkedFirstStep(State before, QuorumSteps.Replicas replicas) {
         List<SyncStep> steps = QuorumSteps.of(before.key, before.rule, replicas);
         State after = steps.isEmpty() ? before : before.after(steps.get(0));
-        Supplier<String> what = () -> before + " " + replicas + ": " + steps;
-        assertTrue(after.keepsThePromise(), what);
-        assertTrue(after.promised() <= Math.max(before.promised(), replicas.confirmed()), what);
+        assertTrue(after.keepsThePromise(), () -> before + " " + replicas + ": " + steps);
+        return after;
     }
 }

@@ -97,6 +97,18 @@ class LeaseChangeTest {
         assertThatARejectedRenewalEndsTheHold();
     }
 
+    /** The store may yet apply the shorter lease, and give the lock to another member at its end. */
+    @Test
+    void whileAChangeIsUnansweredARenewalCountsOnlyForTheShorterLease() {
+        asksForAShorterLeaseWithoutAnAnswer(Store.EMBEDDED);
+        lease.adjust(seen());
+        keeper.poll(loops.clock.pass(1000));
+        loops.dcs.renewals.get(0).complete(new WriteResult.Applied(FIRST.epoch()));
+
+        assertTrue(keeper.hold().isValidAt(loops.clock.now()));
+        assertFalse(keeper.hold().isValidAt(loops.clock.now().plus(USUAL)));
+    }
+
     @Test
     void anUnansweredChangeDoesNotHideTheLossOfALaterLock() {
         asksForAShorterLeaseWithoutAnAnswer(Store.ETCD);

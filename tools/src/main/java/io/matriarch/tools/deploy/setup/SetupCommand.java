@@ -53,8 +53,8 @@ public final class SetupCommand implements Callable<Integer> {
     private VersionConsent consent;
 
     @Option(names = "--scope", paramLabel = "NAME",
-            description = "Name of the PostgreSQL cluster. Default: main, or the name of the instance; with --force,"
-                    + " the earlier one")
+            description = "Name of the PostgreSQL cluster. Default: main, or the name of the instance; the earlier"
+                    + " one if the files are rewritten")
     private Optional<String> scope = Optional.empty();
 
     @Option(names = "--dir", paramLabel = "DIR",
@@ -152,7 +152,8 @@ public final class SetupCommand implements Callable<Integer> {
     private ClusterPlan plan(Instance instance, boolean isNewCluster) {
         Terminal terminal = root.context().terminal();
         Placement place = isNewCluster ? placement.choose(directory) : Placement.USUAL;
-        Optional<String> earlierScope = force ? SetupBackup.earlier(directory).get("scope") : Optional.empty();
+        boolean keepsScope = standbyOf.isEmpty() && (force || adopt.isPresent());
+        Optional<String> earlierScope = keepsScope ? SetupBackup.earlier(directory).get("scope") : Optional.empty();
         String usualScope = earlierScope.orElse(instance.isPlain() ? "main" : instance.name());
         if (!machines.hasNodes()) {
             scope = scope.or(() -> Optional.of(terminal.ask("Name of the PostgreSQL cluster", usualScope)));

@@ -42,7 +42,11 @@ public final class ClusterCertificates {
         this.clients = clients;
     }
 
-    /** @throws TlsException when the directory holds something already */
+    /**
+     * Creates the CAs in a directory.
+     *
+     * @throws TlsException when the directory holds something already
+     */
     public static ClusterCertificates create(Path directory) throws TlsException, IOException {
         return create(directory, Optional.empty());
     }
@@ -107,12 +111,20 @@ public final class ClusterCertificates {
         copy(peers.certificate(), own.resolve(PEERS + ".crt"));
     }
 
-    /** @param hosts where the node is reached; clients on the node itself may use the loopback address as well */
+    /**
+     * Issues a node's certificates.
+     *
+     * @param hosts where the node is reached; clients on the node itself may use the loopback address as well
+     */
     public void node(String name, List<String> hosts, int days) throws TlsException, IOException {
         node(name, hosts, List.of(), days);
     }
 
-    /** @param proxies further names under which clients reach the node; they are not valid on the Raft port */
+    /**
+     * Issues the certificates of a node behind proxies.
+     *
+     * @param proxies further names under which clients reach the node; they are not valid on the Raft port
+     */
     public void node(String name, List<String> hosts, List<String> proxies, int days) throws TlsException, IOException {
         peer(name, hosts, days);
         Path own = directory.resolve(name);

@@ -35,7 +35,11 @@ public final class SetupSteps {
         this.instance = plan.placement().instance();
     }
 
-    /** @param kept whether the passwords are those of before */
+    /**
+     * Returns the text that describes the written files.
+     *
+     * @param kept whether the passwords are those of before
+     */
     public String written(boolean kept, Path dataDirectory) {
         StringBuilder out = new StringBuilder("Written to ").append(directory).append(kept ? ", with the existing passwords and CAs" : "")
                 .append(". Read access to this directory gives full control of the cluster.\n").append(backup()).append('\n');
@@ -103,7 +107,11 @@ public final class SetupSteps {
                 + ", and log in with restapi.authentication from matriarch.yml.";
     }
 
-    /** @param proxy the name under which clients reach HAProxy, if the certificates have one */
+    /**
+     * Returns the text that explains how to connect.
+     *
+     * @param proxy the name under which clients reach HAProxy, if the certificates have one
+     */
     public String toConnect(Optional<String> proxy) {
         boolean usualPort = port(Port.POSTGRES) == ClusterNode.POSTGRES_PORT;
         String option = usualPort ? "" : " --port " + port(Port.POSTGRES);

@@ -88,7 +88,11 @@ public final class Adoption {
         others = nodes.stream().filter(node -> !node.equals(source)).toList();
     }
 
-    /** @param check whether {@code setup --check} must pass on the other nodes */
+    /**
+     * Returns the steps of the adoption.
+     *
+     * @param check whether {@code setup --check} must pass on the other nodes
+     */
     public Procedure plan(boolean check) {
         boolean agentRuns = !LocalServer.agentUnit("ActiveState").matches("inactive|failed");
         boolean handedOver = server.isPrepared() && LocalServer.agentUnit("UnitFileState").equals("enabled") && (agentRuns || server.postmaster().isEmpty());

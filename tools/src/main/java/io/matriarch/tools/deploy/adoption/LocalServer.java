@@ -30,7 +30,11 @@ public record LocalServer(Path dataDirectory) {
     private static final int PORT = 3;
     private static final int SOCKET_DIRECTORY = 4;
 
-    /** @param name a Debian cluster such as {@code 15/main}, or a data directory */
+    /**
+     * Finds a server on this machine.
+     *
+     * @param name a Debian cluster such as {@code 15/main}, or a data directory
+     */
     public static LocalServer find(String name) {
         Path data = Path.of(name).toAbsolutePath().normalize();
         if (name.matches("\\d+/[\\w.-]+") && Files.isDirectory(Path.of("/etc/postgresql", name))) {

@@ -58,7 +58,11 @@ public final class CertificateRotation {
         directory = deployment.directory();
     }
 
-    /** @param confirms asks the operator a question */
+    /**
+     * Returns the steps of the rotation.
+     *
+     * @param confirms asks the operator a question
+     */
     public Procedure plan(Instant now, Predicate<String> confirms) {
         List<ClusterNode> members = members();
         ClusterTls tls = read(members);

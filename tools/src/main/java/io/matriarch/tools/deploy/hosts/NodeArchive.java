@@ -17,7 +17,11 @@ public final class NodeArchive {
     private NodeArchive() {
     }
 
-    /** @param files names in the node's subdirectory; all of them if there is none */
+    /**
+     * Returns the command that packs a node's files.
+     *
+     * @param files names in the node's subdirectory; all of them if there is none
+     */
     public static String packing(Path directory, Node node, Instance instance, List<String> files) {
         return "tar -C " + ShellWord.of(directory.toString()) + " --owner=postgres --group=postgres --transform 's,^"
                 + node.name() + "," + instance.directoryName() + ",' -c "

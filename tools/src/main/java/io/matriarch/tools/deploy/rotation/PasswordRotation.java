@@ -52,7 +52,11 @@ public final class PasswordRotation {
         nodes = deployment.members(deployment.cluster().group()).stream().filter(node -> !node.isWitness()).toList();
     }
 
-    /** @param generated the new passwords, unless an interrupted rotation has chosen others */
+    /**
+     * Returns the steps of the rotation.
+     *
+     * @param generated the new passwords, unless an interrupted rotation has chosen others
+     */
     public Procedure plan(Passwords generated) {
         Procedure procedure = new Procedure();
         requireHealthy(procedure);

@@ -26,7 +26,7 @@ public final class AsideDirectories {
         this.data = data;
     }
 
-    /** Why the data could not be moved aside and made anew with these options of pg_basebackup, with the way out. */
+    /** Returns why the data cannot be moved aside and cloned with these pg_basebackup options, and the remedy. */
     public Optional<String> obstacle(List<String> options) throws IOException {
         Optional<String> staging = data.staging().obstacle();
         return staging.isPresent() ? staging : data.outer().obstacle(options);
@@ -67,7 +67,7 @@ public final class AsideDirectories {
         return data.sibling("aside-" + number);
     }
 
-    /** Moves a cluster that failed to be founded away; an earlier failed one is replaced. */
+    /** Moves the data of a failed bootstrap aside, and replaces that of an earlier one. */
     Path moveToFailed() throws IOException {
         Path failed = data.sibling("failed");
         data.marks().requireUnfinished();

@@ -22,7 +22,7 @@ record LocalRejoinFacts(Operations.Parts parts, ControlFile.Contents contents, U
     /** Covers the header of a record, which has its checksum, even if a page header comes in between. */
     private static final int FIRST_RECORD = 48;
 
-    /** Reads the control file anew. */
+    /** Reads the control file again. */
     static LocalRejoinFacts read(Operations.Parts parts, UpstreamServer upstream) throws IOException {
         ControlFile.Contents contents = parts.control().read()
                 .orElseThrow(() -> new IOException("the control file cannot be read"));

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every step towards the wanted quorum, from every state of a few replicas and however many have confirmed. */
@@ -66,6 +67,7 @@ class QuorumSafetyTest {
 
     /** With four replicas, a key may count a standby too early. {@link SyncReplication} holds such a key back. */
     @Test
+    @Tag("exhaustive") // too slow to be repeated for each mutant
     void withFourReplicasAStepKeepsOrRestoresThePromise() {
         inEveryCase(OF_FOUR, QuorumSafetyTest::checkedFirstStep);
     }

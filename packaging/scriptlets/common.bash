@@ -30,13 +30,8 @@ is_restart_pending() {
     [ -d /run/systemd/system ] && [[ $(systemctl list-jobs --no-legend 'matriarch*') == *' restart '* ]]
 }
 
-# A reload makes systemd forget the extended timeout of a postponed restart, and stop that primary.
 reload_units() {
-    if is_restart_pending; then
-        echo "matriarch: a restart of the agent is pending. When it is complete, run: systemctl daemon-reload"
-    elif [ -d /run/systemd/system ]; then
-        systemctl --system daemon-reload >/dev/null || true
-    fi
+    if [ -d /run/systemd/system ]; then systemctl --system daemon-reload >/dev/null || true; fi
 }
 
 # Debian's wrapper obeys policy-rc.d. A starved primary postpones its restart, whose job then stays with systemd.

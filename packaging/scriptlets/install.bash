@@ -127,7 +127,6 @@ upgrade_agent() {
     if [ -n "$(outdated)" ] && is_restart_pending; then
         echo "matriarch: the agent has postponed its restart, because this primary is starved of CPU."
         echo "  It restarts with $version when the load is lower, or after a switchover."
-        echo "  Until then, systemctl daemon-reload stops this primary; other packages may run that command."
     elif [ -n "$(outdated)" ]; then
         echo "matriarch: the agent keeps running its current version; $version runs after its next start."
         echo "  Restarting the agent does not interrupt PostgreSQL or its clients."

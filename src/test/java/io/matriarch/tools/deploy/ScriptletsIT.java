@@ -41,21 +41,6 @@ class ScriptletsIT {
     }
 
     @Test
-    void systemdIsNotReloadedWhileARestartIsPostponed() {
-        String common = ClusterDirectory.read(SCRIPTS.resolve("common.bash")).replace("/run/systemd/system", "/");
-        String systemd = """
-                exec 3>&1
-                systemctl() { case $* in list-jobs*) echo "${job:-}" ;; *daemon-reload) echo reloaded >&3 ;; esac; }
-                """;
-        String output = ShellHosts.local("bash", systemd + common + """
-                reload_units
-                job='7 matriarch.service restart running' reload_units
-                """);
-        assertEquals(List.of("reloaded", "matriarch: a restart of the agent is pending. When it is complete, run:"
-                + " systemctl daemon-reload"), output.lines().toList());
-    }
-
-    @Test
     void anUpgradeRestartsTheActiveInstances() {
         String scripts = ClusterDirectory.read(SCRIPTS.resolve("common.bash"))
                 + ClusterDirectory.read(SCRIPTS.resolve("install.bash"));

@@ -7,13 +7,17 @@ import io.matriarch.postgres.OuterDirectories;
 import io.matriarch.postgres.UpstreamServer;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.BufferedReader;
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
@@ -22,9 +26,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
@@ -44,6 +48,7 @@ final class CatalogPack {
     /** In the new data directory. Base backups and pg_rewind skip names that begin like this. */
     static final String FILE = "pgsql_tmp.upgrade_pack";
     private static final String INDEX = "index";
+    private static final String LINK = "link\t";
     private static final int CHUNK = 4 << 20;
     private static final Duration ANSWER = Duration.ofSeconds(30);
     private static final Pattern RELATION_FILE = Pattern.compile("(\\d+)(_fsm|_vm)?(\\.\\d+)?");
@@ -53,53 +58,23 @@ final class CatalogPack {
 
     /**
      * Writes the pack into the converted data. The index has one line for each tablespace and each link, with tabs
-     * between the fields: {@code tablespace NEW-OID OLD-OID}, and {@code link NEW-PATH OLD-PATH SIZE}.
+     * between the fields: {@code tablespace NEW-OID OLD-OID}, and after those {@code link NEW-PATH OLD-PATH SIZE}.
      *
      * @param origin see {@link #origin}
      */
     static void write(String origin, Path old, Path fresh) throws IOException {
-        Map<Object, Path> oldFiles = new HashMap<>();
-        for (Path file : contents(old)) {
-            oldFiles.put(attributes(file).fileKey(), old.relativize(file));
-        }
-        StringBuilder index = new StringBuilder("origin\t" + origin + "\n");
-        Map<Long, Path> oldLocations = DataExchange.locations(old);
-        DataExchange.locations(fresh).forEach((oid, location) -> oldLocations.forEach((oldOid, oldLocation) -> {
-            if (location.equals(oldLocation)) {
-                index.append("tablespace\t").append(oid).append('\t').append(oldOid).append('\n');
-            }
-        }));
-        List<Path> packed = new ArrayList<>();
-        for (Path file : contents(fresh)) {
-            BasicFileAttributes attributes = attributes(file);
-            Path linked = oldFiles.get(attributes.fileKey());
-            if (linked == null && !fresh.relativize(file.getParent()).startsWith("pg_replslot")) {
-                packed.add(file);
-            } else if (linked != null && !isUnlogged(file)) {
-                index.append("link\t").append(fresh.relativize(file)).append('\t').append(linked).append('\t')
-                        .append(attributes.size()).append('\n');
-            }
-        }
-        zip(fresh, index.toString(), packed);
-    }
-
-    /**
-     * Names the state of stopped data, which a follower must share with the primary. It takes over the primary's
-     * control file, so its pages must have checksums if that says so. A pack of 0.2.0 does not say, and never matches.
-     */
-    static String origin(ControlData data) {
-        return data.systemIdentifier() + " " + data.checkpointTimeline() + " " + data.checkpoint()
-                + " data_checksums=" + (data.dataChecksums() ? "on" : "off");
-    }
-
-    private static void zip(Path fresh, String index, List<Path> files) throws IOException {
         Path pack = fresh.resolve(FILE);
         Files.createFile(pack, PosixFilePermissions.asFileAttribute(DurableFiles.mode(false)));
         try (ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(pack), CHUNK))) {
             zip.setLevel(Deflater.NO_COMPRESSION); // clients wait meanwhile
             zip.putNextEntry(new ZipEntry(INDEX));
-            zip.write(index.getBytes(StandardCharsets.UTF_8));
-            for (Path file : files) {
+            Writer index = new BufferedWriter(new OutputStreamWriter(zip, StandardCharsets.UTF_8));
+            index.write("origin\t" + origin + "\n");
+            writeTablespaces(index, old, fresh);
+            List<Path> packed = writeLinks(index, old, fresh);
+            index.flush();
+            packed.remove(pack);
+            for (Path file : packed) {
                 boolean isDirectory = Files.isDirectory(file);
                 zip.putNextEntry(new ZipEntry(fresh.relativize(file) + (isDirectory ? "/" : "")));
                 if (!isDirectory) {
@@ -109,22 +84,41 @@ final class CatalogPack {
         }
     }
 
-    /** Lists the files and directories of the data, with those in its tablespaces, parents first. */
-    private static List<Path> contents(Path data) throws IOException {
-        List<Path> all = new ArrayList<>(DataDirectory.below(data));
-        all.removeIf(Files::isSymbolicLink);
-        String own = DataExchange.ofVersion(new DataDirectory(data).majorVersion().orElseThrow());
-        for (Path link : DataDirectory.entries(data.resolve("pg_tblspc"))) {
-            for (Path files : DataDirectory.entries(link.resolve("."), own)) {
-                all.add(files.normalize());
-                all.addAll(DataDirectory.below(files.normalize()));
+    private static void writeTablespaces(Writer index, Path old, Path fresh) throws IOException {
+        Map<Long, Path> oldLocations = DataExchange.locations(old);
+        for (Map.Entry<Long, Path> now : DataExchange.locations(fresh).entrySet()) {
+            for (Map.Entry<Long, Path> before : oldLocations.entrySet()) {
+                if (now.getValue().equals(before.getValue())) {
+                    index.write("tablespace\t" + now.getKey() + "\t" + before.getKey() + "\n");
+                }
             }
         }
-        return all;
     }
 
-    private static BasicFileAttributes attributes(Path file) throws IOException {
-        return Files.readAttributes(file, BasicFileAttributes.class);
+    /** Returns the files and directories that are not linked, parents first. */
+    private static List<Path> writeLinks(Writer index, Path old, Path fresh) throws IOException {
+        List<Path> packed = new ArrayList<>();
+        try (FileNames oldNames = new FileNames(old)) {
+            oldNames.read();
+            FileNames.walk(fresh, (file, attributes) -> {
+                Optional<String> linked = oldNames.of(attributes);
+                if (linked.isEmpty() && !fresh.relativize(file.getParent()).startsWith("pg_replslot")) {
+                    packed.add(file);
+                } else if (linked.isPresent() && !isUnlogged(file)) {
+                    index.write(LINK + fresh.relativize(file) + "\t" + linked.get() + "\t" + attributes.size() + "\n");
+                }
+            });
+        }
+        return packed;
+    }
+
+    /**
+     * Names the state of stopped data, which a follower must share with the primary. It takes over the primary's
+     * control file, so its pages must have checksums if that says so. A pack of 0.2.0 does not say, and never matches.
+     */
+    static String origin(ControlData data) {
+        return data.systemIdentifier() + " " + data.checkpointTimeline() + " " + data.checkpoint()
+                + " data_checksums=" + (data.dataChecksums() ? "on" : "off");
     }
 
     /** A replica has only the init fork of an unlogged relation. */
@@ -174,10 +168,13 @@ final class CatalogPack {
     static void unpack(String origin, Path pack, Path old, Path fresh, LongConsumer progress) throws IOException {
         Set<PosixFilePermission> directoryMode = Files.getPosixFilePermissions(old);
         Set<PosixFilePermission> fileMode = DurableFiles.mode(new DataDirectory(old).groupMayRead());
-        try (ZipInputStream zip = new ZipInputStream(new BufferedInputStream(Files.newInputStream(pack), CHUNK))) {
-            boolean hasIndex = zip.getNextEntry() != null;
-            List<String> index = new String(zip.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-            if (!hasIndex || !index.contains("origin\t" + origin)) {
+        try (ZipInputStream zip = open(pack)) {
+            BufferedReader whole = index(zip);
+            List<String> index = new ArrayList<>();
+            for (String line = whole.readLine(); line != null && !line.startsWith(LINK); line = whole.readLine()) {
+                index.add(line);
+            }
+            if (!index.contains("origin\t" + origin)) {
                 throw new IOException("the local data is not at the checkpoint that the primary has upgraded, or is"
                         + " not known to have its settings: " + origin + ", but the pack has "
                         + lines(index, "origin").stream().map(fields -> fields.get(fields.size() - 1)).toList());
@@ -197,14 +194,30 @@ final class CatalogPack {
                     Files.setPosixFilePermissions(file, fileMode);
                 }
             }
-            for (List<String> link : lines(index, "link")) {
-                long size = Long.parseLong(link.get(3));
-                link(inside(old, link.get(2)), inside(fresh, link.get(1)), size == 0, fileMode);
-                progress.accept(size);
+        }
+        try (ZipInputStream zip = open(pack)) {
+            BufferedReader index = index(zip);
+            for (String line = index.readLine(); line != null; line = index.readLine()) {
+                if (line.startsWith(LINK)) {
+                    String[] link = line.split("\t", -1);
+                    long size = Long.parseLong(link[3]);
+                    link(inside(old, link[2]), inside(fresh, link[1]), size == 0, fileMode);
+                    progress.accept(size);
+                }
             }
         }
         // Unlike the stream, this fails on a file that is cut off between two entries.
         new ZipFile(pack.toFile()).close();
+    }
+
+    private static ZipInputStream open(Path pack) throws IOException {
+        return new ZipInputStream(new BufferedInputStream(Files.newInputStream(pack), CHUNK));
+    }
+
+    /** The index is the first entry. Without one, the reader is at its end. */
+    private static BufferedReader index(ZipInputStream zip) throws IOException {
+        zip.getNextEntry();
+        return new BufferedReader(new InputStreamReader(zip, StandardCharsets.UTF_8));
     }
 
     /** A replica may lack the maps of a table, which are rebuilt, and files without pages. */

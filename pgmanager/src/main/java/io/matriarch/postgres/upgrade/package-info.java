@@ -6,7 +6,7 @@
  * <li>The check: {@link UpgradeCheck}, {@link UpgradeInventory}, {@link UpgradeFindings}, {@link UpgradeRehearsal},
  * {@link UnrehearsedCheck}, {@link ScratchCluster}
  * <li>The conversion: {@link UpgradeSteps}, {@link UpgradeSettings}, {@link PgUpgrade}, {@link PgUpgradeOutput},
- * {@link StrayWrites}, {@link DataExchange}, {@link CatalogPack}
+ * {@link StrayWrites}, {@link DataExchange}, {@link CatalogPack}, {@link FileNames}
  * <li>After the first start: {@link UpgradeAftercare}
  * </ul>
  */

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.GuardKill;
+import io.matriarch.config.OwnThread;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -33,6 +35,7 @@ final class ServerLog {
             + "|could not receive data from WAL|could not start WAL streaming)");
 
     private final Path file;
+    private final AtomicBoolean moving = new AtomicBoolean();
 
     ServerLog(DataDirectory dataDirectory) {
         Path real = dataDirectory.realPath();
@@ -46,7 +49,6 @@ final class ServerLog {
 
     /** Makes the file usable and returns its size, which is where the output of the next server begins. */
     long prepare() throws IOException {
-        bound();
         if (!Files.exists(file)) {
             Files.createFile(file, java.nio.file.attribute.PosixFilePermissions.asFileAttribute(
                     java.nio.file.attribute.PosixFilePermissions.fromString("rw-------")));
@@ -55,8 +57,15 @@ final class ServerLog {
         return Files.size(file);
     }
 
-    /** Moves the content away when there is too much; a running server goes on writing at the beginning. */
+    /** Returns at once: a busy server logs gigabytes, and the disk may hang. Only one move runs at a time. */
     void bound() {
+        if (moving.compareAndSet(false, true)) {
+            new OwnThread("server-log").execute(this::moveExcess);
+        }
+    }
+
+    /** Moves the content away when there is too much; a running server goes on writing at the beginning. */
+    private void moveExcess() {
         try {
             if (Files.exists(file) && Files.size(file) > LARGEST) {
                 Files.copy(file, file.resolveSibling(file.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);
@@ -66,6 +75,8 @@ final class ServerLog {
             }
         } catch (IOException e) {
             LOG.warn("cannot bound {}: {}", file, e.getMessage());
+        } finally {
+            moving.set(false);
         }
     }
 

@@ -262,6 +262,7 @@ final class Heartbeat implements AutoCloseable {
             progress.logsIn();
             connection = Connections.openToLook(target.get(), "Patroni heartbeat", LOGIN, STATEMENT);
             LocalSql.ask(connection, "SELECT set_config('lock_timeout', '2s', false)");
+            LocalSql.ask(connection, SessionOptions.UNLOGGED);
             connection.setNetworkTimeout(Runnable::run, ANSWER_MILLIS);
         }
         return connection;

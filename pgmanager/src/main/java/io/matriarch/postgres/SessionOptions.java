@@ -19,6 +19,14 @@ public final class SessionOptions {
     static final String PLAIN = WRITABLE + " -c default_transaction_isolation=read\\ committed -c lock_timeout=0 -c role=none"
             + " -c search_path=pg_catalog -c standard_conforming_strings=on";
 
+    /** Keeps a session's statements out of the server's log. As options, these would lock out any other role. */
+    static final String UNLOGGED = """
+            SELECT set_config('log_statement', 'none', false), set_config('log_duration', 'off', false),
+                set_config('log_min_duration_statement', '-1', false),
+                set_config('log_min_duration_sample', '-1', false),
+                set_config('log_transaction_sample_rate', '0', false)
+            WHERE current_setting('is_superuser')::bool""";
+
     private static final int HAS_IDLE_TIMEOUT = 14;
     private static final int HAS_TRANSACTION_TIMEOUT = 17;
 

@@ -38,6 +38,13 @@ class RouterReaderTest {
     }
 
     @Test
+    void theFallbackToThePrimaryIsOptional() throws ConfigException {
+        LoadedRouter loaded = load("{listen: 127.0.0.1:5000, members: [a], fallback_to_primary: true}");
+        assertEquals(List.of(), loaded.warnings());
+        assertTrue(loaded.router().orElseThrow().fallbackToPrimary());
+    }
+
+    @Test
     void tagsAreAsHealthChecksCompareThem() throws ConfigException {
         assertEquals(Map.of("site", "East", "reports", "true", "rack", "7"),
                 load("{listen: 'a:1', members: a, tags: {site: East, reports: yes, rack: 7}}").router().orElseThrow().filter().tags());

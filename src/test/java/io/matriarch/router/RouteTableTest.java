@@ -94,6 +94,21 @@ class RouteTableTest {
     }
 
     @Test
+    void readersFallBackToThePrimaryOnlyWhileNoReplicaQualifiesAndAreHeldThere() {
+        Server lagging = new Server(Optional.empty(), false, false, Optional.empty(), Optional.empty());
+        says("a", lead(10, "a"), true);
+        table.hear(report("b", lead(10, "a"), lagging), to("b"), now);
+        assertEquals(List.of(), after(0).replicas().targets());
+        assertEquals(to("a"), after(0).withFallbackToPrimary().replicas());
+        says("a", held(11, 10), true);
+        String held = after(0).withFallbackToPrimary().replicas().toString();
+        assertTrue(held.matches("wait: no replica runs .*; a is about to stop.*"), held);
+        says("b", lead(12, "a"), false);
+        assertEquals(to("b"), after(0).withFallbackToPrimary().replicas());
+        assertEquals(Routes.NONE, Routes.NONE.withFallbackToPrimary());
+    }
+
+    @Test
     void aPrimaryThatLeadsWithoutTheStoreServes() {
         says("a", new Lead(0, Optional.empty(), 0, Optional.empty()), false);
         says("b", lead(0, "b"), true);

@@ -235,6 +235,22 @@ class RouterTest {
     }
 
     @Test
+    void aReaderThatFellBackToThePrimaryStaysUntilAnotherMemberLeads() throws IOException {
+        openReplicaPort();
+        leads("a", 1, server.getLocalPort());
+        router.route(router.routes().withFallbackToPrimary());
+        Socket reader = reader();
+        Socket accepted = patient(server.accept());
+        assertJoined(reader, accepted);
+        ServerSocket recovered = listen(0);
+        replica("a", "b", recovered);
+        assertJoined(reader(), patient(recovered.accept()));
+        assertJoined(reader, accepted);
+        leads("b", 2, recovered.getLocalPort());
+        assertEquals("", rest(reader));
+    }
+
+    @Test
     void aCancelRequestReachesEveryReplicaOnWhichItsClientHasASession() throws IOException {
         openReplicaPort();
         ServerSocket second = listen(0);

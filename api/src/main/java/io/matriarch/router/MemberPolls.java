@@ -133,7 +133,8 @@ public final class MemberPolls implements AutoCloseable {
     }
 
     private synchronized void publish() {
-        Routes routes = table.routes(ticker.now(), config.hold());
+        Routes strict = table.routes(ticker.now(), config.hold());
+        Routes routes = config.fallbackToPrimary() ? strict.withFallbackToPrimary() : strict;
         if (closed || routes.equals(told)) {
             return;
         }

@@ -54,6 +54,7 @@ final class Session {
     private Runnable cancelTimer;
     private SocketChannel server;
     private Target target;
+    private Port endsAs;
     private Relay relay;
     private DeadConnections.Ends ends;
     /** What has been read from the client before a server accepted; null if nothing. */
@@ -122,7 +123,7 @@ final class Session {
             retry();
         } else if (state == State.CONNECTING && !routes.of(port).targets().contains(target)) {
             route();
-        } else if (state == State.RELAYING && routes.ends(port, target.member(), epoch)) {
+        } else if (state == State.RELAYING && routes.ends(endsAs, target.member(), epoch)) {
             close();
         }
     }
@@ -159,6 +160,7 @@ final class Session {
         enter(State.CONNECTING);
         target = choice.pick(affinity, failures);
         epoch = routes.epoch();
+        endsAs = routes.ruleFor(port, target);
         try {
             server = SocketChannel.open();
             prepare(server, SERVER_KEEPALIVE_SECONDS);

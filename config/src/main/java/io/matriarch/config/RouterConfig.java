@@ -14,9 +14,15 @@ import java.util.Optional;
  * @param allow    clients from other networks are turned away
  * @param members  REST APIs to begin with, as {@code http(s)://host:port}; they tell of the other members
  * @param scope    members of another cluster are ignored; empty for that of the first answer
+ * @param fallbackToPrimary whether clients of {@code replicas} go to the primary while no replica qualifies
  */
 public record RouterConfig(HostPort listen, Optional<HostPort> replicas, Duration hold, List<Network> allow, ReplicaFilter filter,
-                           Limits limits, List<String> members, Optional<String> scope) {
+                           Limits limits, List<String> members, Optional<String> scope, boolean fallbackToPrimary) {
+
+    public RouterConfig(HostPort listen, Optional<HostPort> replicas, Duration hold, List<Network> allow,
+                        ReplicaFilter filter, Limits limits, List<String> members, Optional<String> scope) {
+        this(listen, replicas, hold, allow, filter, limits, members, scope, false);
+    }
 
     /**
      * Which replicas get clients.

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 /** Reads the section {@code router}. */
 final class RouterReader {
 
-    private static final List<String> KEYS = List.of("listen", "replicas", "hold", "allow", "max_lag", "tags", "max_connections", "max_waiting", "members");
+    private static final List<String> KEYS = List.of("listen", "replicas", "hold", "allow", "max_lag", "tags",
+            "fallback_to_primary", "max_connections", "max_waiting", "members");
     private static final List<String> THIS_MACHINE = List.of("127.0.0.0/8", "::1");
     private static final String MEMBERS = "the REST APIs of some members, for example [10.0.0.11:8008, https://10.0.0.12:8008]";
     private static final Pattern URL = Pattern.compile("(?:(https?)://)?([^/@]+)(?:/|/patroni)?");
@@ -47,7 +48,9 @@ final class RouterReader {
         RouterConfig.Limits limits = new RouterConfig.Limits((int) section.number("max_connections", 10_000, 1, 20_000),
                 (int) section.number("max_waiting", 1_000, 0, 20_000));
         List<String> members = members(section, ownApi);
-        return listen.map(address -> new RouterConfig(address, replicas, hold, allow, filter, limits, members, scope));
+        boolean fallback = section.flag("fallback_to_primary", false);
+        return listen.map(address ->
+                new RouterConfig(address, replicas, hold, allow, filter, limits, members, scope, fallback));
     }
 
     static boolean namesMembers(Section top) {

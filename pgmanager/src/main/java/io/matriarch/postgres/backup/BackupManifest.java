@@ -86,7 +86,8 @@ final class BackupManifest {
             String path = base + extension;
             boolean isThere = bundled ? stored.sizeOf(path) >= offset + size : stored.has(path, size);
             if (isThere) {
-                checksum(file).ifPresent(checksum -> pieces.accept(new Piece(path, offset, size, checksum)));
+                String shared = bundled ? path.intern() : path; // a bundle has thousands of pieces
+                checksum(file).ifPresent(checksum -> pieces.accept(new Piece(shared, offset, size, checksum)));
             }
             if (isThere || stored.isBehindLink(path)) {
                 return Optional.empty();

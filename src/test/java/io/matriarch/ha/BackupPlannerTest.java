@@ -127,7 +127,9 @@ class BackupPlannerTest {
     void aTestWithoutSpaceIsRefusedAndNeverRunsOnThePrimary() {
         space = false;
         state = state.asking("t", Kind.TEST);
-        assertEquals(Optional.of(new BackupPlanner.Refuse("no running replica has free space for a second copy of the data", List.of("t"))), planner().next());
+        assertEquals(Optional.of(new BackupPlanner.Refuse("no running replica has free space for a second copy of the"
+                + " data; if the volume compresses data, lower backup.copy_space_percent in the member's configuration"
+                + " file", List.of("t"))), planner().next());
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** An ext4 file system in a file, which a test can fill and freeze. Needs root and a loop device; the test is skipped without them. */
 public final class LoopVolume implements AutoCloseable {
@@ -49,13 +50,25 @@ public final class LoopVolume implements AutoCloseable {
 
     /** Mounts a new file system on a directory, for the user of PostgreSQL. The image is a sparse file in memory. */
     public static LoopVolume mount(Path directory, int megabytes) throws IOException {
+        return mount(directory, megabytes, "loop,noinit_itable",
+                List.of("mkfs.ext4", "-q", "-m", "0", "-b", "4096", "-E", "lazy_itable_init=1,lazy_journal_init=1"));
+    }
+
+    /** As {@link #mount}, with btrfs. The test is skipped if the kernel has not loaded that. */
+    public static LoopVolume compressing(Path directory, int megabytes) throws IOException {
+        assumeTrue(Files.readString(Path.of("/proc/filesystems")).contains("btrfs"), "needs btrfs in the kernel");
+        return mount(directory, megabytes, "loop,compress-force=lzo", List.of(Program.MKFS_BTRFS.command(), "-q"));
+    }
+
+    private static LoopVolume mount(Path directory, int megabytes, String options, List<String> mkfs)
+            throws IOException {
         assumeAvailable();
         Path image = Files.createTempFile(Path.of("/dev/shm"), "matriarch-volume", ".img");
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength((long) megabytes << 20);
         }
-        Shell.must(List.of("mkfs.ext4", "-q", "-m", "0", "-b", "4096", "-E", "lazy_itable_init=1,lazy_journal_init=1", image.toString()));
-        Shell.must(List.of("mount", "-o", "loop,noinit_itable", image.toString(), Files.createDirectories(directory).toString()));
+        Shell.must(Stream.concat(mkfs.stream(), Stream.of(image.toString())).toList());
+        Shell.must(List.of("mount", "-o", options, image.toString(), Files.createDirectories(directory).toString()));
         ServerAccount.choose().give(directory);
         return new LoopVolume(image, directory);
     }

@@ -30,6 +30,7 @@ public enum Program {
     HAPROXY("haproxy", "haproxy"),
     INSMOD("insmod", "kmod"),
     IP("ip", "iproute2"),
+    MKFS_BTRFS("mkfs.btrfs", "btrfs-progs"),
     MKDOCS("mkdocs", "mkdocs mkdocs-material"),
     MMDEBSTRAP("mmdebstrap", "mmdebstrap"),
     NFT("nft", "nftables"),

@@ -14,17 +14,26 @@ import java.util.TreeMap;
  * @param credentials for all kinds of storage, by the names of pgBackRest's options
  * @param program    pgBackRest, if it is not in the search path
  * @param options    further options of pgBackRest, which take precedence over those of the dynamic configuration
+ * @param copySpacePercent the free space that a copy of a backup needs, relative to its size; empty for an estimate
  */
 @Internal
 public record BackupAccess(Optional<Secret> passphrase, boolean emptyPassphrase, Map<String, Secret> credentials, Optional<Path> program,
-                           Map<String, String> options) {
+                           Map<String, String> options, Optional<Long> copySpacePercent) {
 
+    /** The end of each refusal for lack of space. */
+    public static final String SPACE_OVERRIDE = "if the volume compresses data, lower backup.copy_space_percent in the"
+            + " member's configuration file";
     public static final BackupAccess NONE = new BackupAccess(Optional.empty(), false, Map.of(), Optional.empty(), Map.of());
     public static final String EMPTY_PASSPHRASE = "backup.passphrase is empty, so no repository is created. Set it, or remove the key for backups without encryption";
     /** For each kind of storage, its keys and the ends of the names of their options. */
     private static final Map<String, Map<String, String>> CREDENTIALS = Map.of("s3", Map.of("key", "key", "secret", "key-secret"),
             "azure", Map.of("key", "key"), "gcs", Map.of("key_file", "key"), "sftp", Map.of("key_file", "private-key-file",
                     "key_passphrase", "private-key-passphrase", "public_key_file", "public-key-file", "known_hosts", "known-host"));
+
+    public BackupAccess(Optional<Secret> passphrase, boolean emptyPassphrase, Map<String, Secret> credentials,
+            Optional<Path> program, Map<String, String> options) {
+        this(passphrase, emptyPassphrase, credentials, program, options, Optional.empty());
+    }
 
     static BackupAccess read(Section top) {
         Section backup = top.child(BackupSettings.KEY, "BACKUP_");
@@ -47,7 +56,10 @@ public record BackupAccess(Optional<Secret> passphrase, boolean emptyPassphrase,
             BackupOptions.check(backup, options);
             return options;
         });
-        return new BackupAccess(line(backup, "passphrase"), empty, credentials, backup.file("program"), options);
+        Optional<Long> percent = backup.has("copy_space_percent")
+                ? Optional.of(backup.number("copy_space_percent", 125, 0, 1000)) : Optional.empty();
+        return new BackupAccess(line(backup, "passphrase"), empty, credentials, backup.file("program"), options,
+                percent);
     }
 
     /** pgBackRest reads one line, and removes the spaces around it. */

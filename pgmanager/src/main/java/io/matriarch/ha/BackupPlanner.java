@@ -16,6 +16,7 @@ import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.UpgradeOperation;
+import io.matriarch.config.BackupAccess;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.Internal;
 import java.time.Duration;
@@ -208,7 +209,8 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
         }
         return Optional.of(new Refuse(restoring ? "a restore is under way; see 'matriarch restore show'" : backup.isEmpty()
                 ? "there is no backup to test, and the last attempt failed; see 'matriarch backup list'"
-                : "no running replica has free space for a second copy of the data", requests));
+                : "no running replica has free space for a second copy of the data; " + BackupAccess.SPACE_OVERRIDE,
+                requests));
     }
 
     /** The primary tests only if it is the only member. A replica with a problem is the last choice, and its test shows the problem. */

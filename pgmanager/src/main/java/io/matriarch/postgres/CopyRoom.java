@@ -10,10 +10,8 @@ import io.matriarch.removal.MountTable;
 import io.matriarch.removal.Proof;
 import io.matriarch.removal.Removals;
 import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,50 +63,33 @@ public final class CopyRoom {
         return older;
     }
 
-    static Optional<CloneRoom> report(DataDirectory data, ServerSettings settings, PostgresBinaries binaries)
-            throws IOException {
+    static Optional<CloneRoom> report(DataDirectory data, ServerSettings settings, PostgresBinaries binaries,
+            TableSize.Recent recent) throws IOException {
         if (data.kind() != PostgresStatus.DataDirectory.PRESENT) {
             return Optional.empty();
         }
-        Path tables = data.realPath().resolve("base");
-        long bytes = size(tables);
-        boolean hasSpace = !Files.isDirectory(tables)
-                || obstacle(data, bytes + FIRST_WAL, Files.getFileStore(tables).getUsableSpace()).isEmpty();
+        TableSize size = recent.of(data);
+        boolean hasSpace = obstacle(data, size).isEmpty();
         return Optional.of(new CloneRoom(data.asides().obstacle(settings.tools().basebackupOptions()).orElse(""),
                 hasSpace, dispensable(data).stream().map(aside -> aside.getFileName().toString()).toList(),
-                bytes + sizeOfTablespaces(data),
+                size.base() + size.tablespaces(),
                 ClonePrograms.obstacle(binaries, settings.replicaMethods(false), ClonePrograms.variables(settings))
                         .orElse(""),
                 ClonePrograms.obstacle(binaries, ReplicaMethods.NONE, Map.of()).orElse("")));
     }
 
-    /** A tablespace's directory may also hold the data of other versions, and lost+found. */
-    private static long sizeOfTablespaces(DataDirectory data) throws IOException {
-        Path home = data.realPath().resolve("pg_tblspc");
-        if (!Files.isDirectory(home) || data.majorVersion().isEmpty()) {
-            return 0;
-        }
-        String ofThisVersion = "PG_" + data.majorVersion().get() + "_*";
-        long bytes = 0;
-        try (DirectoryStream<Path> links = Files.newDirectoryStream(home, Files::isDirectory)) {
-            for (Path link : links) {
-                try (DirectoryStream<Path> own = Files.newDirectoryStream(link, ofThisVersion)) {
-                    for (Path directory : own) {
-                        bytes += size(directory);
-                    }
-                }
-            }
-        }
-        return bytes;
-    }
-
     /** What is in the way, with the way out. The tables of the present data stand for those of the copy. */
     public static Optional<String> obstacle(DataDirectory dataDirectory) throws IOException {
+        return obstacle(dataDirectory, TableSize.ofBase(dataDirectory));
+    }
+
+    private static Optional<String> obstacle(DataDirectory dataDirectory, TableSize size) throws IOException {
         Path tables = dataDirectory.realPath().resolve("base");
         if (!Files.isDirectory(tables)) {
             return Optional.empty();
         }
-        return obstacle(dataDirectory, size(tables) + FIRST_WAL, Files.getFileStore(tables).getUsableSpace());
+        FileStore volume = Files.getFileStore(tables);
+        return obstacle(dataDirectory, size.onVolume(size.base(), volume) + FIRST_WAL, volume.getUsableSpace());
     }
 
     static Optional<String> obstacle(DataDirectory dataDirectory, long needed, long free) {
@@ -120,19 +101,5 @@ public final class CopyRoom {
     private static String keptWal(DataDirectory dataDirectory) {
         Path home = KeptWal.home(dataDirectory.realPath());
         return Files.exists(home) ? ". The WAL of lost commits in " + home + " can be moved to another volume" : "";
-    }
-
-    static long size(Path directory) throws IOException {
-        long bytes = directory.toFile().length(); // 0 for a file that a running server has just removed
-        if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-            try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
-                for (Path entry : entries) {
-                    bytes += size(entry);
-                }
-            } catch (DirectoryIteratorException e) {
-                throw e.getCause();
-            }
-        }
-        return bytes;
     }
 }

@@ -146,7 +146,8 @@ final class DivergedWal implements LostWalKeeper.Server, AutoCloseable {
 
     private long cloneBytes() {
         try {
-            return CopyRoom.size(data.realPath().resolve("base"));
+            TableSize size = TableSize.ofBase(data);
+            return size.onVolume(size.base(), Files.getFileStore(data.realPath()));
         } catch (IOException e) {
             LOG.warn("cannot measure the tables; reserving no space for their clone: {}", e.toString());
             return 0;

@@ -40,6 +40,7 @@ public final class PostgresFactFinder {
     private final SuspensionProbe suspension;
     private final Supplier<Optional<ArchiveFacts>> backlog;
     private final BackupTool.Polls backups;
+    private final TableSize.Recent tables = new TableSize.Recent(Duration.ZERO, System::nanoTime);
 
     PostgresFactFinder(Supplier<ServerSettings> settings, Supplier<Connections.Target> target, Programs programs, PgPass pgpass,
             Operations.Parts parts, Supplier<Optional<ArchiveFacts>> backlog) {
@@ -91,11 +92,11 @@ public final class PostgresFactFinder {
         return facts.running() ? HbaLook.addTo(facts, settings.get()) : facts;
     }
 
-    /** Returns whether a clone can keep the present data; empty if there is none. It measures all tables. */
+    /** Returns whether a clone can keep the present data; empty if there is none. It may measure all tables. */
     public Optional<CloneRoom> cloneRoom() {
         try {
             return CopyRoom.report(new DataDirectory(settings.get().local().dataDir()), settings.get(),
-                    programs.binaries());
+                    programs.binaries(), tables);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -24,7 +24,7 @@
  * <li>New data (founded, or copied from another server): {@link Founding}, {@link ReplicaCreation}, {@link BaseBackup}, {@link ProgressOutput},
  * {@link CopyRoom}, {@link OuterDirectories}, {@link AbandonedDirectories}, {@link Mounts}, {@link Ruins}, {@link Orphans}
  * <li>Before data is moved or removed: {@link ClonePrograms}, {@link ProgramSearch}, {@link MovableLinks},
- * {@link LinkedPlaces}; after a refusal, {@link FailedReinit}
+ * {@link LinkedPlaces}, {@link TableSize}; after a refusal, {@link FailedReinit}
  * <li>Data that has left the history of the leader (is rewound or made anew): {@link Rejoin}, {@link Comparison}, {@link Divergence},
  * {@link RejoinDecision}, {@link RejoinFacts}, {@link LocalRejoinFacts},
  * {@link CrashRecovery}, {@link Rewind}, {@link CommonWal}, {@link DivergedWal}, {@link ReadyWal}

@@ -63,6 +63,8 @@ class RestorePlaceTest {
             ok      | nofailover    | ok         | false |   | on c next to its data
             ok      | nofailover    | ok         | true  |   | on b next to its data
             full    | full          | full       | true  |   | c has no free space
+            full    | full          | full       | true  |   | backup.copy_space_percent
+            down    | full          | full       | false | b | backup.copy_space_percent
             ok      | ok            | full copy  | false |   | on c next to its data
             ok      | ok            | ok         | false | a | on a next to its data
             ok      | ok            | ok         | false | z | has no member 'z'

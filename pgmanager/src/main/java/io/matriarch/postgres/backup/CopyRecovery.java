@@ -94,12 +94,15 @@ final class CopyRecovery {
     private final Path data;
     private final Purpose purpose;
     private final BiConsumer<Phase, Optional<Integer>> progress;
+    private final WatchedCopy.Check space;
     private final List<String> missingLibraries = new ArrayList<>();
     private Route taken;
     private boolean sealed;
     private Lsn position = Lsn.ZERO;
 
-    CopyRecovery(PrivateServer server, Path data, Purpose purpose, BiConsumer<Phase, Optional<Integer>> progress) {
+    CopyRecovery(PrivateServer server, Path data, Purpose purpose, BiConsumer<Phase, Optional<Integer>> progress,
+            WatchedCopy.Check space) {
+        this.space = space;
         this.server = server;
         this.data = data;
         this.purpose = purpose;
@@ -197,6 +200,7 @@ final class CopyRecovery {
         long busy = began;
         boolean asked = false;
         while (server.isAlive()) {
+            space.verify();
             if (sealed || route.target().kind() != TargetKind.KEPT || !server.isIdleStandby()) {
                 busy = System.nanoTime();
             } else if (System.nanoTime() - busy > IDLE.toNanos()) {
@@ -244,9 +248,11 @@ final class CopyRecovery {
         return true;
     }
 
-    private boolean watch(Connection connection, Route route) throws SQLException, OperationFailedException {
+    private boolean watch(Connection connection, Route route)
+            throws SQLException, OperationFailedException, IOException {
         Lsn before = Lsn.ZERO;
         for (long moved = System.nanoTime(); true; pause(POLL)) {
+            space.verify();
             try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(STATE)) {
                 row.next();
                 Lsn replayed = Lsn.parse(row.getString(2));

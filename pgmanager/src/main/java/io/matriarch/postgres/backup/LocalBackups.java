@@ -87,12 +87,14 @@ public record LocalBackups(Repository repository, ServerSettings settings, Progr
         return new DataDirectory(settings.local().dataDir());
     }
 
-    /** A copy needs its files, the WAL of its recovery, and must leave space for the live server. A restore test gives its space to a restore. */
+    /** A restore test gives its space to a restore. */
     @Override
     public Local local(long bytes) throws Failure {
         return attempt(() -> {
             Path parent = Files.createDirectories(live().realPath().getParent());
-            boolean space = Files.exists(scratch().home()) || Files.getFileStore(parent).getUsableSpace() > bytes + bytes / 4;
+            boolean space = Files.exists(scratch().home())
+                    || CopySpace.fits(bytes, Files.getFileStore(parent), settings.local().backup(), live(),
+                            site.tables());
             return new Local(space, CopyDirectory.isLinked(live().realPath()),
                     CopyDirectory.tablespaces(live().path()), backlog() > 0);
         });

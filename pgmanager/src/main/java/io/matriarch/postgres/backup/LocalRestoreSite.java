@@ -26,6 +26,7 @@ import io.matriarch.postgres.Programs;
 import io.matriarch.postgres.RestoreSite;
 import io.matriarch.postgres.ServerProcess;
 import io.matriarch.postgres.ServerSettings;
+import io.matriarch.postgres.TableSize;
 import io.matriarch.postgres.Work;
 import io.matriarch.postgres.copy.CopyConfiguration;
 import io.matriarch.postgres.copy.CopyDirectory;
@@ -64,6 +65,7 @@ public final class LocalRestoreSite implements RestoreSite, AutoCloseable {
     private final Programs programs;
     private final Supplier<ServerSettings> settings;
     private final SideWorker worker;
+    private final TableSize.Recent tables = new TableSize.Recent(Duration.ofMinutes(10), System::nanoTime);
     private volatile RestoreFiles files;
     /** The mounts at the last scan, on which the rules have decided. */
     private volatile MountTable scanned = new MountTable("");
@@ -78,6 +80,10 @@ public final class LocalRestoreSite implements RestoreSite, AutoCloseable {
         this.programs = programs;
         this.settings = settings;
         this.worker = new SideWorker("restore", changed);
+    }
+
+    TableSize.Recent tables() {
+        return tables;
     }
 
     void avoid(List<String> unusable) {

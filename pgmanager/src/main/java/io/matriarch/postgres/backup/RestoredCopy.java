@@ -12,6 +12,7 @@ import io.matriarch.cluster.RestoreOperation.Target;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
+import io.matriarch.config.BackupAccess;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.ha.Tick;
 import io.matriarch.lost.KeptWal;
@@ -29,12 +30,15 @@ import io.matriarch.postgres.PgBackRestConfig;
 import io.matriarch.postgres.Programs;
 import io.matriarch.postgres.RestoreMark;
 import io.matriarch.postgres.ServerSettings;
+import io.matriarch.postgres.TableSize;
 import io.matriarch.postgres.WalSegments;
 import io.matriarch.postgres.backup.CopyRecovery.Purpose;
 import io.matriarch.postgres.copy.CopyConfiguration;
 import io.matriarch.postgres.copy.CopyDirectory;
 import io.matriarch.postgres.copy.CopySettings;
 import io.matriarch.postgres.copy.PrivateServer;
+import io.matriarch.removal.MountTable;
+import io.matriarch.removal.Proof;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +60,7 @@ import java.util.stream.Collectors;
 final class RestoredCopy {
 
     private static final Duration POLL = Duration.ofMillis(10);
+    private static final Duration SPACE_POLL = Duration.ofMillis(20);
     private static final String NOT_IN_RECOVERY = "55000";
 
     private final CopyDirectory directory;
@@ -67,6 +72,8 @@ final class RestoredCopy {
     private final List<String> remarks = new ArrayList<>();
     private final CopyForks forks = new CopyForks();
     private CopyRecovery recovery;
+    /** Present once files are restored next to the live data. Any other copy may take all space. */
+    private Optional<CopySpace> space = Optional.empty();
     private volatile boolean leads;
     /** A test is about one backup, for which no other may stand in. */
     private boolean tests;
@@ -105,7 +112,8 @@ final class RestoredCopy {
     /** Returns with the server paused at the target. An earlier attempt is restored over, which copies only the files that differ. */
     Recovered make(Order order, BiConsumer<Phase, Optional<Integer>> progress) throws OperationFailedException {
         leads = !order.beside();
-        recovery = new CopyRecovery(server, data, leads ? Purpose.LEAD : Purpose.READ, progress);
+        recovery = new CopyRecovery(server, data, leads ? Purpose.LEAD : Purpose.READ, progress,
+                this::requireSpace);
         try {
             server.kill();
             Optional<String> obstacle = order.beside() ? Optional.empty() : directory.live().staging().obstacle();
@@ -145,9 +153,10 @@ final class RestoredCopy {
         BackupCatalog catalog = catalog(repository);
         LostBranch branch = LostBranch.choose(KeptWal.list(directory.live().realPath()), order.timeline(), catalog);
         Backup backup = branch.backup();
-        long needed = backup.bytes() + backup.bytes() / 4;
-        if (!Files.exists(data) && Files.getFileStore(directory.home()).getUsableSpace() < needed) {
-            throw new OperationFailedException(directory.home() + " needs " + HumanUnits.size(needed) + " of free space");
+        if (!Files.exists(data) && !CopySpace.fits(backup.bytes(), Files.getFileStore(directory.home()),
+                settings.local().backup(), directory.live(), new TableSize.Recent(Duration.ZERO, System::nanoTime))) {
+            throw new OperationFailedException(directory.home() + " has no free space for a copy of "
+                    + HumanUnits.size(backup.bytes()) + "; " + BackupAccess.SPACE_OVERRIDE);
         }
         Timeline timeline = branch.kept().manifest().forkTimeline();
         backup = restoreOrFallBack(order, repository, catalog, backup, timeline, progress);
@@ -177,7 +186,7 @@ final class RestoredCopy {
     void test(Order order, Repository repository, BiConsumer<Phase, Optional<Integer>> progress)
             throws OperationFailedException, IOException, SQLException, Backups.Failure {
         tests = true;
-        recovery = new CopyRecovery(server, data, Purpose.TEST, progress);
+        recovery = new CopyRecovery(server, data, Purpose.TEST, progress, this::requireSpace);
         String label = restore(order, repository, catalog(repository), progress);
         if (server.isAlive()) {
             List<String> unusable = recovery.inspect(label).unusable();
@@ -296,8 +305,33 @@ final class RestoredCopy {
         progress.accept(Phase.RESTORING, Optional.empty());
         directory.prepare(backup.tablespaces());
         Optional<Path> mapped = order.overOwnData() ? Optional.empty() : Optional.of(directory.mappedTablespaces());
-        repository.restore(backup.label(), new Repository.Place(directory.data(), mapped),
-                percent -> progress.accept(Phase.RESTORING, Optional.of(percent)));
+        if (!order.overOwnData() && space.isEmpty()) {
+            space = Optional.of(new CopySpace(Files.getFileStore(directory.home())));
+        }
+        try {
+            WatchedCopy.run(() -> {
+                repository.restore(backup.label(), new Repository.Place(directory.data(), mapped),
+                        percent -> progress.accept(Phase.RESTORING, Optional.of(percent)));
+                return null;
+            }, SPACE_POLL, this::requireSpace);
+        } finally {
+            removeIfOutOfSpace();
+        }
+    }
+
+    private void requireSpace() throws OperationFailedException, IOException {
+        if (space.isPresent()) {
+            space.get().requireReserve();
+        }
+    }
+
+    /** A failed copy otherwise stays until its restore is aborted. */
+    private void removeIfOutOfSpace() throws IOException {
+        if (space.filter(CopySpace::isExhausted).isPresent()) {
+            server.kill();
+            directory.removeData(directory.data(),
+                    Proof.ownCopy("it is an unfinished copy of a backup that fills the volume", MountTable.read()));
+        }
     }
 
     /** Returns false if the WAL does not have the target. */
@@ -309,6 +343,7 @@ final class RestoredCopy {
             return reached;
         } catch (OperationFailedException e) {
             noteSettings(both);
+            removeIfOutOfSpace();
             throw new OperationFailedException(e.getMessage() + remarks.stream().map(remark -> "\n" + remark).collect(Collectors.joining()), e);
         }
     }

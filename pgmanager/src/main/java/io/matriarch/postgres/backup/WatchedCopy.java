@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** Runs a program that fills a directory, for as long as the directory grows from one interval to the next. */
@@ -19,20 +20,31 @@ record WatchedCopy(Path directory, Duration interval) {
 
     private static final Duration TO_END = Duration.ofSeconds(10);
 
+    /** A condition under which a copy may continue. */
+    interface Check {
+        void verify() throws OperationFailedException, IOException;
+    }
+
     /** The copy runs on a thread of its own, and must end when that is interrupted. */
-    void run(Callable<Void> copy) throws OperationFailedException {
+    void run(Callable<Void> copy) throws OperationFailedException, IOException {
+        AtomicLong before = new AtomicLong(-1);
+        run(copy, interval, () -> {
+            long now = size(before.get() + 1);
+            if (before.getAndSet(now) == now) {
+                throw new OperationFailedException("nothing has arrived for " + HumanUnits.duration(interval));
+            }
+        });
+    }
+
+    /** The same under another condition. */
+    static void run(Callable<Void> copy, Duration interval, Check check) throws OperationFailedException, IOException {
         FutureTask<Void> task = new FutureTask<>(copy);
         Thread thread = new Thread(task, "watched-copy");
         thread.setDaemon(true);
         thread.start();
         try {
-            long before = -1;
-            while (!isDone(task)) {
-                long now = size(before + 1);
-                if (now == before) {
-                    throw new OperationFailedException("nothing has arrived for " + HumanUnits.duration(interval));
-                }
-                before = now;
+            while (!isDone(task, interval)) {
+                check.verify();
             }
         } finally {
             task.cancel(true);
@@ -40,13 +52,16 @@ record WatchedCopy(Path directory, Duration interval) {
         }
     }
 
-    private boolean isDone(FutureTask<Void> task) throws OperationFailedException {
+    private static boolean isDone(FutureTask<Void> task, Duration interval) throws OperationFailedException {
         try {
             task.get(interval.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException e) {
             return false;
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof OperationFailedException failure) {
+                throw failure;
+            }
             throw new OperationFailedException(String.valueOf(e.getCause().getMessage()), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

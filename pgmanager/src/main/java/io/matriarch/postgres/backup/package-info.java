@@ -9,7 +9,7 @@
  * {@link StreamedOutput}
  * <li>A replica from a backup: {@link RepositoryClone}, {@link WatchedCopy}
  * <li>Restores: {@link LocalRestoreSite}, {@link RestoredCopy}, {@link CopyRecovery}, {@link CopyForks},
- * {@link LostBranch}, {@link RestoreLinks}
+ * {@link LostBranch}, {@link RestoreLinks}, {@link CopySpace}
  * <li>The checks of a restore test: {@link Amcheck}, {@link AmcheckRun}
  * </ul>
  */

@@ -8,6 +8,7 @@ import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Order;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
+import io.matriarch.config.BackupAccess;
 import io.matriarch.rest.ClusterMode;
 import io.matriarch.tools.cli.CtlError;
 import java.util.Comparator;
@@ -73,7 +74,8 @@ record RestorePlace(MemberName member, boolean overOwnData, boolean hasData) {
         boolean tablespaces = report.linked() || !source.backup().tablespaces().isEmpty();
         RestorePlace place = new RestorePlace(member.name(), !beside && (!hasData || !space || tablespaces), hasData);
         Optional<String> obstacle = report.problem().filter(problem -> CANNOT_READ.contains(problem.fault())).map(problem -> "reports that " + BackupText.problem(problem))
-                .or(() -> when(beside && !space, "has no free space for a second copy of the data"))
+                .or(() -> when(beside && !space,
+                        "has no free space for a second copy of the data (" + BackupAccess.SPACE_OVERRIDE + ")"))
                 .or(() -> when(!beside && !member.record().mayLead(), "may not become primary (tag nofailover, or a missing watchdog)"))
                 .or(() -> place.overOwnData() ? againstOwnData(cluster, place, space, tablespaces) : Optional.empty());
         boolean primary = cluster.view().isLockedBy(member.name());
@@ -96,7 +98,8 @@ record RestorePlace(MemberName member, boolean overOwnData, boolean hasData) {
         if (!place.hasData()) {
             return Optional.empty();
         }
-        String need = "would have to restore over its own data (" + (tablespaces ? "tablespaces or a linked pg_wal" : "no space for a second copy") + "), but ";
+        String need = "would have to restore over its own data (" + (tablespaces ? "tablespaces or a linked pg_wal"
+                : "no space for a second copy; " + BackupAccess.SPACE_OVERRIDE) + "), but ";
         boolean onlyStandby = ClusterMode.isInSync(cluster.view(), place.member()) && cluster.view().sync().orElseThrow().standbys().size() == 1;
         return when(cluster.view().isLockedBy(place.member()), need + "is the primary").or(() -> when(cluster.primary().isEmpty(), need + "no primary is running"))
                 .or(() -> when(cluster.isStrict() && onlyStandby, need + "is the only synchronous standby in strict mode"));

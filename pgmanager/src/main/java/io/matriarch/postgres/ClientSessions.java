@@ -25,7 +25,7 @@ final class ClientSessions {
 
     /** The condition for a row of {@code pg_stat_activity} that belongs to a client and not to an agent. */
     private static final String IS_CLIENT = "backend_type = 'client backend' AND pid <> pg_backend_pid()"
-            + " AND application_name NOT IN ('Matriarch', 'Matriarch doctor')";
+            + " AND application_name NOT IN ('Matriarch', 'Matriarch doctor', 'Matriarch slot')";
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientSessions.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);

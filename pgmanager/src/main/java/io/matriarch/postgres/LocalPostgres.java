@@ -83,6 +83,9 @@ public final class LocalPostgres implements Postgres {
             }
             String outcome = work.operation() instanceof Operation.RestoreStep step ? restores.run(work, step, parts)
                     : archive.during(work, operations::run);
+            if (work.operation() instanceof Operation.Promote) {
+                core.slots.promoted();
+            }
             core.ownConfig.renew();
             return outcome;
         }, core.exits::tell);

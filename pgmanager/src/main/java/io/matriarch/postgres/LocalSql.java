@@ -33,6 +33,18 @@ public final class LocalSql {
         return Connections.open(target.get().in(database), "Matriarch", timeout.plusSeconds(1), timeout);
     }
 
+    /** Opens a connection whose statements may take any time. Only the login is limited. */
+    Connection openUnlimited(String database, String application, Duration login) throws SQLException {
+        Connection connection = Connections.open(target.get().in(database), application, login, Duration.ZERO);
+        try {
+            connection.setNetworkTimeout(Runnable::run, 0);
+            return connection;
+        } catch (SQLException e) {
+            connection.abort(Runnable::run);
+            throw e;
+        }
+    }
+
     void execute(String sql, Duration timeout) throws SQLException {
         try (Connection connection = open(timeout); Statement statement = connection.createStatement()) {
             statement.execute(sql);

@@ -41,7 +41,7 @@
  * {@link RestoreWrapper}, {@link Passage}
  * <li>Synchronous replication: {@link WaitingCommits}, {@link WalStreams}, {@link LocalWalStreams}
  * <li>Replication slots: {@link Slots}, {@link SlotProofs}, {@link SlotWal}, {@link LogicalSlotCopies},
- * {@link SlotMarks}, {@link SlotInvalidations}, {@link OutlastedClone}
+ * {@link LogicalSlotSteps}, {@link SlotMarks}, {@link SlotInvalidations}, {@link OutlastedClone}
  * <li>The guard (ends a primary whose agent cannot): {@link Guard}, {@link GuardSetup}, {@link GuardLaunch},
  * {@link GuardFeed}, {@link GuardSight}, {@link LockLineage},
  * {@link SuspensionProbe},

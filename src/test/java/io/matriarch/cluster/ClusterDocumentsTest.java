@@ -2,6 +2,7 @@ package io.matriarch.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.Member.MemberRecord;
@@ -56,6 +57,12 @@ class ClusterDocumentsTest {
             + "\"xlog_location\":67108960,\"replay_lsn\":67108900,\"receive_lsn\":67108960,"
             + "\"replication_state\":\"streaming\",\"timeline\":2,\"scheduled_restart\":{\"schedule\":"
             + "\"2030-01-01T00:00:00+00:00\",\"postmaster_start_time\":null},\"pause\":true,\"zeta\":[1,2.5]}";
+
+    @Test
+    void anUnchangedHistoryIsParsedOnce() {
+        assertSame(view("history", "[[1,100,\"x\"]]").history(), view("history", "[[1,100,\"x\"]]").history());
+        assertEquals(2, view("history", "[[2,100,\"x\"]]").history().entries().get(0).timeline());
+    }
 
     @Test
     void aPrimaryIsWrittenAsPatroniWritesIt() {

@@ -6,9 +6,11 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.cluster.TimelineHistory.Entry;
+import io.matriarch.fuzz.Noise;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HistoriesTest {
@@ -17,6 +19,15 @@ class HistoriesTest {
             Optional.empty());
     private static final Entry SECOND = new Entry(2, new Lsn(200), "no recovery target specified", Optional.empty(),
             Optional.empty());
+
+    @Test
+    void theWorkIsLinearInTheTimelines() {
+        TimelineHistory old = new TimelineHistory(true, IntStream.range(1, 5000)
+                .mapToObj(n -> new Entry(n, new Lsn(n), "x", Optional.of("then"), Optional.empty())).toList());
+        Runnable merge = () -> assertEquals(old, Histories.merge(old, old, new MemberName("a"), Instant.EPOCH, 0));
+        merge.run();
+        Noise.allocatingAtMost(5000 * 200, merge);
+    }
 
     @Test
     void thePromotionIsWrittenWithItsTimeInMicrosecondsAndItsMember() {

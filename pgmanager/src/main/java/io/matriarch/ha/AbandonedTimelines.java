@@ -2,6 +2,7 @@ package io.matriarch.ha;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Lineage;
+import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Operations;
 import io.matriarch.cluster.SiteChange;
 import io.matriarch.cluster.Timeline;
@@ -11,11 +12,14 @@ import io.matriarch.cluster.TimelineHistory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Makes a site forget the timelines that it wrote and then gave up to follow the other site, as after a drill.
@@ -101,11 +105,12 @@ final class AbandonedTimelines {
         if (!f.postgres().otherSiteTimeline().equals(local.timeline())) {
             return false; // a standby at the other site may pass on WAL that no primary continues
         }
+        Predicate<TimelineHistory.Entry> isLocal = isForkOf(local);
         for (TimelineHistory.Entry stored : view.history().entries()) {
             if (stored.timeline() >= local.timeline().value()) {
                 return f.postgres().replayed().compareTo(stored.switchpoint()) > 0;
             }
-            if (!local.forks().isEmpty() && !hasFork(local, stored)) {
+            if (!local.forks().isEmpty() && !isLocal.test(stored)) {
                 return true;
             }
         }
@@ -121,9 +126,10 @@ final class AbandonedTimelines {
         return timeline.compareTo(last) > 0 || (timeline.compareTo(limit) <= 0 && limit.compareTo(last) < 0);
     }
 
-    private static boolean hasFork(Lineage local, TimelineHistory.Entry stored) {
-        return local.forks().stream().anyMatch(fork -> fork.timeline() == stored.timeline()
-                && fork.switchpoint().equals(stored.switchpoint()));
+    private static Predicate<TimelineHistory.Entry> isForkOf(Lineage local) {
+        Set<Map.Entry<Integer, Lsn>> forks = new HashSet<>();
+        local.forks().forEach(fork -> forks.add(Map.entry(fork.timeline(), fork.switchpoint())));
+        return stored -> forks.contains(Map.entry(stored.timeline(), stored.switchpoint()));
     }
 
     private static Set<Timeline> timelines(Lineage local) {
@@ -195,7 +201,7 @@ final class AbandonedTimelines {
     }
 
     private static boolean hasAllForks(Lineage local, ClusterView view) {
-        return view.history().entries().stream().allMatch(stored -> hasFork(local, stored));
+        return view.history().entries().stream().allMatch(isForkOf(local));
     }
 
     private static Optional<Decision> replaceHistory(Facts f, ClusterView view) {

@@ -26,9 +26,16 @@ public final class DataDirectory {
 
     private static final Pattern START_OF_COPY = Pattern.compile("START WAL LOCATION: (\\p{XDigit}+/\\p{XDigit}+)");
     private static final Pattern CONFIG_FILE = Pattern.compile("\"--config[-_]file=([^\"]+)\"");
+    private static final Pattern TIMELINE = Pattern.compile("\\d{1,9}");
+    private static final Pattern POSITION = Pattern.compile("[0-9A-Fa-f]{1,8}/[0-9A-Fa-f]{1,8}");
+
+    private record ParsedHistory(String text, TimelineHistory history) {
+    }
 
     private final Path path;
     private final OuterDirectories outer = new OuterDirectories(this);
+    /** Each pass of the HA loop reads the history. */
+    private volatile ParsedHistory lastHistory = new ParsedHistory("", parseHistory(""));
 
     public DataDirectory(Path path) {
         this.path = path.toAbsolutePath().normalize();
@@ -163,8 +170,15 @@ public final class DataDirectory {
         try {
             Path file = path.resolve("pg_wal").resolve(WalSegments.historyName(timeline.value()));
             String text = DurableFiles.read(file);
-            return text == null ? Optional.empty()
-                    : Optional.of(parseHistory(text).withNewestAt(Files.getLastModifiedTime(file).toInstant()));
+            if (text == null) {
+                return Optional.empty();
+            }
+            ParsedHistory parsed = lastHistory;
+            if (!parsed.text.equals(text)) {
+                parsed = new ParsedHistory(text, parseHistory(text));
+                lastHistory = parsed;
+            }
+            return Optional.of(parsed.history.withNewestAt(Files.getLastModifiedTime(file).toInstant()));
         } catch (IOException e) {
             return Optional.empty(); // unreadable counts as absent
         }
@@ -175,7 +189,7 @@ public final class DataDirectory {
         List<TimelineHistory.Entry> entries = new ArrayList<>();
         for (String line : text.split("\n")) {
             String[] parts = line.strip().split("\t", 3);
-            if (parts.length < 2 || !parts[0].matches("\\d{1,9}") || !parts[1].matches("[0-9A-Fa-f]{1,8}/[0-9A-Fa-f]{1,8}")) {
+            if (parts.length < 2 || !TIMELINE.matcher(parts[0]).matches() || !POSITION.matcher(parts[1]).matches()) {
                 continue;
             }
             entries.add(new TimelineHistory.Entry(Integer.parseInt(parts[0]), Lsn.parse(parts[1]),

@@ -4,10 +4,15 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.Internal;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The timeline history files in {@code pg_wal}. A promotion takes the first number that has no such file, so a
@@ -19,11 +24,21 @@ import java.util.List;
 public record HistoryFiles(DataDirectory dataDirectory) {
 
     public static final String PLACEHOLDER = "# This timeline is not part of the cluster's history.\n";
+    private static final int HEAD_BYTES = 32;
 
     /** Checks whether a history file exists and names no parent. */
     public static boolean isPlaceholder(Path file) throws IOException {
-        String text = DurableFiles.read(file);
-        return text != null && DataDirectory.parseHistory(text).entries().isEmpty();
+        try (InputStream in = Files.newInputStream(file)) {
+            // The first line of a real file usually settles it, and the rest grows with the age of the cluster.
+            String head = new String(in.readNBytes(HEAD_BYTES), StandardCharsets.UTF_8);
+            return !namesParent(head) && !namesParent(head + new String(in.readAllBytes(), StandardCharsets.UTF_8));
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    private static boolean namesParent(String text) {
+        return !DataDirectory.parseHistory(text).entries().isEmpty();
     }
 
     /** Returns the timelines above the given one that have a real history file and that a standby would find. */
@@ -67,29 +82,37 @@ public record HistoryFiles(DataDirectory dataDirectory) {
         if (newest == null) {
             return;
         }
+        Map<Integer, Integer> ends = prefixEnds(newest);
         for (int number = 2; number < timeline.value(); number++) {
-            String text = prefix(newest, number);
-            boolean hidesAncestor = !text.equals(PLACEHOLDER) && isPlaceholder(file(number));
-            if (hidesAncestor || !Files.exists(file(number))) {
-                write(number, text);
+            Path file = file(number);
+            boolean isAncestor = ends.containsKey(number);
+            if (!Files.exists(file) || (isAncestor && isPlaceholder(file))) {
+                write(number, isAncestor ? newest.substring(0, ends.get(number)) : PLACEHOLDER);
             }
         }
     }
 
     /** Returns the history file of an ancestor, or a placeholder for any other timeline. */
     public static String prefix(String history, int ancestor) {
+        Integer end = prefixEnds(history).get(ancestor);
+        return end == null ? PLACEHOLDER : history.substring(0, end);
+    }
+
+    /** Returns for each ancestor but the first how many characters of this history are its own. */
+    private static Map<Integer, Integer> prefixEnds(String history) {
+        Map<Integer, Integer> ends = new HashMap<>();
         int end = 0;
         int position = 0;
-        for (String line : history.split("(?<=\n)", -1)) {
-            position += line.length();
+        for (String line : history.split("\n", -1)) {
+            position += line.length() + 1;
             for (TimelineHistory.Entry entry : DataDirectory.parseHistory(line).entries()) {
-                if (entry.timeline() == ancestor && end > 0) {
-                    return history.substring(0, end);
+                if (end > 0) {
+                    ends.putIfAbsent(entry.timeline(), end);
                 }
                 end = position;
             }
         }
-        return PLACEHOLDER;
+        return ends;
     }
 
     private void write(int number, String text) throws IOException {

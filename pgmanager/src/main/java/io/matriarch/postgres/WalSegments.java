@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -52,22 +53,28 @@ public final class WalSegments {
 
     /** Returns the timeline of the data: the newest one whose local WAL passes its fork, and at least the known one. */
     Timeline newestTimeline(Timeline known) throws IOException {
-        TreeSet<Integer> timelines = new TreeSet<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(wal)) {
-            for (Path file : files) {
-                Matcher m = SEGMENT.matcher(file.getFileName().toString());
-                if (m.matches() && Integer.parseUnsignedInt(m.group(1), 16) > known.value()) {
-                    timelines.add(Integer.parseUnsignedInt(m.group(1), 16));
-                }
-            }
-        }
-        for (int timeline : timelines.descendingSet()) {
+        for (int timeline : timelines("").tailSet(known.value(), false).descendingSet()) {
             Timeline candidate = new Timeline(timeline);
             if (passesFork(candidate)) {
                 return candidate;
             }
         }
         return known;
+    }
+
+    /** Returns the timelines that have a file with the name of a segment and this suffix. */
+    public NavigableSet<Integer> timelines(String suffix) throws IOException {
+        NavigableSet<Integer> timelines = new TreeSet<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(wal)) {
+            for (Path file : files) {
+                String name = file.getFileName().toString();
+                int end = name.length() - suffix.length();
+                if (name.endsWith(suffix) && SEGMENT.matcher(name).region(0, end).matches()) {
+                    timelines.add(Integer.parseUnsignedInt(name, 0, 8, 16));
+                }
+            }
+        }
+        return timelines;
     }
 
     private boolean passesFork(Timeline timeline) throws IOException {

@@ -24,6 +24,10 @@ public final class ClusterDocuments {
     /** The failover key when there is no request; the key is never deleted. */
     public static final String NO_FAILOVER = "{}";
 
+    /** The history grows with every promotion, and is part of each view. */
+    private static volatile Map.Entry<String, TimelineHistory> lastHistory =
+            Map.entry("[]", new TimelineHistory(true, List.of()));
+
     private ClusterDocuments() {
     }
 
@@ -196,6 +200,15 @@ public final class ClusterDocuments {
     }
 
     private static TimelineHistory readHistory(StoredKey kv) {
+        Map.Entry<String, TimelineHistory> known = lastHistory;
+        if (!known.getKey().equals(kv.value())) {
+            known = Map.entry(kv.value(), parseHistory(kv));
+            lastHistory = known;
+        }
+        return known.getValue();
+    }
+
+    private static TimelineHistory parseHistory(StoredKey kv) {
         List<TimelineHistory.Entry> entries = new ArrayList<>();
         for (Object line : Json.list(kv.value())) {
             List<?> items = line instanceof List<?> list ? list : List.of();

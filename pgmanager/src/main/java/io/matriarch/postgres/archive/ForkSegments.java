@@ -15,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +32,11 @@ record ForkSegments(DataDirectory dataDirectory, ControlFile.Contents control) {
     void restore() throws IOException {
         WalSegments segments = new WalSegments(dataDirectory.path(), control.walSegmentBytes());
         List<TimelineHistory.Entry> forks = forks();
+        Set<Integer> withPartial = segments.timelines(".partial");
         for (int i = 1; i < forks.size(); i++) {
+            if (!withPartial.contains(forks.get(i).timeline())) {
+                continue;
+            }
             String first = segments.nameAt(new Timeline(forks.get(i).timeline()), forks.get(i - 1).switchpoint());
             Path segment = segments.wal().resolve(first);
             Path partial = segment.resolveSibling(first + ".partial");
@@ -42,10 +47,11 @@ record ForkSegments(DataDirectory dataDirectory, ControlFile.Contents control) {
         }
     }
 
-    /** Lists the names that the promotions in this history gave to the last segment of their old timeline. */
+    /** Lists the names that promotions gave to the last segment of their old timeline, if that has such a file. */
     List<String> partials() throws IOException {
         WalSegments segments = new WalSegments(dataDirectory.path(), control.walSegmentBytes());
-        return forks().stream()
+        Set<Integer> withPartial = segments.timelines(".partial");
+        return forks().stream().filter(fork -> withPartial.contains(fork.timeline()))
                 .map(fork -> segments.nameAt(new Timeline(fork.timeline()), fork.switchpoint()) + ".partial").toList();
     }
 

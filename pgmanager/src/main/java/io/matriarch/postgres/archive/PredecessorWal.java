@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -170,8 +171,12 @@ public final class PredecessorWal {
         List<String> notDone = List.of();
         if (!history.isEmpty()) {
             long from = first.isPresent() ? first.getAsLong() : Long.MAX_VALUE;
-            for (int i = 0; first.isEmpty() && i < history.size(); i++) {
-                from = Math.min(from, segments.first(new Timeline(history.get(i).timeline()), Lsn.ZERO).orElse(Long.MAX_VALUE));
+            Set<Integer> onDisk = first.isEmpty() ? segments.timelines("") : Set.of();
+            for (TimelineHistory.Entry entry : history) {
+                if (onDisk.contains(entry.timeline())) {
+                    OptionalLong oldest = segments.first(new Timeline(entry.timeline()), Lsn.ZERO);
+                    from = Math.min(from, oldest.orElse(Long.MAX_VALUE));
+                }
             }
             for (int i = 1; i < history.size(); i++) {
                 if (history.get(i - 1).switchpoint().value() / segments.bytes() >= from) {

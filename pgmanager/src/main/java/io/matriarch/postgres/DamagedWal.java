@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,19 +29,30 @@ record DamagedWal(LocalSql sql, Path dataDir) {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedWal.class);
     private static final Duration QUESTION = Duration.ofSeconds(1);
     private static final int TIMELINE_DIGITS = 8;
+    private static final int MOST_SCANS = 4;
 
-    /** The replay will stop at {@code position}, or has stopped there. */
-    record Damage(Lsn position, Replay replay) {
+    /**
+     * The replay will stop at {@code position}, or has stopped there.
+     *
+     * @param confirmed false if every scan has found damage, but no two in a row at the same position
+     */
+    record Damage(Lsn position, Replay replay, boolean confirmed) {
     }
 
     /** Checks the next record to replay, and the later ones for as long as {@code goesOn} holds. */
     Optional<Damage> find(BooleanSupplier goesOn) {
-        // PostgreSQL may write or recycle a file during a scan, so two scans in a row must agree.
-        Lsn suspect = Lsn.ZERO;
-        Optional<Damage> damage = check(goesOn);
-        while (damage.isPresent() && !damage.get().position().equals(suspect)) {
-            suspect = damage.get().position();
-            damage = check(goesOn);
+        return confirm(() -> check(goesOn));
+    }
+
+    /** PostgreSQL may write or recycle a file during a scan, so two scans in a row must agree. */
+    static Optional<Damage> confirm(Supplier<Optional<Damage>> scan) {
+        Optional<Damage> damage = scan.get();
+        for (int scans = 1; damage.isPresent() && scans < MOST_SCANS; scans++) {
+            Lsn suspect = damage.get().position();
+            damage = scan.get();
+            if (damage.isPresent() && damage.get().position().equals(suspect)) {
+                return Optional.of(new Damage(suspect, damage.get().replay(), true));
+            }
         }
         return damage;
     }
@@ -48,7 +60,7 @@ record DamagedWal(LocalSql sql, Path dataDir) {
     /** A restart hides the damage from {@link #find}, so it waits for a source that has the WAL intact. */
     boolean needsRestart(UpstreamServer source) {
         Optional<Damage> damage = find(() -> false); // the replay has yet to reach any later damage
-        if (damage.isEmpty()) {
+        if (damage.isEmpty() || !damage.get().confirmed()) {
             return false;
         }
         Lsn position = damage.get().position();
@@ -73,7 +85,8 @@ record DamagedWal(LocalSql sql, Path dataDir) {
         Replay replay = answer.get();
         WalSegments segments = new WalSegments(dataDir, replay.segmentBytes());
         try {
-            return between(segments, replay.replayed(), replay.received(), goesOn).map(at -> new Damage(at, replay));
+            return between(segments, replay.replayed(), replay.received(), goesOn)
+                    .map(at -> new Damage(at, replay, false));
         } catch (IOException e) {
             LOG.warn("cannot check the WAL after {} for damage: {}", replay.replayed(), e.toString());
             return Optional.empty();

@@ -119,7 +119,8 @@ public final class Operations {
         work.goOn();
         if (damage.isPresent()) {
             work.conclude(Outcome.Kind.PRE_PROMOTE_FAILED); // as after the hook, another member may be elected
-            throw new OperationFailedException("the WAL record at " + damage.get().position() + " is damaged, so a"
+            String state = damage.get().confirmed() ? " is damaged" : " reads differently each time and may be damaged";
+            throw new OperationFailedException("the WAL record at " + damage.get().position() + state + ", so a"
                     + " promotion would lose the commits after it; if no other member takes over, bring back the"
                     + " former primary, because a forced failover can lose them too");
         }

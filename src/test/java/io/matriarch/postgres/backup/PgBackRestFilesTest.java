@@ -140,7 +140,7 @@ class PgBackRestFilesTest {
 
     @Test
     void aSilentProgramIsGivenUp() {
-        IOException failure = assertThrows(IOException.class, () -> new StreamedOutput(Duration.ofMillis(50))
+        IOException failure = assertThrows(IOException.class, () -> new StreamedOutput("it", Duration.ofMillis(50))
                 .run(new ProcessBuilder("sleep", "600"), InputStream::readAllBytes, Programs.Result::complaint));
         assertTrue(failure.getMessage().contains("has sent nothing"));
     }

@@ -217,8 +217,8 @@ final class PgBackRest implements Repository, WalExpiry.Storage {
     <T> T stream(List<String> arguments, StreamedOutput.Reader<T> reader) throws Failure {
         try {
             ProcessBuilder program = programs.builder(words("off", withTimeout(arguments)));
-            return new StreamedOutput(COMPARISON_TIMEOUT).run(program.directory(Path.of("/").toFile()), reader,
-                    this::complaint);
+            return new StreamedOutput("pgBackRest", COMPARISON_TIMEOUT).run(program.directory(Path.of("/").toFile()),
+                    output -> reader.read(PgBackRestOutput.skipWarnings(output)), this::complaint);
         } catch (OperationFailedException | IOException e) {
             throw new Failure(Fault.UNREACHABLE, arguments.get(arguments.size() - 1) + ": " + e.getMessage());
         } catch (InterruptedException e) {

@@ -1,6 +1,9 @@
 package io.matriarch.postgres.backup;
 
 import io.matriarch.postgres.Programs;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
@@ -20,6 +23,7 @@ final class PgBackRestOutput {
     private static final int LONGEST_PART = 300;
     private static final int MOST_PARTS = 8;
     private static final int SHORTEST_INSIDE_A_WORD = 8;
+    private static final int MOST_WARNING_BYTES = 65_536;
     private static final Pattern LEADING_WARNINGS =
             Pattern.compile("\\A(?:(?:[-\\d:. ]*P\\d+ +)?WARN: .*\\n(?: +.*\\n)*+)++");
     private static final Pattern IGNORED = Pattern.compile("WARN: configuration file contains [^'\\n]*'([\\w-]+)'");
@@ -39,6 +43,15 @@ final class PgBackRestOutput {
     /** Since 2.53, warnings about the configuration precede the result, whatever the log level is. */
     static String withoutWarnings(String output) {
         return LEADING_WARNINGS.matcher(output).replaceFirst("");
+    }
+
+    /** Skips the same warnings in a stream that supports marks. */
+    static InputStream skipWarnings(InputStream output) throws IOException {
+        output.mark(MOST_WARNING_BYTES + 1);
+        String start = new String(output.readNBytes(MOST_WARNING_BYTES), StandardCharsets.ISO_8859_1);
+        output.reset();
+        output.skipNBytes((long) start.length() - withoutWarnings(start).length());
+        return output;
     }
 
     static List<String> ignoredOptions(String output) {

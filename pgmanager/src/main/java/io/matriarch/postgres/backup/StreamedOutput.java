@@ -1,6 +1,7 @@
 package io.matriarch.postgres.backup;
 
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
 import io.matriarch.postgres.Programs;
 import java.io.BufferedInputStream;
@@ -19,34 +20,39 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Runs pgBackRest for output that is binary, secret or too large to keep, for as long as output arrives. */
-final class StreamedOutput {
+/** Runs a program for output that is binary, secret or too large to keep, for as long as output arrives. */
+@Internal
+public final class StreamedOutput {
 
     private static final int BUFFER = 65_536;
 
+    private final String name;
     private final Duration silence;
     private final AtomicBoolean progressed = new AtomicBoolean();
 
-    /** Consumes the output, or a part of it. */
-    interface Reader<T> {
+    /** Consumes the buffered output, or a part of it. */
+    public interface Reader<T> {
         T read(InputStream output) throws IOException;
     }
 
     /** Describes a program that has failed. Its result has no output. */
-    interface Complaint {
+    public interface Complaint {
         String about(Programs.Result result);
     }
 
-    StreamedOutput(Duration silence) {
+    /** The program is given up after a silence that lasts between once and twice as long. */
+    public StreamedOutput(String name, Duration silence) {
+        this.name = name;
         this.silence = silence;
     }
 
     /** Returns what the reader returns, but only if the program succeeds. An interrupt kills it. */
-    <T> T run(ProcessBuilder program, Reader<T> reader, Complaint complaint) throws IOException, InterruptedException {
+    public <T> T run(ProcessBuilder program, Reader<T> reader, Complaint complaint)
+            throws IOException, InterruptedException {
         Process process = program.start();
         try {
             Future<byte[]> errors = start(() -> drain(process.getErrorStream(), all -> all.readNBytes(BUFFER)));
-            Future<T> value = start(() -> drain(watched(process), all -> reader.read(skipWarnings(all))));
+            Future<T> value = start(() -> drain(watched(process), reader));
             int code = await(start(process::waitFor));
             if (code != 0) {
                 String text = new String(await(errors), StandardCharsets.UTF_8);
@@ -62,9 +68,9 @@ final class StreamedOutput {
         }
     }
 
-    private static <T> Future<T> start(Callable<T> work) {
+    private <T> Future<T> start(Callable<T> work) {
         FutureTask<T> task = new FutureTask<>(work);
-        new OwnThread("output of pgbackrest").execute(task);
+        new OwnThread("output of " + name).execute(task);
         return task;
     }
 
@@ -89,24 +95,16 @@ final class StreamedOutput {
         }, BUFFER);
     }
 
-    private static InputStream skipWarnings(InputStream output) throws IOException {
-        output.mark(BUFFER + 1);
-        String start = new String(output.readNBytes(BUFFER), StandardCharsets.ISO_8859_1);
-        output.reset();
-        output.skipNBytes((long) start.length() - PgBackRestOutput.withoutWarnings(start).length());
-        return output;
-    }
-
     private <T> T await(Future<T> task) throws IOException, InterruptedException {
         while (true) {
             try {
                 return task.get(silence.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 if (!progressed.getAndSet(false)) {
-                    throw new IOException("pgBackRest has sent nothing for " + HumanUnits.duration(silence), e);
+                    throw new IOException(name + " has sent nothing for " + HumanUnits.duration(silence), e);
                 }
             } catch (ExecutionException e) {
-                throw new IOException("cannot read the output of pgBackRest: " + e.getCause().getMessage(), e);
+                throw new IOException("cannot read the output of " + name + ": " + e.getCause().getMessage(), e);
             }
         }
     }

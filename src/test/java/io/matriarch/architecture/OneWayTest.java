@@ -27,7 +27,7 @@ class OneWayTest {
             Map.entry("postgres.CallbackLane", "the next callback ends the previous one"),
             Map.entry("postgres.copy.PrivateServer", "a postmaster outlives the call"),
             Map.entry("postgres.backup.PgBackRest", "prepares the program of StreamedOutput"),
-            Map.entry("postgres.backup.StreamedOutput", "the output is binary, and the limit applies to silence"),
+            Map.entry("postgres.StreamedOutput", "the output is binary, and the limit applies to silence"),
             Map.entry("postgres.upgrade.PgUpgrade", "its children are postmasters, which the upgrade stops itself"),
             Map.entry("agent.StandIn", "the stand-in outlives the agent"),
             Map.entry("agent.SystemdNotices", "does not wait for systemd-notify"),

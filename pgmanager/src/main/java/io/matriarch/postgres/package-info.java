@@ -49,6 +49,7 @@
  * <li>Processes (found, started, signalled and killed): {@link ServerProcess}, {@link ExitWatch}, {@link ProcessTable},
  * {@link ProcFile}, {@link OwnProcesses}, {@link SignalShell}
  * <li>Programs (of the server and of the user): {@link Programs}, {@link PostgresBinaries}, {@link FittingPrograms},
+ * {@link StreamedOutput},
  * {@link CommandPrefix}, {@link ShellWords}, {@link Hooks}, {@link CallbackLane}, {@link ErrorRelay},
  * {@link HookResults}
  * <li>Sessions (and how their passwords and keys stay secret): {@link Connections}, {@link LocalSql}, {@link HbaReader}, {@link LocalAddress},

@@ -18,6 +18,7 @@ import io.matriarch.postgres.DataDirectory;
 import io.matriarch.postgres.PgBackRestConfig;
 import io.matriarch.postgres.PostgresBinaries;
 import io.matriarch.postgres.Programs;
+import io.matriarch.postgres.StreamedOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Writer;

@@ -18,6 +18,7 @@ import io.matriarch.postgres.OperationFailedException;
 import io.matriarch.postgres.PgBackRestConfig;
 import io.matriarch.postgres.Programs;
 import io.matriarch.postgres.ServerSettings;
+import io.matriarch.postgres.StreamedOutput;
 import io.matriarch.postgres.WalSegments;
 import io.matriarch.postgres.copy.ClientLogin;
 import io.matriarch.removal.DataEvents;

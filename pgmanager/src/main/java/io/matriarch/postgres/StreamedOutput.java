@@ -1,9 +1,8 @@
-package io.matriarch.postgres.backup;
+package io.matriarch.postgres;
 
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
-import io.matriarch.postgres.Programs;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;

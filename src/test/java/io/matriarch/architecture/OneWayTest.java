@@ -27,6 +27,7 @@ class OneWayTest {
             Map.entry("postgres.CallbackLane", "the next callback ends the previous one"),
             Map.entry("postgres.copy.PrivateServer", "a postmaster outlives the call"),
             Map.entry("postgres.backup.PgBackRest", "prepares the program of StreamedOutput"),
+            Map.entry("postgres.SlotWal", "prepares the program of StreamedOutput"),
             Map.entry("postgres.StreamedOutput", "the output is binary, and the limit applies to silence"),
             Map.entry("postgres.upgrade.PgUpgrade", "its children are postmasters, which the upgrade stops itself"),
             Map.entry("agent.StandIn", "the stand-in outlives the agent"),

@@ -70,7 +70,7 @@ public final class LocalPostgres implements Postgres {
                 core.starter, creation, new Rewind(data, core.control, core.files, programs), core.founding,
                 core.hooks);
         diverged = new DivergedWal(data, core.sql, new OwnThread("keep-wal"));
-        operations = new Operations(parts, settings, core.pgpass, core.drain, diverged);
+        operations = new Operations(parts, settings, core.pgpass, core.drain, diverged, programs);
         upgrades = new LocalUpgradeSite(parts, programs, settings, core.pgpass, core.exits::tell);
         backups = dynamic -> LocalBackups.of(settings.get().withDynamic(dynamic), programs, core.address::ordinary,
                 restores);

@@ -40,6 +40,7 @@ public final class Operations {
     private final Parts parts;
     private final Supplier<ServerSettings> settings;
     private final PgPass pgpass;
+    private final Programs programs;
     private final Rejoin rejoin;
     private final Drain sessions;
 
@@ -49,7 +50,9 @@ public final class Operations {
             Founding founding, Hooks hooks) {
     }
 
-    Operations(Parts parts, Supplier<ServerSettings> settings, PgPass pgpass, Drain sessions, DivergedWal diverged) {
+    Operations(Parts parts, Supplier<ServerSettings> settings, PgPass pgpass, Drain sessions, DivergedWal diverged,
+            Programs programs) {
+        this.programs = programs;
         this.sessions = sessions;
         this.parts = parts;
         this.settings = settings;
@@ -434,9 +437,9 @@ public final class Operations {
         if (canCheckpoint()) { // what a restartpoint removes is then fetched while the server still runs
             new CheckpointProgress(parts.server.all(), patience()).checkpoint(parts.sql);
         }
-        SlotWal wal = new SlotWal(primary, parts.dataDirectory.path());
-        wal.discard();
+        SlotWal wal = new SlotWal(primary, programs, parts.dataDirectory.path());
         Lsn redone = lastRestartpoint();
+        wal.discard(states, redone);
         wal.fetch(work, states, redone);
         ConfigurationFiles.Source source = sourceOnDisk().orElse(ConfigurationFiles.Source.NOBODY);
         halt(work, StopMode.FAST, patience());

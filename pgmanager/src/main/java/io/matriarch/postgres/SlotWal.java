@@ -3,8 +3,10 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.config.AtomicFile;
 import io.matriarch.config.HumanUnits;
+import java.io.DataInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.InputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -16,10 +18,13 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,15 +38,23 @@ final class SlotWal {
     private static final String NEEDED = "SELECT w.name, (pg_stat_file('pg_wal/' || w.name, true)).size FROM pg_ls_dir('pg_wal', true, false) w(name)"
             + " WHERE w.name ~ '^[0-9A-F]{24}$' AND substr(w.name, 9) < substr(pg_walfile_name(?::pg_lsn), 9) AND substr(w.name, 9) >="
             + " substr(pg_walfile_name(?::pg_lsn), 9) ORDER BY 1";
-    private static final String PIECE = "SELECT pg_read_binary_file('pg_wal/' || ?, ?, ?, false)";
     private static final int PIECE_BYTES = 1 << 20;
-    private static final String SUFFIX = ".fetched";
+    private static final String PIECES = "COPY (SELECT pg_read_binary_file('pg_wal/%s', start, " + PIECE_BYTES
+            + ", false) FROM generate_series(0, %s - 1, " + PIECE_BYTES + ") start) TO STDOUT (FORMAT binary)";
+    /** The signature, the flags and the length of an extension, which is empty. */
+    private static final int COPY_HEADER = 19;
+    /** Short, because this member takes no part in a failover before the fetch has ended. */
+    private static final Duration SILENCE = Duration.ofSeconds(2);
+    private static final String INCOMPLETE = ".fetched";
+    private static final String COMPLETE = ".for-slot";
 
     private final UpstreamServer primary;
+    private final Programs programs;
     private final Path wal;
 
-    SlotWal(UpstreamServer primary, Path dataDirectory) {
+    SlotWal(UpstreamServer primary, Programs programs, Path dataDirectory) {
         this.primary = primary;
+        this.programs = programs;
         this.wal = dataDirectory.resolve("pg_wal");
     }
 
@@ -54,88 +67,131 @@ final class SlotWal {
     void fetch(Work work, Map<String, byte[]> states, Lsn redone) throws OperationFailedException {
         Set<String> slots = states.keySet();
         try (Connection connection = primary.connect()) {
-            List<String> missing = missing(connection, LogicalSlotCopies.oldestRestart(states), redone);
-            for (String segment : missing) {
+            NavigableMap<String, Long> missing = needed(connection, states, redone);
+            missing.keySet().removeIf(name -> Files.exists(wal.resolve(name + COMPLETE)));
+            if (missing.isEmpty()) {
+                return;
+            }
+            requireSpace(missing.values().stream().mapToLong(Long::longValue).sum());
+            Map<String, String> environment = primary.environment();
+            for (Map.Entry<String, Long> segment : missing.entrySet()) {
                 work.goOn();
-                fetch(work, connection, segment);
+                fetch(work, connection, environment, segment.getKey(), segment.getValue());
             }
-            if (!missing.isEmpty()) {
-                LOG.info("fetched {} WAL segments from {} that the logical slots {} need, from {} on", missing.size(), primary, slots,
-                        missing.get(0));
-            }
+            LOG.info("fetched {} WAL segments from {} that the logical slots {} need, from {} on", missing.size(),
+                    primary, slots, missing.firstKey());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new OperationFailedException("cancelled while fetching WAL from " + primary, e);
         } catch (SQLException | IOException e) {
             throw new OperationFailedException("cannot fetch the WAL that the logical slots " + slots + " need from " + primary + ": "
                     + e.getMessage(), e);
         }
     }
 
-    /** Removes what an earlier attempt has left, which may be incomplete. */
-    void discard() throws OperationFailedException {
-        try {
-            for (Path left : fetched()) {
-                Files.delete(left);
+    /** Removes what an earlier attempt has left, unless it is complete and still needed. */
+    void discard(Map<String, byte[]> states, Lsn redone) throws OperationFailedException {
+        try (Connection connection = primary.connect()) {
+            Set<String> needed = needed(connection, states, redone).keySet();
+            List<Path> left = files(COMPLETE);
+            left.removeIf(file -> needed.contains(segmentOf(file)));
+            left.addAll(files(INCOMPLETE));
+            for (Path file : left) {
+                Files.delete(file);
             }
-        } catch (IOException e) {
-            throw new OperationFailedException("cannot remove the fetched WAL in " + wal + ": " + e, e);
+        } catch (SQLException | IOException e) {
+            throw new OperationFailedException("cannot compare the fetched WAL in " + wal + " with " + primary + ": "
+                    + e, e);
         }
     }
 
-    private List<String> missing(Connection connection, Lsn from, Lsn redone) throws SQLException, IOException {
-        List<String> missing = new ArrayList<>();
-        long bytes = 0;
+    /** Returns the segments that the server here lacks, with their sizes. */
+    private NavigableMap<String, Long> needed(Connection connection, Map<String, byte[]> states, Lsn redone)
+            throws SQLException {
+        NavigableMap<String, Long> needed = new TreeMap<>();
         try (PreparedStatement statement = connection.prepareStatement(NEEDED)) {
             statement.setString(1, redone.toString());
-            statement.setString(2, from.toString());
+            statement.setString(2, LogicalSlotCopies.oldestRestart(states).toString());
             try (ResultSet row = statement.executeQuery()) {
                 while (row.next()) {
-                    if (!Files.exists(wal.resolve(row.getString(1))) && !Files.exists(wal.resolve(row.getString(1) + SUFFIX))) {
-                        missing.add(row.getString(1));
-                        bytes += row.getLong(2);
+                    if (!Files.exists(wal.resolve(row.getString(1)))) {
+                        needed.put(row.getString(1), row.getLong(2));
                     }
                 }
             }
         }
+        return needed;
+    }
+
+    private void requireSpace(long bytes) throws IOException {
         long free = Files.getFileStore(wal).getUsableSpace();
         if (bytes > free / 2) {
             throw new IOException("that is " + HumanUnits.size(bytes) + ", but " + wal + " has only " + HumanUnits.size(free)
                     + " of free space, half of which must stay free");
         }
-        return missing;
     }
 
-    private void fetch(Work work, Connection connection, String segment) throws SQLException, IOException, OperationFailedException {
-        Path file = wal.resolve(segment + SUFFIX);
+    /** Prefers psql, because the agent's JVM lacks the compiler that makes TLS fast. */
+    private void fetch(Work work, Connection connection, Map<String, String> environment, String segment, long size)
+            throws SQLException, IOException, InterruptedException, OperationFailedException {
+        Path file = wal.resolve(segment + INCOMPLETE);
+        String copy = PIECES.formatted(segment, size);
         try (FileChannel out = FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(DurableFiles.mode(false)));
-                PreparedStatement statement = connection.prepareStatement(PIECE)) {
+                PosixFilePermissions.asFileAttribute(DurableFiles.mode(false)))) {
             DurableFiles.giveToOwnerOfDirectory(file);
-            byte[] piece;
-            do {
-                work.goOn();
-                piece = read(statement, segment, out.position());
-                ByteBuffer bytes = ByteBuffer.wrap(piece);
-                while (bytes.hasRemaining()) {
-                    out.write(bytes);
-                }
-            } while (piece.length == PIECE_BYTES);
+            long written;
+            if (programs.has("psql")) {
+                ProcessBuilder psql = programs.builder(programs.command("psql", List.of("--no-psqlrc", "--quiet",
+                        "--no-password", "--dbname=" + primary.rewindConninfo(), "--command=" + copy)));
+                psql.environment().putAll(environment);
+                psql.environment().put("PGAPPNAME", "Matriarch");
+                written = new StreamedOutput("psql", SILENCE).run(psql.directory(Path.of("/").toFile()),
+                        rows -> unpack(rows, out), Programs.Result::complaint);
+            } else {
+                written = readItself(work, connection, segment, size, out);
+            }
+            if (size == 0 || written != size) {
+                throw new IOException("the segment " + segment + " was removed there meanwhile");
+            }
             out.force(true);
         }
+        Files.move(file, wal.resolve(segment + COMPLETE), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static byte[] read(PreparedStatement statement, String segment, long from) throws SQLException {
-        statement.setString(1, segment);
-        statement.setLong(2, from);
-        statement.setLong(3, PIECE_BYTES);
-        try (ResultSet row = statement.executeQuery()) {
-            row.next();
-            return row.getBytes(1);
+    /** Writes the values of a binary COPY with one column, and returns their length. */
+    private static long unpack(InputStream copy, FileChannel out) throws IOException {
+        DataInputStream rows = new DataInputStream(copy);
+        rows.skipNBytes(COPY_HEADER);
+        byte[] piece = new byte[PIECE_BYTES];
+        while (rows.readShort() == 1) {
+            int length = rows.readInt();
+            rows.readFully(piece, 0, length);
+            Channels.newOutputStream(out).write(piece, 0, length);
         }
+        return out.position();
+    }
+
+    private static long readItself(Work work, Connection connection, String segment, long size, FileChannel out)
+            throws SQLException, IOException, OperationFailedException {
+        try (PreparedStatement statement = connection.prepareStatement(
+                "SELECT pg_read_binary_file('pg_wal/' || ?, ?, " + PIECE_BYTES + ", false)")) {
+            statement.setString(1, segment);
+            for (long start = 0; start < size; start += PIECE_BYTES) {
+                work.goOn();
+                statement.setLong(2, start);
+                try (ResultSet row = statement.executeQuery()) {
+                    row.next();
+                    Channels.newOutputStream(out).write(row.getBytes(1));
+                }
+            }
+        }
+        return out.position();
     }
 
     /** Takes in what was fetched. The server must not run, which would remove it before it knows of the slots. */
     void place() throws IOException {
-        for (Path file : fetched()) {
-            String segment = file.getFileName().toString().replace(SUFFIX, "");
+        for (Path file : files(COMPLETE)) {
+            String segment = segmentOf(file);
             // as with what is streamed: the archive gets it from the server that wrote it
             DurableFiles.write(wal.resolve("archive_status").resolve(segment + ".done"), "", false);
             Files.move(file, wal.resolve(segment), StandardCopyOption.ATOMIC_MOVE);
@@ -143,9 +199,13 @@ final class SlotWal {
         AtomicFile.sync(wal);
     }
 
-    private List<Path> fetched() throws IOException {
+    private static String segmentOf(Path file) {
+        return file.getFileName().toString().replace(COMPLETE, "");
+    }
+
+    private List<Path> files(String suffix) throws IOException {
         List<Path> found = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(wal, "*" + SUFFIX)) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(wal, "*" + suffix)) {
             files.forEach(found::add);
         }
         return found;

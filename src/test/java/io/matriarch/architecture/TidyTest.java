@@ -59,7 +59,7 @@ class TidyTest {
                     "tools.cli", "tools.gate", "tools.backup", "tools.upgrade", "tools.diagnose", "tools.site",
                     "tools.deploy", "tools.deploy.clients", "tools.deploy.migration", "tools.deploy.nodes",
                     "tools.deploy.rotation", "tools.deploy.setup",
-                    "tools.report", "rest.console", "rest", "raft", "etcd", "dcs",
+                    "tools.report", "tools.bench.size", "rest.console", "rest", "raft", "etcd", "dcs",
                     "store", "cluster", "config")),
             Map.entry("tools.cli", Set.of("identity", "tools.setup", "cluster", "config", "dcs", "doctor", "raft",
                     "rest", "store", "tls")),
@@ -92,6 +92,7 @@ class TidyTest {
             Map.entry("tools.diagnose", Set.of("identity", "tools.cli", "tools.roll", "cluster", "config", "dcs",
                     "doctor", "explain", "rest")),
             Map.entry("tools.bench", Set.of("platform", "tools.drill", "config")),
+            Map.entry("tools.bench.size", Set.of("tools.bench", "tools.drill", "config")),
             Map.entry("tools.roll", Set.of("tools.cli", "doctor", "rest", "raft", "dcs", "store", "cluster", "config")),
             Map.entry("tools.setup", Set.of("platform", "config")),
             Map.entry("tools.migrate", Set.of("identity", "tools.cli", "postgres", "ha", "tls", "dcs", "store",
@@ -111,9 +112,10 @@ class TidyTest {
     private static final Set<String> POSTGRES_ENTRY_POINTS = Set.of("LocalPostgres", "UnledStart");
 
     /** These packages are built into a jar of their own. */
-    private static final Set<String> DRILLS = Set.of("tools.bench", "tools.drill");
+    private static final Set<String> DRILLS = Set.of("tools.bench", "tools.bench.size", "tools.drill");
     private static final Set<String> DRILL_COMMANDS =
-            Set.of("BenchCommand", "DemoCommand", "GamedayCommand", "DrillGround", "Foresight", "StarvationOptions");
+            Set.of("BenchCommand", "DemoCommand", "GamedayCommand", "DrillGround", "Foresight", "StarvationOptions",
+                    "SizeOptions");
 
     private static final Set<String> PURE =
             Set.of("pressure", "backup", "cluster", "store", "ha", "doctor", "explain", "site");

@@ -37,6 +37,15 @@ class BenchCommandTest {
         assertTrue(world.err().contains(error), world::err);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"size --dimension tables|'tables' is not one of primary-sessions,",
+        "size --dimension members=2|members takes a number from 3 to 15", "size --dimension files=x|files takes a",
+        "size --new-bin-dir /nonexistent|PostgreSQL was not found", "tick --dimension files|only with bench size"})
+    void anImpossibleSizeIsRefused(String arguments, String error) {
+        assertEquals(2, world.run("", ("bench " + arguments).split(" ", -1)));
+        assertTrue(world.err().contains(error), world::err);
+    }
+
     @Test
     void anImpossibleNetworkIsRefused() {
         assertEquals(2, world.run("", "bench", "network", "--loss", "1,100"));

@@ -27,6 +27,7 @@ import io.matriarch.tools.bench.StoreBench;
 import io.matriarch.tools.bench.TickBench;
 import io.matriarch.tools.bench.Trouble;
 import io.matriarch.tools.bench.VersionBench;
+import io.matriarch.tools.bench.size.SizeBench;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.UsageError;
@@ -75,6 +76,7 @@ import picocli.CommandLine.Spec;
             "network: the same with delay, packet loss, interruptions and lost Raft leaders. Needs root.",
             "router: pgbench -S directly, and through the router, HAProxy and PgBouncer. Needs root.",
             "clients: errors and waits of 16 clients in switchovers and rolls, through the router and HAProxy. Needs root.",
+            "size: leader changes, idle CPU time and commands in a cluster that is large or old in one dimension.",
             "plan: the predictions for twenty switchovers and lost primaries, compared with the results."},
         footer = "%nExample: ${COMMAND-FULL-NAME} load --against patroni --phase busy,stall")
 final class BenchCommand implements Callable<Integer> {
@@ -83,6 +85,7 @@ final class BenchCommand implements Callable<Integer> {
     enum Rival { PATRONI }
 
     private static final int PLANS = 20;
+    private static final int SIZE_ROUNDS = 3;
 
     private final Invocation root;
 
@@ -90,15 +93,15 @@ final class BenchCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Parameters(paramLabel = "WHAT", description = "What to measure: store, tick, probe, version, console, failover,"
-            + " load, network, router, clients or plan.")
+            + " load, network, router, clients, size or plan.")
     private String what;
 
     @Option(names = "--seconds", paramLabel = "N", description = "Length of a run. Default: 3 for store and router, 300 for version and each phase of load,"
-            + " 3600 for all phases of network together, otherwise 60.")
+            + " 3600 for all phases of network together, 30 for the idle time of size, otherwise 60.")
     private Optional<Integer> seconds = Optional.empty();
 
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = {"store, router: the number of runs of each workload; 5 by default.",
-        "failover: how often each fault is injected; 5 by default."})
+        "failover, size: how often each fault is injected; 5 by default, and 3 for size."})
     private int rounds;
 
     @Option(names = "--wal", paramLabel = "MB", defaultValue = "0", description = {"failover: measure a working database, with this much WAL since the last",
@@ -147,6 +150,9 @@ final class BenchCommand implements Callable<Integer> {
     @Mixin
     private StarvationOptions starvation = new StarvationOptions();
 
+    @Mixin
+    private SizeOptions sizes = new SizeOptions();
+
     @Option(names = "--fault", paramLabel = "FAULT", split = ",", description = {
         "network: the faults, each with a phase for each round trip: none, leader (the Raft leader is cut off),",
         "interruption (of the whole network). Default: none,leader,interruption."})
@@ -165,7 +171,7 @@ final class BenchCommand implements Callable<Integer> {
     private List<Integer> interruptions;
 
     @Option(names = "--mode", paramLabel = "MODE", defaultValue = "SYNC",
-            description = "failover, load, network, clients: how the clusters replicate, async, sync or quorum"
+            description = "failover, load, network, clients, size: how the clusters replicate, async, sync or quorum"
                     + " (synchronous_mode off, on, quorum); sync by default.")
     private Replication mode;
 
@@ -183,6 +189,7 @@ final class BenchCommand implements Callable<Integer> {
         }
         Narrator narrator = new Narrator(root.context().terminal());
         List<Starvation> starved = starvation.phases(what, spec.commandLine().getParseResult());
+        sizes.checkFor(what);
         return switch (what) {
             case "store" -> store(narrator);
             case "tick" -> onCluster(narrator, TickBench.MEMBERS, cluster -> new TickBench(cluster, narrator::say).run(seconds.orElse(60)));
@@ -194,9 +201,10 @@ final class BenchCommand implements Callable<Integer> {
             case "network" -> network(narrator);
             case "router" -> router(narrator);
             case "clients" -> clients(narrator);
+            case "size" -> size(narrator);
             case "plan" -> onCluster(narrator, PlanBench.MEMBERS, cluster -> new PlanBench(cluster, new Foresight(), narrator::text).run(PLANS));
             default -> throw new UsageError("'" + what + "' is not a benchmark; choose one of: store, tick, probe, version, console, failover, load, router,"
-                    + " network, clients, plan.");
+                    + " network, clients, size, plan.");
         };
     }
 
@@ -217,6 +225,20 @@ final class BenchCommand implements Callable<Integer> {
                     against.map(rival -> PatroniPrograms.at(patroni, etcd)), ground.place());
             StarvationBench bench = new StarvationBench(plan, ground::cluster, narrator::say);
             report(narrator, bench::run, bench::table);
+        });
+    }
+
+    private int size(Narrator narrator) {
+        boolean hasRounds = spec.commandLine().getParseResult().hasMatchedOption("--rounds");
+        SizeBench bench = sizes.bench(hasRounds ? rounds : SIZE_ROUNDS, Duration.ofSeconds(seconds.orElse(30)), mode);
+        return DrillGround.use(narrator, dir, sizes.binDir(), ground -> {
+            Optional<String> refusal = bench.refusal(ground.place());
+            if (refusal.isPresent()) {
+                return narrator.failed(new DrillException(refusal.get()));
+            }
+            SizeBench.Ground clusters = (size, maker) -> ground.cluster(size, LocalNetwork.loopback(), mode, maker);
+            report(narrator, () -> bench.run(clusters, narrator::step), bench::table);
+            return bench.hasPassed() ? 0 : 1;
         });
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.tools.bench;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.drill.LocalAgent;
 import java.time.Duration;
 import java.util.HashMap;
@@ -8,20 +9,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Sums the CPU time of all processes of some nodes except PostgreSQL's: agents and guards, or Patroni and etcd. */
-final class AgentCpu {
+@Internal
+public final class AgentCpu {
 
     private final List<LocalAgent> nodes;
     private final Map<Long, Duration> used = new HashMap<>();
     private final Duration before;
 
-    AgentCpu(List<LocalAgent> nodes) {
+    /** Begins to count. */
+    public AgentCpu(List<LocalAgent> nodes) {
         this.nodes = nodes;
         sample();
         before = sum();
     }
 
     /** A process that exits counts up to the last sample. */
-    void sample() {
+    public void sample() {
         for (LocalAgent node : nodes) {
             // Patroni's process title overwrites the environment by which a node's processes are found.
             sample(node.pid());
@@ -36,7 +39,8 @@ final class AgentCpu {
         }
     }
 
-    double coresPerNode(long elapsedNanos) {
+    /** Returns the mean use of a node up to the last sample. */
+    public double coresPerNode(long elapsedNanos) {
         return sum().minus(before).toNanos() / (double) elapsedNanos / nodes.size();
     }
 

@@ -16,11 +16,13 @@ public final class GapMeter {
     private long last;
     private long count;
     private long longest;
+    private long longestEnd;
     private long summed;
 
     /** An acknowledgement at a moment of {@link System#nanoTime}; moments do not go back. */
     public synchronized void acknowledged(long nanos) {
         if (any) {
+            longestEnd = nanos - last > longest ? nanos : longestEnd;
             longest = Math.max(longest, nanos - last);
             summed += nanos - last >= COUNTED_NANOS ? nanos - last : 0;
         }
@@ -38,6 +40,11 @@ public final class GapMeter {
     /** The longest gap of the window that has ended; empty when nothing was acknowledged in the window. */
     public synchronized Optional<Duration> longestGap() {
         return longest == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(longest));
+    }
+
+    /** Returns the value of {@link System#nanoTime} at which {@link #longestGap} ended. */
+    public synchronized long endOfLongestGap() {
+        return longestEnd;
     }
 
     /** All gaps of the window that have ended and lasted a second or more, one after the other. */

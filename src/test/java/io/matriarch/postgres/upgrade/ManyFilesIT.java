@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.postgres.DataDirectory;
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Packs and links fabricated relation files in a small heap. The full size is
+ * Handles fabricated relation files and logs in a small heap. The full size is
  * {@code -Dfiles=1000000 -Ddatabases=200 -Dheap=256m}.
  */
 class ManyFilesIT {
@@ -24,8 +25,13 @@ class ManyFilesIT {
     @TempDir
     Path temp;
 
-    /** The part of the primary, and that of the follower. */
+    /** Prints the cause of a failure, or else does the part of the primary and that of the follower. */
     public static void main(String[] arguments) throws IOException {
+        Path output = Path.of(arguments[0], "upgrade.out");
+        if (Files.exists(output)) {
+            System.out.print(PgUpgradeOutput.cause(output, output.resolveSibling("new")));
+            return;
+        }
         Path old = Path.of(arguments[0], "old");
         Path fresh = old.resolveSibling("new");
         CatalogPack.write("origin", old, fresh);
@@ -51,16 +57,33 @@ class ManyFilesIT {
         for (int number = 0; number < FILES; number++) {
             Files.createLink(table("new", number), Files.createFile(table("old", number)));
         }
-        Process both = new ProcessBuilder(List.of(Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "-Xmx" + System.getProperty("heap", "16m"), "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-                "-cp", System.getProperty("java.class.path"), ManyFilesIT.class.getName(), temp.toString()))
-                .redirectErrorStream(true).start();
-        String output = new String(both.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(0, both.waitFor(), output);
+        runInSmallHeap();
         for (int number = 0; number < FILES; number++) {
             assertTrue(Files.isSameFile(table("old", number), table("linked", number)));
         }
         assertEquals(List.of("PG_VERSION", "base", "pg_tblspc"), DataDirectory.entries(temp.resolve("linked"), ".*")
                 .stream().map(entry -> entry.getFileName().toString()).toList());
+    }
+
+    @Test
+    void theCauseOfAFailureIsFoundInALogThatIsLargerThanTheHeap() throws IOException, InterruptedException {
+        Files.writeString(temp.resolve("upgrade.out"), "Restoring database schemas in the new cluster\n");
+        try (Writer log = Files.newBufferedWriter(temp.resolve("pg_upgrade_dump_5.log"))) {
+            for (int number = 0; number < 10 * FILES; number++) {
+                log.write("pg_restore: creating TABLE \"public.t" + number + "\"\n");
+            }
+            log.write("pg_restore: error: could not execute query: ERROR:  out of shared memory\n");
+        }
+        assertEquals("Restoring database schemas in the new cluster [out of shared memory]", runInSmallHeap());
+    }
+
+    private String runInSmallHeap() throws IOException, InterruptedException {
+        Process small = new ProcessBuilder(List.of(Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                "-Xmx" + System.getProperty("heap", "16m"), "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+                "-cp", System.getProperty("java.class.path"), ManyFilesIT.class.getName(), temp.toString()))
+                .redirectErrorStream(true).start();
+        String output = new String(small.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(0, small.waitFor(), output);
+        return output;
     }
 }

@@ -2,12 +2,18 @@ package io.matriarch.postgres.upgrade;
 
 import io.matriarch.postgres.DataDirectory;
 import io.matriarch.postgres.DurableFiles;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -46,12 +52,23 @@ final class PgUpgradeOutput {
         for (Path file : files(output, newData)) {
             String name = file.getFileName().toString();
             if (name.endsWith(".txt")) {
-                DurableFiles.read(file).lines().limit(MOST_LINES).map(String::strip).forEach(details::add);
+                collect(file, line -> Optional.of(line.strip()), details);
             } else if (name.startsWith("pg_upgrade") && name.endsWith(".log")) {
-                ERROR.matcher(DurableFiles.read(file)).results().forEach(found -> details.add(found.group(1)));
+                collect(file, line -> ERROR.matcher(line).results().findFirst().map(found -> found.group(1)), details);
             }
         }
         return summary(DurableFiles.read(output), List.copyOf(details));
+    }
+
+    /** A log has several lines for each relation, and may be larger than the heap. */
+    private static void collect(Path file, Function<String, Optional<String>> detail, Set<String> details)
+            throws IOException {
+        try (BufferedReader lines = new BufferedReader(
+                new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null && details.size() < MOST_LINES; line = lines.readLine()) {
+                detail.apply(line).ifPresent(details::add);
+            }
+        }
     }
 
     private static List<Path> files(Path output, Path newData) throws IOException {
@@ -87,7 +104,7 @@ final class PgUpgradeOutput {
         }
         String check = lines.subList(failed, lines.size()).stream().filter(line -> !PASSED.matcher(line).matches())
                 .collect(Collectors.joining(" ")).replaceAll("\\s+", " ");
-        String found = String.join("; ", details.subList(0, Math.min(details.size(), MOST_LINES)));
+        String found = String.join("; ", details);
         boolean rejectsSetting = found.contains("unrecognized configuration parameter");
         return shortened(check) + (found.isEmpty() ? "" : " [" + shortened(found) + "]")
                 + (rejectsSetting ? " RESET it in the role, database or function that sets it; see psql's \\drds" : "");

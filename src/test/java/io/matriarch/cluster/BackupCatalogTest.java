@@ -11,8 +11,10 @@ import io.matriarch.cluster.BackupCatalog.Fork;
 import io.matriarch.cluster.BackupCatalog.WalRun;
 import io.matriarch.cluster.BackupCatalog.Window;
 import java.time.Instant;
+import java.util.AbstractList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +38,30 @@ class BackupCatalogTest {
 
     private static Optional<Window> window(int from, int to, long end, boolean gap) {
         return Optional.of(new Window(at(from), at(to), new Lsn(end * SEGMENT), gap));
+    }
+
+    @Test
+    void theWindowReadsTheHistoryOnceWhateverTheNumberOfBackups() {
+        BackupCatalog old = OldRepository.catalog(100, 20);
+        Timeline last = old.newestTimeline();
+        AtomicInteger reads = new AtomicInteger();
+        List<Fork> counted = new AbstractList<>() {
+            @Override
+            public Fork get(int index) {
+                reads.incrementAndGet();
+                return old.forks(last).get(index);
+            }
+
+            @Override
+            public int size() {
+                return old.forks(last).size();
+            }
+        };
+        BackupCatalog catalog = new BackupCatalog("42", SEGMENT, old.backups(),
+                List.of(new Branch(last, at(0), false, counted)), old.wal());
+        assertEquals(Optional.of(new Window(old.backups().get(0).finished(), OldRepository.END, new Lsn(2100 * SEGMENT),
+                false)), catalog.window(last));
+        assertEquals(1, reads.get() / counted.size());
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupCatalog.Backup;
 import io.matriarch.cluster.BackupInventory;
 import io.matriarch.cluster.BackupInventory.BackupSet;
+import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.BackupSamples;
 import io.matriarch.cluster.BackupState;
@@ -53,6 +54,14 @@ class BackupChecksTest {
 
     private void backups(Backup... backups) {
         patient.backup = Optional.of(BackupSamples.state("42", List.of(backups), wal(1, 1, 9, hoursAgo(1))));
+    }
+
+    @Test
+    void aWriteThatTheStoreRefusesIsReportedWithItsReason() {
+        patient.publish("a", "", Map.of(), new BackupReport(List.of("restore"), Optional.empty(), true, false,
+                Optional.empty(), Optional.of("etcdserver: request is too large"), Optional.empty()).fields());
+        assertEquals(List.of("critical backup-repository"), found());
+        assertTrue(first().toString().contains("key backup (etcdserver: request is too large)"), first()::toString);
     }
 
     @Test

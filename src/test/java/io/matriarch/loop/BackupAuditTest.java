@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +54,7 @@ class BackupAuditTest {
     private final List<String> suspects = new ArrayList<>();
     private final List<String> expired = new ArrayList<>();
     private final BackupFiles files = new FakeFiles();
+    private int examinations;
     private String leader = "self";
     private BackupState state = BackupState.EMPTY;
     private final BackupKey key = new BackupKey(mock(Dcs.class, (proxy, method, arguments) -> {
@@ -69,6 +71,25 @@ class BackupAuditTest {
     void fillTheRepository() {
         List.of("10", "20", "30", "40", "40a", "40ab", "40c").forEach(this::add);
         state = state.with(next -> next.catalog = Optional.of(listing()));
+    }
+
+    @Test
+    void corruptionOutlastsAKeyThatHasLostItsCatalog() throws Exception {
+        corrupt.add("30");
+        audit.condemn(List.of("30"));
+        BackupCatalog before = listing();
+        assertEquals(List.of("30"), audit.stored());
+        state = state.with(next -> next.catalog = Optional.empty());
+        take("50", before);
+        assertEquals(List.of("10"), expired);
+        assertEquals(List.of("30"), state.withoutFiles());
+    }
+
+    @Test
+    void aCatalogThatIsFarBehindDoesNotHaveAllLaterBackupsCompared() throws Exception {
+        IntStream.range(50, 99).forEach(day -> add(Integer.toString(day)));
+        audit.admit(files, listing(), state);
+        assertEquals(10, examinations);
     }
 
     @Test
@@ -213,6 +234,10 @@ class BackupAuditTest {
     }
 
     private String take(String label) throws Backups.Failure {
+        return take(label, state.catalog().orElseThrow());
+    }
+
+    private String take(String label, BackupCatalog before) throws Backups.Failure {
         add(label);
         Backups backups = mock(Backups.class, (proxy, method, arguments) -> {
             if (method.getName().equals("expire")) {
@@ -222,7 +247,7 @@ class BackupAuditTest {
         });
         BackupSettings settings = BackupSettings.of(view().config().document()).orElseThrow();
         return new BackupRun(backups, settings, key, lock, () -> day("50"), audit)
-                .take(view(), state.catalog().orElseThrow(), true, activity -> { });
+                .take(view(), before, true, activity -> { });
     }
 
     private void add(String label) {
@@ -265,6 +290,7 @@ class BackupAuditTest {
 
         @Override
         public Finding examine(String label, Depth depth, Optional<Finding> earlier) throws Backups.Failure {
+            examinations++;
             if (unreachable.contains(label)) {
                 throw new Backups.Failure(Fault.UNREACHABLE, "timeout");
             }

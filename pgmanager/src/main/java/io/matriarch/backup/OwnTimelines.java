@@ -10,10 +10,13 @@ import io.matriarch.config.Internal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -49,9 +52,10 @@ public record OwnTimelines(BackupCatalog catalog) {
                 rivals.add(other);
             }
         }
+        Function<Backup, Optional<String>> owner = owner();
         Optional<Backup> ofPredecessor = catalog.backups().stream()
-                .takeWhile(backup -> !owner(backup).equals(owner(newest)))
-                .filter(backup -> owner(backup).isPresent()).reduce((earlier, later) -> later);
+                .takeWhile(backup -> !owner.apply(backup).equals(owner.apply(newest)))
+                .filter(backup -> owner.apply(backup).isPresent()).reduce((earlier, later) -> later);
         if (ofPredecessor.isPresent()) { // the cluster that took the newest backup may have been a trial
             Timeline its = lastAfter(ofPredecessor.get().timeline(), catalog.newestTimeline());
             boolean continued = its.equals(last)
@@ -106,12 +110,16 @@ public record OwnTimelines(BackupCatalog catalog) {
     }
 
     private Set<Optional<String>> owners(List<Timeline> timelines) {
-        return catalog.backups().stream().filter(backup -> timelines.contains(backup.timeline())).map(this::owner)
+        return catalog.backups().stream().filter(backup -> timelines.contains(backup.timeline())).map(owner())
                 .collect(Collectors.toSet());
     }
 
-    private Optional<String> owner(Backup backup) {
-        return catalog.inventory().flatMap(all -> all.setOf(backup.label())).flatMap(BackupInventory.BackupSet::owner);
+    private Function<Backup, Optional<String>> owner() {
+        Map<String, Optional<String>> byLabel = new HashMap<>();
+        for (BackupInventory.BackupSet set : catalog.inventory().map(BackupInventory::sets).orElse(List.of())) {
+            set.labels().forEach(label -> byLabel.putIfAbsent(label, set.owner()));
+        }
+        return backup -> byLabel.getOrDefault(backup.label(), Optional.empty());
     }
 
     /** Returns the highest timeline, up to a limit, to which only failovers lead whose parent ends at the fork. */

@@ -11,8 +11,10 @@ import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides which backups expire. The default period applies only to those that this cluster has taken. A rebuilt
@@ -100,7 +102,7 @@ public final class Retention {
         if (settings.keepIsSet()) {
             return List.of();
         }
-        List<BackupSet> own = own();
+        Set<BackupSet> own = new HashSet<>(own());
         return inventory.sets().stream().filter(set -> !own.contains(set)).toList();
     }
 

@@ -6,6 +6,7 @@ import io.matriarch.cluster.BackupCatalog.Window;
 import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.BackupState;
+import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.config.BackupSettings;
@@ -32,6 +33,7 @@ final class BackupChecks {
     static void look(ClusterFacts cluster, Findings found) {
         BackupStatus.of(cluster.view()).ifPresent(status -> BackupSettings.of(cluster.dynamic()).ifPresentOrElse(settings -> {
             cluster.view().members().keySet().forEach(name -> fault(cluster, name).ifPresent(fault -> repository(cluster, settings, name, fault, found)));
+            cluster.view().members().values().forEach(member -> refusal(member, found));
             // No backup can be taken before that fault is cured.
             Optional<Fault> stuck = cluster.leader().filter(leader -> RetainedWal.isDueToRepository(cluster, leader)).flatMap(leader -> fault(cluster, leader));
             if (stuck.isEmpty() || status.backups().isEmpty()) {
@@ -57,6 +59,14 @@ final class BackupChecks {
         return cluster.view().member(name).flatMap(BackupReport::of).flatMap(BackupReport::problem).map(BackupReport.Problem::fault)
                 .filter(fault -> BackupSettings.of(cluster.dynamic()).isPresent() && !(fault == Fault.OTHER_CLUSTER && isRestoring(cluster)))
                 .filter(fault -> fault != Fault.OTHER_TIMELINE || SplitBrain.in(cluster.view()).isEmpty());
+    }
+
+    private static void refusal(Member member, Findings found) {
+        BackupReport.of(member).flatMap(BackupReport::refusal).ifPresent(reason -> found.add(Check.BACKUP_REPOSITORY,
+                Severity.CRITICAL, member.name(), "The store refuses to write the key backup (" + reason
+                        + "), so the backups are not listed there, and matriarch restore cannot choose one.",
+                Remedy.run("If the store is full, delete the keys of other clients. If the request is too large, take"
+                        + " backups less often or keep fewer", "matriarch edit-config")));
     }
 
     private static void repository(ClusterFacts cluster, BackupSettings settings, MemberName name, Fault fault, Findings found) {

@@ -268,7 +268,8 @@ public enum Check {
     /**
      * Warning: A member cannot use the repository. Critical: That stops the archiver. Or the member is the primary, and
      * the cause is not an unreachable repository, {@code archive_mode} or your own {@code archive_command}. After 30
-     * minutes of measurements, the finding says when the disk will be full.
+     * minutes of measurements, the finding says when the disk will be full. Or the store refuses the key
+     * {@code backup}.
      */
     BACKUP_REPOSITORY,
     /** Warning: The last backup failed, or one is an hour overdue. Critical: There is no backup. */

@@ -165,8 +165,9 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
         List<Backup> all = catalog.orElseThrow().backups();
         Replacement replacement = new Replacement(catalog.orElseThrow());
         boolean replaces = replacement.isNeeded() || replacement.needsRetry(state());
+        Instant lastDue = settings.full().last(now);
         boolean fullIsDue = replaces || usable().stream()
-                .noneMatch(backup -> backup.full() && !backup.started().isBefore(settings.full().last(now)));
+                .noneMatch(backup -> backup.full() && !backup.started().isBefore(lastDue));
         // pgBackRest bases an incremental backup on the newest one, which a restore may have given up
         boolean full = fullIsDue || !state().open(Kind.FULL).isEmpty() || !newest().equals(Optional.of(all.get(all.size() - 1)))
                 || Retention.of(view, settings, catalog.orElseThrow()).filter(Retention::endsWithInherited).isPresent();

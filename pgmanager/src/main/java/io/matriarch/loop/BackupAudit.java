@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,9 +32,12 @@ final class BackupAudit {
     private static final Logger LOG = LoggerFactory.getLogger(BackupAudit.class);
     /** The restore of a lost cluster must not wait for years of manifests. The patrol reads the older ones. */
     private static final int MOST_ADMITTED = 3;
+    /** Nor must a listing after the stored catalog has fallen far behind. */
+    private static final int MOST_ADMITTED_LATER = 10;
 
     private final BackupKey key;
     private final Map<String, Finding> findings = new ConcurrentHashMap<>();
+    private volatile List<String> lastStored = List.of();
 
     BackupAudit(BackupKey key) {
         this.key = key;
@@ -46,10 +50,10 @@ final class BackupAudit {
             return listed;
         }
         boolean isFirstListing = stored.catalog().filter(earlier -> overlap(earlier, listed)).isEmpty();
-        int skipped = isFirstListing ? Math.max(0, added.size() - MOST_ADMITTED) : 0;
+        int skipped = Math.max(0, added.size() - (isFirstListing ? MOST_ADMITTED : MOST_ADMITTED_LATER));
         BackupChains chains = chains(files);
         Discovery found = discover(files, chains, added.subList(skipped, added.size()), Depth.SIZES,
-                stored.withoutFiles());
+                stored.catalog().isPresent() ? stored.withoutFiles() : lastStored);
         Map<String, String> uncompared = new TreeMap<>();
         found.failures().forEach((label, failure) -> {
             LOG.warn("backup {} cannot be compared with its manifest, so no new backup that needs it counts: {}",
@@ -166,13 +170,27 @@ final class BackupAudit {
         return now;
     }
 
-    /** Returns the backups that the store lists as unusable; none if it does not answer. */
+    /** Returns the backups that the store has last listed as unusable. */
     List<String> stored() {
-        return key.read().flatMap(view -> view.backup().value()).orElse(BackupState.EMPTY).withoutFiles();
+        return unusable(key.read().flatMap(view -> view.backup().value()).orElse(BackupState.EMPTY));
+    }
+
+    /** The list outlasts a catalog that the store has refused, or that an earlier release has dropped from the key. */
+    synchronized List<String> unusable(BackupState state) {
+        if (state.catalog().isPresent()) {
+            lastStored = state.withoutFiles();
+        }
+        return lastStored;
+    }
+
+    private synchronized void remember(Collection<String> unusable, String usable) {
+        lastStored = Stream.concat(lastStored.stream(), unusable.stream()).filter(label -> !label.equals(usable))
+                .distinct().toList();
     }
 
     void condemn(Collection<String> labels) {
         if (!labels.isEmpty()) {
+            remember(labels, "");
             key.update(Optional.empty(), state -> state.with(next ->
                     next.catalog = state.catalog().map(catalog -> catalog.without(labels))));
         }
@@ -181,6 +199,7 @@ final class BackupAudit {
     /** Lets the next listing admit a backup again. */
     void reinstate(String label) {
         LOG.info("all files of backup {} match their checksums, so it is usable again", label);
+        remember(List.of(), label);
         key.update(Optional.empty(), state -> state.with(next -> {
             List<String> rest = new ArrayList<>(state.withoutFiles());
             rest.remove(label);

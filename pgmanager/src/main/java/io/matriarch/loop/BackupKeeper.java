@@ -62,6 +62,8 @@ public final class BackupKeeper implements AutoCloseable {
     private volatile Optional<Backups.Local> local = Optional.empty();
     private volatile Optional<Problem> problem = Optional.empty();
     private volatile Optional<Activity> activity = Optional.empty();
+    /** Whether the round lists the repository or waits for the archive. */
+    private volatile boolean reading;
     private volatile Thread job = new Thread();
     /** The lock under which the job runs; empty for a test. */
     private volatile Optional<LeaderLock> jobLock = Optional.empty();
@@ -117,8 +119,11 @@ public final class BackupKeeper implements AutoCloseable {
             rounds.start();
         }
         wake.release();
+        ClusterView view = status.flatMap(NodeStatus::cluster).orElseThrow();
+        boolean answering = reading && !view.backup().value().orElse(BackupState.EMPTY).open(Kind.values()).isEmpty();
         return backups.flatMap(open -> local.map(own -> new BackupReport(List.of(RestoreOperation.KIND), problem, own.space(), own.linked(),
-                open.restoring().or(() -> activity)).fields())).orElse(Map.of());
+                open.restoring().or(() -> activity), key.refusal(view),
+                answering ? Optional.of(true) : Optional.empty()).fields())).orElse(Map.of());
     }
 
     private void run() {
@@ -146,7 +151,7 @@ public final class BackupKeeper implements AutoCloseable {
         if (backups.isEmpty() || settings.isEmpty() || view.get().backup().isUnreadable()) {
             return;
         }
-        backups.get().avoid(view.get().backup().value().orElse(BackupState.EMPTY).withoutFiles());
+        backups.get().know(stored(view.get().backup().value().orElse(BackupState.EMPTY)));
         try {
             if (first) {
                 backups.get().clearTest();
@@ -157,7 +162,13 @@ public final class BackupKeeper implements AutoCloseable {
             report(Optional.of(e.problem()));
         } catch (RuntimeException e) {
             LOG.error("Unexpected exception raised, please report it as a BUG", e);
+        } finally {
+            reading = false;
         }
+    }
+
+    private Backups.Stored stored(BackupState state) {
+        return new Backups.Stored(state.catalog(), audit.unusable(state));
     }
 
     private void attend(Round round) throws Backups.Failure {
@@ -173,6 +184,7 @@ public final class BackupKeeper implements AutoCloseable {
         } else if (round.view.isUnlocked() && !round.state().open(Kind.LIST, Kind.ARCHIVE).isEmpty()) {
             answer(round, round.state().open(Kind.LIST, Kind.ARCHIVE), Optional.empty());
         } else if (isListingDue(List.of(round.settings, round.state().stanza(), Archiving.leaderHasOwnCommand(round.view)))) {
+            catalog = Optional.empty(); // the store will know more by the time that this member leads
             report(BackupPlanner.compare(round.view, round.settings, round.backups.labels())
                     .or(() -> Archiving.leaderHasOwnCommand(round.view) ? Optional.empty() : round.backups.archivingIfPromoted()));
         }
@@ -206,6 +218,7 @@ public final class BackupKeeper implements AutoCloseable {
             publish(round, UnaryOperator.identity());
         }
         if (!asked.isEmpty()) {
+            reading = true;
             Optional<String> error = round.state().open(Kind.ARCHIVE).isEmpty() ? Optional.empty() : planner(round, own, busy).standstill()
                     .map(Problem::detail).or(() -> perform(round, () -> {
                         round.backups.archivePoint(Long.toString(wall.millis()));
@@ -228,11 +241,11 @@ public final class BackupKeeper implements AutoCloseable {
     }
 
     private Optional<BackupCatalog> usable(BackupState state) {
-        return catalog.map(listed -> listed.without(state.withoutFiles()));
+        return catalog.map(listed -> listed.without(audit.unusable(state)));
     }
 
     private Optional<BackupCatalog> admitted(Round round, Optional<BackupCatalog> known) throws Backups.Failure {
-        Optional<BackupCatalog> listed = round.backups.catalog(known);
+        Optional<BackupCatalog> listed = round.backups.catalog(known.or(stored(round.state())::settled));
         if (listed.isEmpty()) {
             return listed;
         }
@@ -241,6 +254,7 @@ public final class BackupKeeper implements AutoCloseable {
 
     private void list(Round round, Optional<BackupCatalog> known) {
         catalog = Optional.empty();
+        reading = true;
         try {
             listingProblem = round.lock.isPresent() ? round.backups.archiving() : Optional.empty();
             catalog = admitted(round, known);

@@ -4,27 +4,52 @@ import io.matriarch.backup.Replacement;
 import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
+import io.matriarch.cluster.Revision;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.WriteResult;
+import io.matriarch.store.StoreError;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Changes the key {@code backup} by compare-and-swap. Any thread.
- *
- * @param held  the leader lock that this member holds now
- * @param retry the pause after the store has not answered
- */
-record BackupKey(Dcs dcs, Supplier<Optional<LeaderLock>> held, Duration retry) {
+/** Changes the key {@code backup} by compare-and-swap. Any thread. */
+final class BackupKey {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupKey.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int CONFLICTS = 10;
+
+    private final Dcs dcs;
+    private final Supplier<Optional<LeaderLock>> held;
+    private final Duration retry;
+    private volatile Optional<Refusal> refusal = Optional.empty();
+
+    /** The store's reason, and the revision of the key that stayed. */
+    private record Refusal(StoreError error, Revision modified) {
+    }
+
+    /**
+     * Makes the key of one member.
+     *
+     * @param held  the leader lock that this member holds now
+     * @param retry the pause after the store has not answered
+     */
+    BackupKey(Dcs dcs, Supplier<Optional<LeaderLock>> held, Duration retry) {
+        this.dcs = dcs;
+        this.held = held;
+        this.retry = retry;
+    }
+
+    /** Returns why the store has refused a change, until any member has stored a catalog. */
+    Optional<String> refusal(ClusterView view) {
+        return refusal.filter(last -> view.backup().modified().equals(last.modified)
+                || view.backup().value().flatMap(BackupState::catalog).isEmpty()).map(last -> last.error.text());
+    }
 
     Optional<ClusterView> read() {
         return dcs.view(Duration.ZERO, TIMEOUT);
@@ -32,7 +57,8 @@ record BackupKey(Dcs dcs, Supplier<Optional<LeaderLock>> held, Duration retry) {
 
     /**
      * Waits for a store that does not answer, until an interrupt: a backup whose outcome is lost would be taken again.
-     * A change that makes a backup unusable also requests its replacement.
+     * A change that makes a backup unusable also requests its replacement. If the store refuses a catalog, the change
+     * is made without any, so that requests are answered and nobody decides from an outdated one.
      *
      * @param lock the lock under which the work was begun; a change without one is made by any member
      */
@@ -49,7 +75,7 @@ record BackupKey(Dcs dcs, Supplier<Optional<LeaderLock>> held, Duration retry) {
                 if (next.equals(state)) {
                     return;
                 }
-                result = Optional.of(dcs.writeBackup(next, view.get().backup().modified(), lock.flatMap(was -> held.get()).or(() -> lock), TIMEOUT));
+                result = Optional.of(write(state, next, view.get().backup().modified(), lock));
             }
             if (result.filter(WriteResult::isApplied).isPresent()) {
                 return;
@@ -61,5 +87,28 @@ record BackupKey(Dcs dcs, Supplier<Optional<LeaderLock>> held, Duration retry) {
             }
         }
         LOG.warn("backups: the store has not taken a change of the backup key");
+    }
+
+    private WriteResult write(BackupState stored, BackupState next, Revision modified, Optional<LeaderLock> lock) {
+        Optional<LeaderLock> mine = lock.flatMap(was -> held.get()).or(() -> lock);
+        WriteResult result = dcs.writeBackup(next, modified, mine, TIMEOUT);
+        if (result.isApplied() && next.catalog().isPresent()) {
+            refusal = Optional.empty();
+        }
+        Optional<StoreError> error = Stream.of(StoreError.values())
+                .filter(known -> result.equals(new WriteResult.Rejected(known.text()))).findFirst();
+        if (error.isEmpty()) {
+            return result;
+        }
+        if (!refusal.map(Refusal::error).equals(error)) {
+            LOG.error("backups: the store refuses the key backup: {}", error.get().text());
+        }
+        refusal = Optional.of(new Refusal(error.get(), modified));
+        if (next.catalog().isEmpty()) {
+            return result;
+        }
+        BackupState reduced = next.with(state -> state.catalog = Optional.empty());
+        return reduced.equals(stored) ? new WriteResult.Applied(modified)
+                : dcs.writeBackup(reduced, modified, mine, TIMEOUT);
     }
 }

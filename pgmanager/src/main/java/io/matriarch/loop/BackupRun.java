@@ -36,7 +36,7 @@ record BackupRun(Backups backups, BackupSettings settings, BackupKey key, Option
             BackupState earlier = BackupState.EMPTY.with(next -> next.catalog = Optional.of(before));
             BackupCatalog admitted = audit.admit(backups.files(), listed.get(), earlier);
             key.update(lock, state -> state.with(next ->
-                    next.catalog = Optional.of(admitted.without(state.withoutFiles()))));
+                    next.catalog = Optional.of(admitted.without(audit.unusable(state)))));
             requireNewestCompared(admitted);
             listed = Optional.of(admitted.without(audit.stored()).withoutUncompared());
         }
@@ -45,7 +45,7 @@ record BackupRun(Backups backups, BackupSettings settings, BackupKey key, Option
                     "the new backup in " + settings.location() + ", or its base, has missing or corrupt files; a full"
                     + " backup will replace it. Check that no other host runs 'pgbackrest expire' or 'backup' there");
         }
-        if (listed.isEmpty() || before.backups().containsAll(listed.get().backups())) {
+        if (listed.isEmpty() || new HashSet<>(before.backups()).containsAll(listed.get().backups())) {
             throw new Backups.Failure(Fault.OTHER_REPOSITORY, settings.location() + " does not list the new backup");
         }
         BackupCatalog after = listed.get();
@@ -112,7 +112,7 @@ record BackupRun(Backups backups, BackupSettings settings, BackupKey key, Option
         if (present.isEmpty() || !present.get().location().equals(settings.location())) {
             return Optional.empty();
         }
-        List<String> unusable = view.get().backup().value().orElse(BackupState.EMPTY).withoutFiles();
+        List<String> unusable = audit.unusable(view.get().backup().value().orElse(BackupState.EMPTY));
         return Retention.of(view.get(), present.get(), catalog.without(unusable));
     }
 

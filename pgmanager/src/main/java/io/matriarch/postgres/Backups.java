@@ -53,6 +53,28 @@ public interface Backups {
     record Local(boolean space, boolean linked, List<Long> tablespaces, boolean backlog) {
     }
 
+    /**
+     * What the store knows about the repository.
+     *
+     * @param unusable the backups that clones and restores must not choose
+     */
+    record Stored(Optional<BackupCatalog> catalog, List<String> unusable) {
+
+        /** How many of the newest backups and history files each member examines itself. */
+        public static final int RECENT = 10;
+        public static final Stored NOTHING = new Stored(Optional.empty(), List.of());
+
+        /** Returns what a listing on any member need not read again. */
+        public Optional<BackupCatalog> settled() {
+            return catalog.map(all -> new BackupCatalog(all.systemIdentifier(), all.segmentBytes(),
+                    older(all.backups()), older(all.branches()), List.of(), all.inventory()));
+        }
+
+        private static <T> List<T> older(List<T> all) {
+            return all.subList(0, Math.max(0, all.size() - RECENT));
+        }
+    }
+
     /** Returns the state of the local data. {@code bytes} is the size of a copy. */
     Local local(long bytes) throws Failure;
 
@@ -67,8 +89,8 @@ public interface Backups {
 
     BackupFiles files();
 
-    /** Names the backups that clones and restores on this member must not choose. Does not block. */
-    void avoid(List<String> unusable);
+    /** Informs the clones and restores on this member. Does not block. */
+    void know(Stored stored);
 
     /** Returns why the running primary does not archive to the repository, if a setting or another server's WAL prevents it. Later listings omit such WAL. */
     Optional<Problem> archiving() throws Failure;

@@ -65,7 +65,7 @@ public final class LocalPostgres implements Postgres {
         Supplier<ServerSettings> settings = core.settings::get;
         restores = new LocalRestoreSite(data, programs, settings, core.exits::tell);
         ReplicaCreation creation = new ReplicaCreation(data, programs, new BaseBackup(data, programs), core.ports,
-                new RepositoryClone(data, programs, restores::unusableBackups)::run);
+                new RepositoryClone(data, programs, restores::stored)::run);
         Operations.Parts parts = new Operations.Parts(data, core.files, core.control, core.server, core.sql,
                 core.starter, creation, new Rewind(data, core.control, core.files, programs), core.founding,
                 core.hooks);

@@ -81,7 +81,7 @@ final class BackupWorld {
         store(cluster().state().with(change));
     }
 
-    private void store(BackupState state) {
+    void store(BackupState state) {
         assertTrue(world.dcs.writeBackup(state, world.view().backup().modified(), Optional.empty(), TIMEOUT).isApplied());
     }
 

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupReport;
+import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.BackupState.Kind;
 import io.matriarch.cluster.BackupState.Outcome;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.OldRepository;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Order;
@@ -49,6 +52,35 @@ class RestoreCommandTest {
     private void leaveReady(String target) {
         assertEquals(1, world.run("", "restore", "--to", target), world::err);
         assertEquals(Step.READY, backups.restore().step(), world::err);
+    }
+
+    @Test
+    void theTimeInWhichAnAgentListsDoesNotCountAsWaiting() {
+        BackupWorld slow = new BackupWorld();
+        slow.world.onRead = () -> { };
+        BackupState asked = slow.cluster().state().asking("r1", BackupState.Kind.ARCHIVE);
+        slow.store(asked);
+        assertFalse(BackupStore.pending(slow.cluster(), "r1", BackupState.Kind.ARCHIVE).orElseThrow().busy());
+        slow.world.published.put("a", new BackupReport(List.of("restore"), Optional.empty(), true, false,
+                Optional.empty(), Optional.empty(), Optional.of(true)).fields());
+        assertTrue(BackupStore.pending(slow.cluster(), "r1", BackupState.Kind.ARCHIVE).orElseThrow().busy());
+    }
+
+    @Test
+    void theOldestOfNineThousandBackupsIsRestoredOnTimeline500() {
+        BackupCatalog old = OldRepository.catalog(9_000, 500);
+        BackupWorld aged = new BackupWorld();
+        aged.world.timeline = old.newestTimeline();
+        aged.state(state -> state.catalog = Optional.of(old));
+        assertEquals(Optional.of(old), aged.cluster().state().catalog());
+        BackupCatalog.Backup oldest = old.backups().get(0);
+        RestoreSource source = RestoreSource.of(aged.cluster().state().catalog().orElseThrow(),
+                RestoreTargets.parse(oldest.finished().plusSeconds(5).toString(), OldRepository.END),
+                old.newestTimeline(), Optional.empty(), RestoreSource.Archive.LOST);
+        assertEquals(oldest, source.backup());
+        BackupListing listing = new BackupListing(aged.cluster(), Optional.empty(), OldRepository.END);
+        assertTrue(listing.lines().size() > 9_000);
+        assertEquals(9_000, ((List<?>) listing.document().get("backups")).size());
     }
 
     @Test

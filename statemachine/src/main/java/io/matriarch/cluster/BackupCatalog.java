@@ -165,22 +165,24 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
         if (!isDamaged(backup.label())) {
             return backup;
         }
-        Optional<Lsn> end = reach(backup, timeline).map(WalRun::to);
+        TimelineWal along = along(timeline);
+        Optional<Lsn> end = end(backup, along);
         return backupsOn(timeline).stream().takeWhile(earlier -> !earlier.equals(backup))
                 .filter(earlier -> !isDamaged(earlier.label()) && earlier.tablespaces().containsAll(backup.tablespaces()))
-                .filter(earlier -> reach(earlier, timeline).map(WalRun::to).equals(end)).reduce((earlier, later) -> later).orElse(backup);
+                .filter(earlier -> end(earlier, along).equals(end)).reduce((earlier, later) -> later).orElse(backup);
     }
 
     /** Returns the newest earlier backup whose WAL reaches as far. If the label is not usable, only recovery knows. */
     public Optional<Backup> substitute(String label, Timeline timeline) {
+        TimelineWal along = along(timeline);
         List<Backup> candidates = backupsOn(timeline);
         Optional<Backup> failed = candidates.stream().filter(backup -> backup.label().equals(label)).findFirst();
         for (int i = candidates.size() - 1; i >= 0; i--) {
             Backup backup = candidates.get(i);
-            if (backup.label().compareTo(label) >= 0 || end(backup, timeline).isEmpty()) {
+            if (backup.label().compareTo(label) >= 0 || end(backup, along).isEmpty()) {
                 continue;
             }
-            boolean isEquivalent = failed.isEmpty() || (end(backup, timeline).equals(end(failed.get(), timeline))
+            boolean isEquivalent = failed.isEmpty() || (end(backup, along).equals(end(failed.get(), along))
                     && backup.tablespaces().containsAll(failed.get().tablespaces()));
             if (isEquivalent) {
                 return Optional.of(soundest(backup, timeline));
@@ -189,8 +191,8 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
         return Optional.empty();
     }
 
-    private Optional<Lsn> end(Backup backup, Timeline timeline) {
-        return reach(backup, timeline).map(WalRun::to);
+    private static Optional<Lsn> end(Backup backup, TimelineWal along) {
+        return along.reach(backup).map(WalRun::to);
     }
 
     public Timeline newestTimeline() {
@@ -200,36 +202,45 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
 
     /** Returns the backups from which the timeline can be reached, oldest first. */
     public List<Backup> backupsOn(Timeline timeline) {
-        return backups.stream().filter(backup -> backup.timeline().equals(timeline) || forks(timeline).stream()
-                .anyMatch(fork -> fork.timeline().equals(backup.timeline()) && backup.stopLsn().compareTo(fork.position()) <= 0)).toList();
+        return backups.stream().filter(along(timeline)::passes).toList();
+    }
+
+    /** Returns those of {@link #backupsOn} that have the WAL which makes them consistent. */
+    public List<Backup> restorableOn(Timeline timeline) {
+        return restorable(along(timeline));
+    }
+
+    private List<Backup> restorable(TimelineWal along) {
+        return backups.stream().filter(backup -> along.passes(backup) && along.reach(backup).isPresent()).toList();
+    }
+
+    public TimelineWal along(Timeline timeline) {
+        return new TimelineWal(this, timeline);
     }
 
     /** Returns the period that the newest backup on the timeline belongs to; empty if there is no backup with its WAL. */
     public Optional<Window> window(Timeline timeline) {
-        List<Backup> usable = backupsOn(timeline).stream().filter(backup -> reach(backup, timeline).isPresent()).toList();
+        TimelineWal along = along(timeline);
+        List<Backup> usable = restorable(along);
         if (usable.isEmpty()) {
             return Optional.empty();
         }
         Backup newest = usable.get(usable.size() - 1);
-        WalRun reach = reach(newest, timeline).orElseThrow();
-        Backup oldest = usable.stream().filter(backup -> reach(backup, timeline).orElseThrow().to().equals(reach.to())).findFirst().orElseThrow();
-        return Optional.of(new Window(oldest.finished(), reach.archived(), reach.to(), reach.to().compareTo(archivedEnd(timeline)) < 0));
+        WalRun reach = along.reach(newest).orElseThrow();
+        Backup oldest = usable.stream().filter(backup -> end(backup, along).orElseThrow().equals(reach.to()))
+                .findFirst().orElseThrow();
+        boolean gap = reach.to().compareTo(along.end()) < 0;
+        return Optional.of(new Window(oldest.finished(), reach.archived(), reach.to(), gap));
     }
 
-    /** Returns the WAL that follows the backup without a gap along the timeline; empty if it does not make the backup consistent. */
+    /** As {@link TimelineWal#reach}, for a single backup. */
     public Optional<WalRun> reach(Backup backup, Timeline timeline) {
-        Lsn start = segmentStart(backup.startLsn());
-        WalRun reached = new WalRun(backup.timeline(), start, start, backup.finished());
-        for (Optional<WalRun> next = runAt(start, timeline); next.isPresent(); next = runAt(reached.to(), timeline)) {
-            Instant archived = next.get().archived().isAfter(reached.archived()) ? next.get().archived() : reached.archived();
-            reached = new WalRun(next.get().timeline(), start, next.get().to(), archived);
-        }
-        return Optional.of(reached).filter(run -> run.to().compareTo(backup.stopLsn()) >= 0);
+        return along(timeline).reach(backup);
     }
 
     /** Returns the end of the last archived segment in the history of the timeline, whatever is missing before it. */
     public Lsn archivedEnd(Timeline timeline) {
-        return wal.stream().flatMap(run -> within(run, timeline).stream()).map(WalRun::to).reduce(Lsn.ZERO, Lsn::max);
+        return along(timeline).end();
     }
 
     /**
@@ -245,29 +256,7 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
                 });
     }
 
-    private Optional<WalRun> runAt(Lsn position, Timeline timeline) {
-        return wal.stream().flatMap(run -> within(run, timeline).stream())
-                .filter(run -> run.from().compareTo(position) <= 0 && position.compareTo(run.to()) < 0).findFirst();
-    }
-
-    /**
-     * Returns the part of a run that recovery to the timeline reads. The segment of a fork is read from the later timeline. The time of a
-     * shortened run is unknown, and given as the epoch.
-     */
-    private Optional<WalRun> within(WalRun run, Timeline timeline) {
-        if (run.timeline().equals(timeline)) {
-            return Optional.of(run);
-        }
-        return forks(timeline).stream().filter(fork -> fork.timeline().equals(run.timeline())).map(fork -> segmentStart(fork.position()))
-                .filter(limit -> run.from().compareTo(limit) < 0).findFirst()
-                .map(limit -> run.to().compareTo(limit) <= 0 ? run : new WalRun(run.timeline(), run.from(), limit, Instant.EPOCH));
-    }
-
     public List<Fork> forks(Timeline timeline) {
         return branches.stream().filter(branch -> branch.timeline().equals(timeline)).findFirst().map(Branch::forks).orElse(List.of());
-    }
-
-    private Lsn segmentStart(Lsn position) {
-        return new Lsn(position.value() / segmentBytes * segmentBytes);
     }
 }

@@ -12,11 +12,19 @@ import java.util.Optional;
  * @param problem    why this member cannot use the repository
  * @param space      whether the volume has free space for a second copy of the data
  * @param linked     whether the data directory has tablespaces, or its WAL is elsewhere
+ * @param refusal    why the store has refused this member's change of the backup key, in the store's fixed words
+ * @param answering  present while the member archives or lists for a request; each step of that has its own limit
  */
 @Internal
-public record BackupReport(List<String> operations, Optional<Problem> problem, boolean space, boolean linked, Optional<Activity> activity) {
+public record BackupReport(List<String> operations, Optional<Problem> problem, boolean space, boolean linked,
+                           Optional<Activity> activity, Optional<String> refusal, Optional<Boolean> answering) {
 
     private static final String FIELD = "backup";
+
+    public BackupReport(List<String> operations, Optional<Problem> problem, boolean space, boolean linked,
+                        Optional<Activity> activity) {
+        this(operations, problem, space, linked, activity, Optional.empty(), Optional.empty());
+    }
 
     /** Why a member cannot use the repository. */
     public enum Fault {

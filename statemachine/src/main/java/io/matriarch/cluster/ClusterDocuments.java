@@ -118,6 +118,12 @@ public final class ClusterDocuments {
 
     /** @param known the status that counts while the key holds something that cannot be read: who lags must not lead because of it */
     public static ClusterView view(ClusterKeys keys, Revision revision, Collection<StoredKey> stored, ClusterStatus known) {
+        return view(keys, revision, stored, known, new BackupDocument());
+    }
+
+    /** For a caller that reads again and again. */
+    public static ClusterView view(ClusterKeys keys, Revision revision, Collection<StoredKey> stored,
+            ClusterStatus known, BackupDocument backup) {
         Map<String, StoredKey> byKey = new LinkedHashMap<>();
         SortedMap<MemberName, Member> members = new TreeMap<>();
         for (StoredKey kv : stored) {
@@ -137,7 +143,7 @@ public final class ClusterDocuments {
                 find(byKey, keys.sync()).map(ClusterDocuments::readSync),
                 find(byKey, keys.failsafe()).map(kv -> readFailsafe(kv.value())).orElse(Map.of()),
                 find(byKey, keys.hold()).flatMap(ClusterDocuments::readHold),
-                Versioned.read(find(byKey, keys.backup()), BackupState.class), restore,
+                backup.read(find(byKey, keys.backup())), restore,
                 Versioned.read(find(byKey, keys.timeline()), TimelineGrants.class), Operations.read(keys, byKey, restore.value(), config, members.values()),
                 Versioned.read(find(byKey, keys.logicalSlots()), LogicalSlots.class));
     }

@@ -8,14 +8,21 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.matriarch.config.Internal;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
 
 /**
  * Maps records to JSON values and back. The component names, in snake case, are the stored format. An empty {@code Optional} is left
@@ -25,6 +32,8 @@ import java.util.stream.Collectors;
 public final class RecordJson {
 
     private static final JsonMapper MAPPER = Jackson.forRecords(types());
+    /** More than any catalog that fits into a key expands to. */
+    private static final int MOST_EXPANDED_BYTES = 32 << 20;
 
     private RecordJson() {
     }
@@ -33,6 +42,26 @@ public final class RecordJson {
     @SuppressWarnings("unchecked")
     public static Map<String, Object> write(Record value) {
         return (Map<String, Object>) MAPPER.convertValue(value, Object.class);
+    }
+
+    /** Returns the JSON of the record in zlib's format, as Base64. */
+    static String compress(Record value) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DeflaterOutputStream deflated = new DeflaterOutputStream(bytes)) {
+            MAPPER.writeValue(deflated, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return Base64.getEncoder().encodeToString(bytes.toByteArray());
+    }
+
+    /** Reverses {@link #compress}. Returns empty if the text is not such a record, or fails its checksum. */
+    static <T extends Record> Optional<T> expand(String text, Class<T> type) {
+        try (InputStream json = new InflaterInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(text)))) {
+            return Optional.ofNullable(MAPPER.readValue(json.readNBytes(MOST_EXPANDED_BYTES), type));
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     /** Returns empty if the text is not the JSON of such a record. */

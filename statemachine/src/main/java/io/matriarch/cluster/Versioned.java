@@ -33,19 +33,26 @@ public record Versioned<T extends Record>(Optional<T> value, Revision modified, 
 
     /** Returns the text of a key with this value. */
     public static String text(Record value) {
+        return Json.write(fields(value));
+    }
+
+    static Map<Object, Object> fields(Record value) {
         Map<Object, Object> fields = new LinkedHashMap<>(Map.of(FORMAT, VERSION));
         fields.putAll(RecordJson.write(value));
-        return Json.write(fields);
+        return fields;
     }
 
     static <T extends Record> Versioned<T> read(Optional<StoredKey> key, Class<T> type) {
         if (key.isEmpty()) {
             return absent();
         }
-        Map<?, ?> fields = Json.object(key.get().value()).orElse(Map.of());
+        return read(Json.object(key.get().value()).orElse(Map.of()), key.get().modified(), type);
+    }
+
+    static <T extends Record> Versioned<T> read(Map<?, ?> fields, Revision modified, Class<T> type) {
         if (!Json.number(fields.get(FORMAT)).equals(Optional.of(VERSION))) {
-            return new Versioned<>(Optional.empty(), key.get().modified(), "its format is unknown");
+            return new Versioned<>(Optional.empty(), modified, "its format is unknown");
         }
-        return RecordJson.read(fields, type, key.get().modified());
+        return RecordJson.read(fields, type, modified);
     }
 }

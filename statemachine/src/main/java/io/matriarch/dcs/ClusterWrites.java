@@ -142,7 +142,10 @@ final class ClusterWrites {
     }
 
     Txn record(String key, Record value, Revision expected, Optional<LeaderLock> mine) {
-        String text = Versioned.text(value);
+        return record(key, Versioned.text(value), expected, mine);
+    }
+
+    Txn record(String key, String text, Revision expected, Optional<LeaderLock> mine) {
         return mine.map(lock -> asHolder(lock, key, text, expected)).orElseGet(() -> replace(key, text, Optional.of(expected)));
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.dcs;
 
+import io.matriarch.cluster.BackupDocument;
 import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.ClusterDocuments;
 import io.matriarch.cluster.ClusterKeys;
@@ -27,6 +28,8 @@ import io.matriarch.store.Command;
 import io.matriarch.store.KeyValue;
 import io.matriarch.store.RangeRequest;
 import io.matriarch.store.Result;
+import io.matriarch.store.StoreError;
+import io.matriarch.store.StoreLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +58,7 @@ public final class StoreDcs implements Dcs {
     private final ReplicatedStore store;
     private final ClusterKeys keys;
     private final ClusterWrites writes;
+    private final BackupDocument backupDocument = new BackupDocument();
     private final Set<ChangeWatch> watches = ConcurrentHashMap.newKeySet();
     /** The slots last read or written: a final status without slots keeps them. */
     private volatile ClusterStatus lastStatus = ClusterStatus.EMPTY;
@@ -133,7 +137,7 @@ public final class StoreDcs implements Dcs {
         if (known != null && known.view.revision().equals(revision) && known.stored.equals(stored)) {
             return known.view;
         }
-        ClusterView view = ClusterDocuments.view(keys, revision, stored, lastStatus);
+        ClusterView view = ClusterDocuments.view(keys, revision, stored, lastStatus, backupDocument);
         lastRead = new Reading(stored, view);
         return view;
     }
@@ -335,7 +339,12 @@ public final class StoreDcs implements Dcs {
 
     @Override
     public WriteResult writeBackup(BackupState state, Revision expected, Optional<LeaderLock> mine, Duration timeout) {
-        return write(writes.record(keys.backup(), state, expected, mine), timeout);
+        int limit = StoreLimits.STANDARD.requestBytes();
+        String text = backupDocument.text(state, limit);
+        if (text.length() > limit) { // etcd's gRPC would refuse it with an unknown error
+            return new WriteResult.Rejected(StoreError.REQUEST_TOO_LARGE.text());
+        }
+        return write(writes.record(keys.backup(), text, expected, mine), timeout);
     }
 
     @Override

@@ -126,8 +126,8 @@ public record LocalBackups(Repository repository, ServerSettings settings, Progr
     }
 
     @Override
-    public void avoid(List<String> unusable) {
-        site.avoid(unusable);
+    public void know(Stored stored) {
+        site.know(stored);
     }
 
     @Override
@@ -283,7 +283,8 @@ public record LocalBackups(Repository repository, ServerSettings settings, Progr
     public AmcheckState test(BackupState.TestOrder order, AmcheckState before, Duration limit,
                              Consumer<Activity> progress) throws Failure {
         clearTest();
-        RestoredCopy copy = new RestoredCopy(scratch(), scratch().data(), programs, settings);
+        RestoredCopy copy = new RestoredCopy(scratch(), scratch().data(), programs, settings,
+                () -> new Stored(site.stored().catalog(), List.of()));
         return attempt(() -> {
             try {
                 copy.test(new RestoreOperation.Order(new RestoreOperation.Target(RestoreOperation.TargetKind.NAME, order.point()), order.timeline(),

@@ -13,6 +13,7 @@ import io.matriarch.ha.RestoreFiles;
 import io.matriarch.ha.RestoreFiles.Copy;
 import io.matriarch.ha.RestoreFiles.KeptData;
 import io.matriarch.ha.RestoreFiles.State;
+import io.matriarch.postgres.Backups;
 import io.matriarch.postgres.ControlFile;
 import io.matriarch.postgres.CopyRoom;
 import io.matriarch.postgres.DataDirectory;
@@ -72,7 +73,7 @@ public final class LocalRestoreSite implements RestoreSite, AutoCloseable {
     private volatile boolean isUnread;
     private volatile Optional<RestoredCopy> copy = Optional.empty();
     private volatile Optional<Activity> activity = Optional.empty();
-    private volatile List<String> unusableBackups = List.of();
+    private volatile Backups.Stored stored = Backups.Stored.NOTHING;
 
     public LocalRestoreSite(DataDirectory live, Programs programs, Supplier<ServerSettings> settings,
             Runnable changed) {
@@ -86,13 +87,13 @@ public final class LocalRestoreSite implements RestoreSite, AutoCloseable {
         return tables;
     }
 
-    void avoid(List<String> unusable) {
-        unusableBackups = unusable;
+    void know(Backups.Stored now) {
+        stored = now;
     }
 
-    /** Returns the backups that the store has last listed with missing or corrupt files. */
-    public List<String> unusableBackups() {
-        return unusableBackups;
+    /** Returns what the store has last known about the repository. */
+    public Backups.Stored stored() {
+        return stored;
     }
 
     @Override
@@ -252,7 +253,7 @@ public final class LocalRestoreSite implements RestoreSite, AutoCloseable {
             refuseMisplaced(marker);
             show(Copy.of(id, order.overOwnData(), State.WORKING));
             copy = Optional.of(new RestoredCopy(directory(), data(marker), programs, settings.get(),
-                    this::unusableBackups));
+                    this::stored));
             Recovered recovered = copy.get().make(order, (phase, percent) -> activity = Optional.of(new Activity(phase, false, percent)));
             LOG.info("restore {}: the copy is ready at {}", id, recovered.position());
             show(new Copy(id, order.overOwnData(), State.READY, Optional.of(recovered), Optional.empty(), Optional.empty()));

@@ -31,9 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.regex.Pattern;
@@ -53,7 +51,6 @@ final class PgBackRest implements Repository, WalExpiry.Storage {
     private static final Duration COMPARISON_TIMEOUT = Duration.ofMinutes(5);
     /** With a wrong passphrase, messages quote what was decrypted. */
     static final JsonMapper JSON = Jackson.withControlCharacters();
-    private static final Pattern BACKUP_LABEL = Pattern.compile("backup_label(\\.(gz|bz2|lz4|zst))?");
     private static final Pattern PERCENT = Pattern.compile(", (\\d{1,3})\\.\\d\\d%\\)");
     private static final Pattern CANNOT_DECRYPT = Pattern.compile("\\[(Format|Crypto|Checksum|JsonFormat)Error].*", Pattern.DOTALL);
     /** TLS fails with a CryptoError too. */
@@ -187,13 +184,9 @@ final class PgBackRest implements Repository, WalExpiry.Storage {
         return json(query(List.of("--output=json", "repo-ls", "archive/" + config.stanza() + "/" + directory)));
     }
 
-    /**
-     * A backup stores its {@code backup_label} last, and then waits for the archive. If its node is frozen then, the
-     * next primary removes its files. After the thaw, pgBackRest still records the backup as complete.
-     */
-    boolean hasFiles(String label) throws Failure {
-        String directory = "backup/" + config.stanza() + "/" + label + "/pg_data";
-        return names(directory).stream().anyMatch(BACKUP_LABEL.asMatchPredicate());
+    /** Lists the top of a backup's data directory. */
+    List<String> topFiles(String label) throws Failure {
+        return names("backup/" + config.stanza() + "/" + label + "/pg_data");
     }
 
     /** Reads a file of the stanza's archive. */
@@ -243,11 +236,11 @@ final class PgBackRest implements Repository, WalExpiry.Storage {
     private String call(List<String> arguments, Map<String, String> environment, Duration timeout) throws Failure {
         boolean started = true;
         try {
-            Queue<String> output = new ConcurrentLinkedQueue<>(); // the result keeps only the end of a long listing
+            QueryOutput output = new QueryOutput(); // the result keeps only the end of a long listing
             Programs.Result result = run("off", arguments, environment, timeout, output::add);
             started = !NOT_RUN.contains(result.exitCode());
             check(result);
-            String text = String.join("", output);
+            String text = output.text();
             ignoredOptions = PgBackRestOutput.ignoredOptions(result.errors() + text);
             return PgBackRestOutput.withoutWarnings(text);
         } catch (OperationFailedException e) {

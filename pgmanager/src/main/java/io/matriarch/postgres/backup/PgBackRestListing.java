@@ -12,17 +12,20 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.postgres.BackupFiles;
+import io.matriarch.postgres.Backups;
 import io.matriarch.postgres.Backups.Failure;
 import io.matriarch.postgres.DataDirectory;
 import io.matriarch.postgres.RestoreMark;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +34,8 @@ final class PgBackRestListing {
 
     static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}-[0-9a-f]{40}(\\.(gz|bz2|lz4|zst))?");
     private static final Logger LOG = LoggerFactory.getLogger(PgBackRestListing.class);
+    private static final Pattern BACKUP_LABEL = Pattern.compile("backup_label(\\.(gz|bz2|lz4|zst))?");
+    private static final Pattern OF_TABLESPACES = Pattern.compile("tablespace_map.*");
     private static final long USUAL_SEGMENT = 16 << 20;
     private static final long DIRECTORY_BYTES = 1L << 32;
     private static final int DAMAGED_FILES_NAMED = 5;
@@ -40,6 +45,10 @@ final class PgBackRestListing {
     private final JsonNode info;
     private final JsonNode database;
     private final Optional<BackupCatalog> known;
+    private final Map<String, Backup> knownBackups = new HashMap<>();
+    private final List<String> foreign;
+    /** Each history file repeats the forks of its ancestors. */
+    private final Map<Fork, Fork> forks = new HashMap<>();
     private final Map<String, List<String>> damaged = new TreeMap<>();
     private final Map<String, Long> walBytes = new TreeMap<>();
     private final List<String> withoutFiles = new ArrayList<>();
@@ -50,6 +59,8 @@ final class PgBackRestListing {
         this.info = info;
         this.database = current(info);
         this.known = known.filter(earlier -> earlier.systemIdentifier().equals(database.path("system-id").asText()));
+        this.foreign = foreignFiles(info);
+        this.known.ifPresent(earlier -> earlier.backups().forEach(backup -> knownBackups.put(backup.label(), backup)));
     }
 
     /** A stanza has one database for each major version that it has seen. */
@@ -70,9 +81,11 @@ final class PgBackRestListing {
     BackupCatalog catalog() throws Failure {
         List<Backup> backups = new ArrayList<>();
         long segmentBytes = 0;
+        int later = info.path("backup").size();
         for (JsonNode backup : info.path("backup")) {
+            later--;
             if (backup.path("database").path("id").equals(database.path("id")) && backup.path("lsn").path("start").isTextual()) {
-                ifReadable(backup).ifPresent(backups::add);
+                ifReadable(backup, later < Backups.Stored.RECENT).ifPresent(backups::add);
                 segmentBytes = Math.max(segmentBytes, segmentBytes(backup));
             }
         }
@@ -82,11 +95,12 @@ final class PgBackRestListing {
         if (segmentBytes == 0) {
             segmentBytes = backups.isEmpty() ? USUAL_SEGMENT : segmentBytes(archive);
         }
+        Map<Timeline, WalRun> complete = completeAncestors();
         for (Map.Entry<String, JsonNode> entry : archive.entrySet()) {
             if (entry.getKey().matches("[0-9A-F]{8}\\.history")) {
                 branches.add(branch(entry.getKey(), time(entry.getValue().path("time"))));
             } else if (entry.getKey().matches("[0-9A-F]{16}") && !backups.isEmpty()) {
-                addDirectory(entry.getKey(), segmentBytes, wal);
+                addDirectory(entry.getKey(), segmentBytes, complete, wal);
             }
         }
         return new BackupCatalog(database.path("system-id").asText(), segmentBytes, backups, branches, wal,
@@ -110,7 +124,7 @@ final class PgBackRestListing {
         return backup.path("info").path("repository").path("delta").asLong();
     }
 
-    private Optional<Backup> ifReadable(JsonNode backup) throws Failure {
+    private Optional<Backup> ifReadable(JsonNode backup, boolean isRecent) throws Failure {
         String label = backup.path("label").asText();
         String base = backup.path("prior").asText();
         if (uncompared.containsKey(base)) {
@@ -118,7 +132,7 @@ final class PgBackRestListing {
             return Optional.empty();
         }
         try {
-            return ifRestorable(backup);
+            return ifRestorable(backup, isRecent);
         } catch (Failure e) {
             // an outage of the whole repository must fail the listing, and not cost a timeout for each backup
             if (Thread.currentThread().isInterrupted() || tool.info().isEmpty()) {
@@ -130,16 +144,30 @@ final class PgBackRestListing {
         }
     }
 
-    /** Looks only at the manifest and one file. The backups that count are compared in full by the agent's audit. */
-    private Optional<Backup> ifRestorable(JsonNode backup) throws Failure {
+    /**
+     * Looks only at the manifest and one directory. The backups that count are compared in full by the agent's audit.
+     * A backup stores its {@code backup_label} last, and then waits for the archive. If its node is frozen then, the
+     * next primary removes its files. After the thaw, pgBackRest still records the backup as complete.
+     */
+    private Optional<Backup> ifRestorable(JsonNode backup, boolean isRecent) throws Failure {
         String label = backup.path("label").asText();
-        boolean baseIsEmpty = withoutFiles.contains(backup.path("prior").asText());
-        if (!baseIsEmpty && (listedBefore(label).isPresent() || tool.hasFiles(label) || !isFlawed(label))) {
-            try {
-                return Optional.of(backup(backup));
-            } catch (Failure e) { // one lost manifest must not hide all other backups
-                if (!isFlawed(label)) {
-                    throw e;
+        if (!withoutFiles.contains(backup.path("prior").asText())) {
+            Optional<Backup> listed = listedBefore(backup);
+            if (listed.isPresent()) {
+                return listed;
+            }
+            List<String> files = tool.topFiles(label);
+            boolean hasFiles = files.stream().anyMatch(BACKUP_LABEL.asMatchPredicate());
+            // to show one manifest, pgBackRest reads the entries of all backups
+            boolean needsManifest = isRecent || !hasFiles || backup.path("error").asBoolean()
+                    || files.stream().anyMatch(OF_TABLESPACES.asMatchPredicate());
+            if (hasFiles || !isFlawed(label)) {
+                try {
+                    return Optional.of(needsManifest ? withManifest(backup) : backup(backup, List.of()));
+                } catch (Failure e) { // one lost manifest must not hide all other backups
+                    if (!isFlawed(label)) {
+                        throw e;
+                    }
                 }
             }
         }
@@ -156,23 +184,31 @@ final class PgBackRestListing {
         return wasFlawed || tool.files().examine(label, BackupFiles.Depth.SIZES, Optional.empty()).flaw().isPresent();
     }
 
-    private Optional<Backup> listedBefore(String label) {
-        return known.stream().flatMap(earlier -> earlier.backups().stream())
-                .filter(earlier -> earlier.label().equals(label)).findFirst();
+    /** Returns the known backup if {@code info} still describes it alike. */
+    private Optional<Backup> listedBefore(JsonNode backup) {
+        String label = backup.path("label").asText();
+        Backup earlier = knownBackups.get(label);
+        if (earlier == null || !earlier.equals(backup(backup, earlier.tablespaces()))
+                || known.orElseThrow().isDamaged(label) != backup.path("error").asBoolean()) {
+            return Optional.empty();
+        }
+        known.flatMap(BackupCatalog::inventory).map(inventory -> inventory.damaged().get(label))
+                .ifPresent(files -> damaged.put(label, files));
+        return Optional.of(earlier);
     }
 
-    private Backup backup(JsonNode backup) throws Failure {
+    private Backup withManifest(JsonNode backup) throws Failure {
         String label = backup.path("label").asText();
-        Optional<Backup> listed = listedBefore(label);
-        if (listed.isPresent()) {
-            known.flatMap(BackupCatalog::inventory).map(earlier -> earlier.damaged().get(label)).ifPresent(files -> damaged.put(label, files));
-            return listed.get();
-        }
         JsonNode details = tool.info("--set=" + label).map(one -> one.path("backup").path(0)).orElse(backup);
         if (backup.path("error").asBoolean()) {
             damaged.put(label, details.path("error-list").valueStream().limit(DAMAGED_FILES_NAMED).map(JsonNode::asText).toList());
         }
         List<Long> tablespaces = details.path("tablespace").findValues("oid").stream().map(JsonNode::asLong).sorted().toList();
+        return backup(backup, tablespaces);
+    }
+
+    private static Backup backup(JsonNode backup, List<Long> tablespaces) {
+        String label = backup.path("label").asText();
         return new Backup(label, backup.path("type").asText().equals("full"), time(backup.path("timestamp").path("start")),
                 time(backup.path("timestamp").path("stop")), timeline(backup.path("archive").path("start").asText()),
                 Lsn.parse(backup.path("lsn").path("start").asText()), Lsn.parse(backup.path("lsn").path("stop").asText()),
@@ -211,18 +247,49 @@ final class PgBackRestListing {
         Optional<Instant> restoredAt = RestoreMark.in(text, timeline(file));
         boolean hadTarget = !history.isEmpty() && !history.get(history.size() - 1).reason().equals(FAILOVER);
         return new Branch(timeline(file), archived, hadTarget || restoredAt.isPresent(),
-                history.stream().map(entry -> new Fork(new Timeline(entry.timeline()), entry.switchpoint())).toList(), restoredAt);
+                history.stream().map(entry -> new Fork(new Timeline(entry.timeline()), entry.switchpoint()))
+                        .map(fork -> forks.computeIfAbsent(fork, same -> same)).toList(), restoredAt);
     }
 
-    /** A directory holds 4 GB of one timeline. It is not listed again if a known run covers it and continues after it. */
-    private void addDirectory(String name, long segmentBytes, List<WalRun> wal) throws Failure {
+    /** Returns the known WAL of those ancestors of the newest backup's timeline that have no gap up to their fork. */
+    private Map<Timeline, WalRun> completeAncestors() {
+        Map<Timeline, WalRun> complete = new HashMap<>();
+        if (known.isEmpty() || known.get().backups().isEmpty()) {
+            return complete;
+        }
+        BackupCatalog earlier = known.get();
+        Map<Timeline, List<WalRun>> runs = earlier.wal().stream().collect(Collectors.groupingBy(WalRun::timeline));
+        long bytes = earlier.segmentBytes();
+        long begins = Long.MAX_VALUE;
+        for (Fork fork : earlier.forks(earlier.backups().get(earlier.backups().size() - 1).timeline())) {
+            long ends = fork.position().value() / bytes * bytes;
+            List<WalRun> own = runs.getOrDefault(fork.timeline(), List.of());
+            if (own.size() == 1 && own.get(0).from().value() <= begins && own.get(0).to().value() >= ends) {
+                complete.put(fork.timeline(), own.get(0));
+            }
+            begins = ends;
+        }
+        return complete;
+    }
+
+    /**
+     * A directory holds 4 GB of one timeline. It is not listed again if that is complete, or if a known run covers it
+     * and continues after it.
+     */
+    private void addDirectory(String name, long segmentBytes, Map<Timeline, WalRun> complete, List<WalRun> wal)
+            throws Failure {
+        Timeline timeline = timeline(name);
         long from = Long.parseLong(name.substring(8), 16) * DIRECTORY_BYTES;
-        Optional<WalRun> covering = known.stream().flatMap(earlier -> earlier.wal().stream()).filter(run -> run.timeline().equals(timeline(name))
-                && run.from().value() <= from && from + DIRECTORY_BYTES < run.to().value()).findFirst();
-        List<String> foreign = foreignFiles(info);
+        long to = from + DIRECTORY_BYTES;
+        Optional<WalRun> covering = known.stream().flatMap(earlier -> earlier.wal().stream())
+                .filter(run -> run.timeline().equals(timeline) && run.from().value() < to && from < run.to().value())
+                .filter(run -> run.equals(complete.get(timeline))
+                        || (run.from().value() <= from && to < run.to().value())).findFirst();
         if (covering.isPresent() && foreign.stream().noneMatch(file -> file.startsWith(name))) {
+            WalRun run = covering.get();
             known.flatMap(BackupCatalog::inventory).map(earlier -> earlier.walBytes().get(name)).ifPresent(bytes -> walBytes.put(name, bytes));
-            add(new WalRun(timeline(name), new Lsn(from), new Lsn(from + DIRECTORY_BYTES), covering.get().archived()), wal);
+            add(new WalRun(timeline, run.from().max(new Lsn(from)), new Lsn(Math.min(to, run.to().value())),
+                    run.archived()), wal);
             return;
         }
         sorted(tool.list(archiveId(info) + "/" + name)).forEach((file, attributes) -> {

@@ -14,7 +14,6 @@ import io.matriarch.postgres.ServerSettings;
 import io.matriarch.postgres.UpstreamServer;
 import io.matriarch.postgres.Work;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /** Fills an empty data directory from the managed repository, which puts no load on the primary. */
 @Internal
-public record RepositoryClone(DataDirectory dataDirectory, Programs programs, Supplier<List<String>> unusable) {
+public record RepositoryClone(DataDirectory dataDirectory, Programs programs, Supplier<Backups.Stored> stored) {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepositoryClone.class);
 
@@ -36,8 +35,8 @@ public record RepositoryClone(DataDirectory dataDirectory, Programs programs, Su
         }
         try {
             UpstreamServer.Identity identity = source.identify();
-            Optional<BackupCatalog.Backup> backup = repository.get().catalog(Optional.empty())
-                    .flatMap(catalog -> choose(catalog.without(unusable.get()), identity))
+            Optional<BackupCatalog.Backup> backup = repository.get().catalog(stored.get().settled())
+                    .flatMap(catalog -> choose(catalog.without(stored.get().unusable()), identity))
                     .filter(found -> found.tablespaces().isEmpty() && source.tablespaces().isEmpty());
             if (backup.isPresent() && precedesRebuild(repository.get(), backup.get(), identity.timeline())) {
                 return false;
@@ -64,8 +63,7 @@ public record RepositoryClone(DataDirectory dataDirectory, Programs programs, Su
         boolean safe = catalog.systemIdentifier().equals(source.systemIdentifier()) && catalog.newestTimeline().equals(source.timeline())
                 && catalog.window(source.timeline()).filter(window -> !window.gap()
                         && source.position().value() - window.end().value() <= 2 * catalog.segmentBytes()).isPresent();
-        List<BackupCatalog.Backup> backups = catalog.backupsOn(source.timeline());
-        return backups.stream().filter(backup -> safe && catalog.reach(backup, source.timeline()).isPresent()).reduce((earlier, later) -> later)
+        return catalog.restorableOn(source.timeline()).stream().filter(backup -> safe).reduce((earlier, later) -> later)
                 .map(newest -> catalog.soundest(newest, source.timeline()));
     }
 

@@ -68,7 +68,7 @@ final class RestoredCopy {
     private final Programs programs;
     private final ServerSettings settings;
     private final PrivateServer server;
-    private final Supplier<List<String>> unusable;
+    private final Supplier<Backups.Stored> stored;
     private final List<String> remarks = new ArrayList<>();
     private final CopyForks forks = new CopyForks();
     private CopyRecovery recovery;
@@ -80,13 +80,13 @@ final class RestoredCopy {
 
     /** @param data the data directory of the copy; for an undo it is the kept one */
     RestoredCopy(CopyDirectory directory, Path data, Programs programs, ServerSettings settings) {
-        this(directory, data, programs, settings, List::of);
+        this(directory, data, programs, settings, () -> Backups.Stored.NOTHING);
     }
 
     /** Makes a copy that avoids unusable backups. More become known while it is made. */
     RestoredCopy(CopyDirectory directory, Path data, Programs programs, ServerSettings settings,
-            Supplier<List<String>> unusable) {
-        this.unusable = unusable;
+            Supplier<Backups.Stored> stored) {
+        this.stored = stored;
         this.directory = directory;
         this.data = data;
         this.programs = programs;
@@ -217,7 +217,7 @@ final class RestoredCopy {
     }
 
     private BackupCatalog catalog(Repository repository) throws OperationFailedException, Backups.Failure {
-        return repository.catalog(Optional.empty()).map(listed -> listed.without(unusable.get()))
+        return repository.catalog(stored.get().settled()).map(listed -> listed.without(stored.get().unusable()))
                 .orElseThrow(() -> new OperationFailedException("this member finds no backups in the repository; see 'matriarch backup list'"));
     }
 
@@ -288,7 +288,7 @@ final class RestoredCopy {
     }
 
     private Optional<Backup> substitute(BackupCatalog catalog, String label, Timeline timeline, String cause) {
-        List<String> others = unusable.get().stream().filter(other -> !other.equals(label)).toList();
+        List<String> others = stored.get().unusable().stream().filter(other -> !other.equals(label)).toList();
         Optional<Backup> earlier = tests ? Optional.empty() : catalog.without(others).substitute(label, timeline);
         if (earlier.isPresent()) {
             remarks.add("Warning: backup " + label + " did not restore, so an earlier one is used: " + cause);

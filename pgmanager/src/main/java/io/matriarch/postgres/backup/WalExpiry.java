@@ -3,7 +3,9 @@ package io.matriarch.postgres.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.postgres.Backups.Failure;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,7 +72,7 @@ record WalExpiry(Storage storage, String stanza) {
 
     /** A former primary may have overwritten the list of backups. The next backup completes it again. */
     private boolean hasHiddenBackup(List<JsonNode> backups) throws Failure {
-        List<String> listed = backups.stream().map(backup -> backup.path("label").asText()).toList();
+        Set<String> listed = backups.stream().map(backup -> backup.path("label").asText()).collect(Collectors.toSet());
         for (String name : storage.names("backup/" + stanza)) {
             boolean isUnlisted = LABEL.matcher(name).matches() && !listed.contains(name);
             if (isUnlisted && storage.names("backup/" + stanza + "/" + name).contains(BackupManifest.FILE)) {

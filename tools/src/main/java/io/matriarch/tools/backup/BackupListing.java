@@ -14,6 +14,7 @@ import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.BackupState.Outcome;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineWal;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.rest.ClusterMode;
 import io.matriarch.tools.cli.TextTable;
@@ -24,6 +25,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The output of {@code backup list}. Pure.
@@ -110,6 +113,7 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
     }
 
     private String table() {
+        Map<String, List<String>> damaged = damaged();
         List<List<String>> rows = entries().stream().map(entry -> List.of(entry.backup().label(), type(entry.backup()), BackupText.second(entry.backup().finished()),
                 entry.backup().timeline().toString(), HumanUnits.size(entry.backup().bytes()), HumanUnits.size(entry.backup().storedBytes()),
                 switch (entry.status()) {
@@ -117,7 +121,7 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
                     case CUT_OFF -> "only up to " + entry.gap().orElseThrow();
                     case WAL_MISSING -> "unusable: WAL is missing";
                     case OTHER_TIMELINE -> "on an abandoned timeline";
-                } + (damaged().containsKey(entry.backup().label()) ? ", damaged pages" : ""))).toList();
+                } + (damaged.containsKey(entry.backup().label()) ? ", damaged pages" : ""))).toList();
         return new TextTable("", List.of(TextTable.Column.left("Backup"), TextTable.Column.left("Type"), TextTable.Column.left("Finished"), TextTable.Column.right("TL"),
                 TextTable.Column.right("Size"), TextTable.Column.right("Stored"), TextTable.Column.left("Status")), rows).render();
     }
@@ -129,9 +133,12 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
 
     Map<String, Object> document() {
         BackupState state = cluster.state();
+        Optional<BackupInventory> inventory = inventory();
+        Set<String> inherited = inherited().stream().flatMap(set -> set.labels().stream()).collect(Collectors.toSet());
         return object("repository", cluster.settings().location(), "stale", stale, "system_identifier", state.catalog().map(BackupCatalog::systemIdentifier),
                 "same_cluster", state.catalog().map(cluster::owns), "timeline", timeline().map(Timeline::value),
-                "encrypted", inventory().map(BackupInventory::encrypted), "backups", entries().stream().map(this::describe).toList(),
+                "encrypted", inventory().map(BackupInventory::encrypted),
+                "backups", entries().stream().map(entry -> describe(entry, inventory, inherited)).toList(),
                 "without_files", state.catalog().map(BackupCatalog::withoutFiles),
                 "uncompared", state.catalog().map(BackupCatalog::uncompared),
                 "restorable", window().map(window -> object("from", window.earliest(), "to", window.latest(),
@@ -144,12 +151,13 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
                         .map(problem -> object("member", entry.getKey(), "fault", problem.fault(), "detail", problem.detail())).stream()).toList());
     }
 
-    private Map<String, Object> describe(Entry entry) {
+    private static Map<String, Object> describe(Entry entry, Optional<BackupInventory> inventory,
+            Set<String> inherited) {
         Backup backup = entry.backup();
         return object("label", backup.label(), "type", type(backup), "started", backup.started(), "finished", backup.finished(), "timeline", backup.timeline().value(),
                 "start_lsn", backup.startLsn(), "stop_lsn", backup.stopLsn(), "bytes", backup.bytes(), "stored_bytes", backup.storedBytes(), "status", entry.status(),
-                "gap_lsn", entry.gap(), "damaged", inventory().map(known -> known.damaged().containsKey(backup.label())),
-                "inherited", inventory().map(known -> inherited().stream().anyMatch(set -> set.labels().contains(backup.label()))));
+                "gap_lsn", entry.gap(), "damaged", inventory.map(known -> known.damaged().containsKey(backup.label())),
+                "inherited", inventory.map(known -> inherited.contains(backup.label())));
     }
 
     private Optional<BackupInventory> inventory() {
@@ -203,16 +211,20 @@ record BackupListing(BackupView cluster, Optional<String> stale, Instant now) {
     }
 
     private List<Entry> entries() {
-        return cluster.state().catalog().stream().flatMap(catalog -> catalog.backups().stream().map(backup -> entry(catalog, backup))).toList();
+        Optional<BackupCatalog> catalog = cluster.state().catalog();
+        if (catalog.isEmpty()) {
+            return List.of();
+        }
+        TimelineWal along = catalog.get().along(cluster.timeline(catalog.get()));
+        return catalog.get().backups().stream().map(backup -> entry(along, backup)).toList();
     }
 
-    private Entry entry(BackupCatalog catalog, Backup backup) {
-        Timeline timeline = cluster.timeline(catalog);
-        if (!catalog.backupsOn(timeline).contains(backup)) {
+    private static Entry entry(TimelineWal along, Backup backup) {
+        if (!along.passes(backup)) {
             return new Entry(backup, Status.OTHER_TIMELINE, Optional.empty());
         }
-        Optional<Lsn> end = catalog.reach(backup, timeline).map(WalRun::to);
-        Optional<Lsn> gap = end.filter(reached -> reached.compareTo(catalog.archivedEnd(timeline)) < 0);
+        Optional<Lsn> end = along.reach(backup).map(WalRun::to);
+        Optional<Lsn> gap = end.filter(reached -> reached.compareTo(along.end()) < 0);
         return new Entry(backup, end.isEmpty() ? Status.WAL_MISSING : gap.isPresent() ? Status.CUT_OFF : Status.USABLE, gap);
     }
 

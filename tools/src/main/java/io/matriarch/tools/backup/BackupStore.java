@@ -38,16 +38,22 @@ final class BackupStore {
 
     /** Waits for the outcome of a request, as long as an agent works. */
     Outcome outcome(String id, Kind kind) {
-        return await("The request stays in the store. See: matriarch backup list", cluster -> {
-            if (cluster.state().request(id).filter(request -> request.outcome().isEmpty()).isEmpty()) {
-                return Optional.empty();
-            }
-            boolean lengthy = kind != Kind.LIST && kind != Kind.ARCHIVE;
-            return lengthy && !cluster.activities().isEmpty() ? Optional.of(new Waiting.Pending(String.join("; ", cluster.activities()), true))
-                    : Waiting.pending(Stream.concat(Stream.of(kind == Kind.ARCHIVE ? "waiting for the archive" : "waiting for the agents"),
-                            cluster.problems().stream()).collect(Collectors.joining("; ")));
-        }).state().request(id).flatMap(BackupState.Request::outcome)
+        return await("The request stays in the store. See: matriarch backup list",
+                cluster -> pending(cluster, id, kind)).state().request(id).flatMap(BackupState.Request::outcome)
                 .orElseThrow(() -> new CtlError("the request is no longer in the store, so its result is unknown. See: matriarch backup list"));
+    }
+
+    static Optional<Waiting.Pending> pending(BackupView cluster, String id, Kind kind) {
+        if (!cluster.state().open(kind).contains(id)) {
+            return Optional.empty();
+        }
+        boolean lengthy = kind != Kind.LIST && kind != Kind.ARCHIVE;
+        if (lengthy && !cluster.activities().isEmpty()) {
+            return Optional.of(new Waiting.Pending(String.join("; ", cluster.activities()), true));
+        }
+        String text = kind == Kind.ARCHIVE ? "waiting for the archive" : "waiting for the agents";
+        return Optional.of(new Waiting.Pending(Stream.concat(Stream.of(text), cluster.problems().stream())
+                .collect(Collectors.joining("; ")), cluster.isAnswering()));
     }
 
     /** Has the repository listed again, and waits a few seconds. Returns the reason if the stored catalog may be out of date. */

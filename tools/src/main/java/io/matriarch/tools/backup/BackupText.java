@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Phrases that the commands for backups and restores share. Pure. */
 @Internal
@@ -35,7 +37,7 @@ public final class BackupText {
 
     /** Names the full backups that the catalog leaves out, since the stanza has begun again after them. */
     static Optional<String> ofEarlierData(BackupCatalog catalog) {
-        List<String> usable = catalog.backups().stream().map(BackupCatalog.Backup::label).toList();
+        Set<String> usable = catalog.backups().stream().map(BackupCatalog.Backup::label).collect(Collectors.toSet());
         List<String> labels = catalog.inventory().stream().flatMap(inventory -> inventory.sets().stream())
                 .map(BackupSet::full).filter(label -> !usable.contains(label))
                 .filter(label -> !catalog.uncompared().containsKey(label))

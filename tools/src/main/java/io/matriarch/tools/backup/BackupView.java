@@ -18,6 +18,7 @@ import io.matriarch.cluster.Versioned;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.rest.ClusterMode;
 import io.matriarch.tools.cli.CtlError;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,8 +99,17 @@ record BackupView(ClusterView view) {
 
     /** Returns a phrase for each member that has a problem. */
     List<String> problems() {
-        return reports().entrySet().stream()
-                .flatMap(entry -> entry.getValue().problem().map(problem -> entry.getKey() + ": " + BackupText.problem(problem)).stream()).toList();
+        List<String> problems = new ArrayList<>();
+        reports().forEach((name, report) -> {
+            report.problem().ifPresent(problem -> problems.add(name + ": " + BackupText.problem(problem)));
+            report.refusal().ifPresent(why -> problems.add(name + ": the store refuses the key backup: " + why));
+        });
+        return problems;
+    }
+
+    /** Checks whether a member archives or lists for a request. */
+    boolean isAnswering() {
+        return reports().values().stream().anyMatch(report -> report.answering().isPresent());
     }
 
     /** Returns a phrase for each member that is at work. */

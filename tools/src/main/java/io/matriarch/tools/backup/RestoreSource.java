@@ -70,7 +70,7 @@ record RestoreSource(Target target, Timeline timeline, Backup backup, long walBy
             passedOver(catalog, current).ifPresent(remarks::add);
         }
         Timeline timeline = chosen.orElseGet(() -> target.kind() == TargetKind.TIME ? new OwnTimelines(catalog).at(Instant.parse(target.value()), current) : current);
-        List<Backup> usable = catalog.backupsOn(timeline).stream().filter(backup -> catalog.reach(backup, timeline).isPresent()).toList();
+        List<Backup> usable = catalog.restorableOn(timeline);
         if (usable.isEmpty()) {
             throw new CtlError("timeline " + timeline + " has no backup whose WAL is in the archive."
                     + " See: matriarch backup list" + unread);

@@ -1,0 +1,142 @@
+package io.matriarch.postgres.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupSamples;
+import io.matriarch.config.BackupAccess;
+import io.matriarch.config.BackupSettings;
+import io.matriarch.postgres.Backups;
+import io.matriarch.postgres.CommandPrefix;
+import io.matriarch.postgres.DataDirectory;
+import io.matriarch.postgres.PgBackRestConfig;
+import io.matriarch.postgres.PostgresBinaries;
+import io.matriarch.postgres.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The work of a listing. A script stands in for pgBackRest. Timeline n has segment n and one backup. */
+class PgBackRestListingTest {
+
+    private static final int TIMELINES = 14;
+
+    @TempDir
+    Path temp;
+    private PgBackRest tool;
+
+    @BeforeEach
+    void fillTheRepository() throws IOException {
+        Path program = Files.writeString(temp.resolve("program"), """
+                cd "${0%/*}"
+                echo "$*" >>calls
+                for last; do :; done
+                case "$last" in
+                    info) cat info ;;
+                    */pg_data) set=${last%/*}; echo '{"backup_label":{}'; cat "top-${set##*/}"; echo '}' ;;
+                    */15-1) cat archive ;;
+                    *) cat "${last##*/}" ;;
+                esac
+                """);
+        StringJoiner backups = new StringJoiner(",");
+        StringJoiner archive = new StringJoiner(",", "{", "}");
+        StringBuilder history = new StringBuilder();
+        for (int n = 1; n <= TIMELINES; n++) {
+            String directory = "%08X00000000".formatted(n);
+            String segment = directory + "%08X".formatted(n);
+            backups.add(("{'label':'%02dF','type':'full','database':{'id':1},'archive':{'start':'%s'},"
+                    + "'reference':['earlier','ones'],'lsn':{'start':'0/%X000028','stop':'0/%X000100'}}")
+                    .formatted(n, segment, n, n));
+            archive.add("'" + directory + "':{}");
+            write(directory, "{'" + segment + "-" + "a".repeat(40) + "':{'size':7}}");
+            if (n > 1) {
+                history.append(n - 1).append("\t0/%X000000\tno recovery target specified\n".formatted(n));
+                archive.add("'%08X.history':{}".formatted(n));
+                write("%08X.history".formatted(n), history.toString());
+            }
+        }
+        write("archive", archive.toString());
+        write("info", "[{'repo':[{'status':{'code':0}}],'db':[{'id':1,'version':'15','system-id':42}],'backup':["
+                + backups + "]}]");
+        PgBackRestConfig config = new PgBackRestConfig(new DataDirectory(temp.resolve("data")), "main",
+                BackupSettings.of(Map.of("backup", BackupSamples.SECTION)).orElseThrow(), BackupAccess.NONE);
+        tool = new PgBackRest(config, new Programs(new PostgresBinaries(temp, Map.of(), 15, "15.1"),
+                new CommandPrefix(List.of("sh", program.toString()))));
+    }
+
+    @Test
+    void aFirstListingReadsOlderManifestsOnlyForTablespaces() throws Exception {
+        write("top-02F", ",'tablespace_map.zst':{}");
+        list(Optional.empty());
+        assertEquals(List.of(11L, 1L), List.of(calls("--set="), calls("--set=02F")));
+    }
+
+    @Test
+    void anotherMemberReadsOnlyTheNewestBackupsAndHistoryFilesButAllWal() throws Exception {
+        BackupCatalog first = list(Optional.empty());
+        assertEquals(first, list(new Backups.Stored(Optional.of(first), List.of()).settled()));
+        assertEquals(List.of(10L, 10L, 10L, 14L),
+                List.of(calls("/pg_data"), calls("--set="), calls(".history"), calls("00000000$")));
+    }
+
+    @Test
+    void aKnownBackupIsReadAgainIfTheRepositoryDescribesItOtherwise() throws Exception {
+        BackupCatalog first = list(Optional.empty());
+        write("info", Files.readString(temp.resolve("info")).replace("0/1000100", "0/1000200")
+                .replace("\"02F\"", "\"02F\",'error':true"));
+        BackupCatalog second = list(Optional.of(first));
+        assertEquals("0/1000200", second.backups().get(0).stopLsn().toString());
+        assertTrue(second.isDamaged("02F"));
+    }
+
+    @Test
+    void aRoutineListingSkipsTheWalOfCompleteAncestors() throws Exception {
+        Files.move(temp.resolve("0000000500000000"), temp.resolve("late"));
+        write("0000000500000000", "{}");
+        BackupCatalog withGap = list(Optional.empty());
+        Files.delete(temp.resolve("0000000500000000"));
+        Files.move(temp.resolve("late"), temp.resolve("0000000500000000"));
+        BackupCatalog routine = list(Optional.of(withGap));
+        assertEquals(2, calls("00000000$"), "the timeline with the gap, and the present one");
+        assertEquals(list(Optional.of(withGap.withoutWal())), routine);
+    }
+
+    @Test
+    void theForksOfAllHistoryFilesAreKeptOnce() throws Exception {
+        BackupCatalog catalog = list(Optional.empty());
+        assertSame(catalog.branches().get(0).forks().get(0), catalog.branches().get(9).forks().get(0));
+    }
+
+    @Test
+    void theReferencesOfBackupsAreNotKept() throws Exception {
+        assertFalse(tool.info().orElseThrow().toString().contains("earlier"));
+        QueryOutput output = new QueryOutput();
+        "{'reference':['a','b'],'c':['d'],'reference':['e']}".replace('\'', '"').chars()
+                .forEach(letter -> output.add(Character.toString(letter)));
+        assertEquals("{'reference':[],'c':['d'],'reference':[]}", output.text().replace('"', '\''));
+    }
+
+    private BackupCatalog list(Optional<BackupCatalog> known) throws Exception {
+        write("calls", "");
+        return tool.catalog(known).orElseThrow();
+    }
+
+    private long calls(String pattern) throws IOException {
+        return Files.readAllLines(temp.resolve("calls")).stream().filter(line -> line.matches(".*" + pattern + ".*"))
+                .count();
+    }
+
+    private void write(String file, String text) throws IOException {
+        Files.writeString(temp.resolve(file), text.replace('\'', '"'));
+    }
+}

@@ -4,6 +4,7 @@
 
 enum { LEAST_LEAD = 100, MOST_LATE_LEAD = 1000, LATENESS_KEPT = 60000 }; /* milliseconds */
 enum { TURNS_TO_SUSPEND = 8, SPAN_PER_LEAD = 25, SLICE_NANOS = 500000 };
+enum { HELD_PER_MILLISECOND = 5 }; /* processes; less than half of what the guard achieves */
 
 static ms_t worst_lateness, worst_lateness_at;
 
@@ -36,12 +37,12 @@ static void note_wake_up(ms_t due, ms_t now) {
 
 /*
  * Returns how long before the deadline a suspension begins. The span is the time that the last feed left. Lateness
- * takes at most half of the longest one, or no feed would resume the server under a short lease.
+ * and processes take at most half of the longest one, or no feed would resume the server under a short lease.
  */
-static ms_t suspension_lead(ms_t span, ms_t longest_span, ms_t now) {
+static ms_t suspension_lead(ms_t span, ms_t longest_span, int processes, ms_t now) {
     ms_t most = longest_span / 2 < LEAST_LEAD ? LEAST_LEAD : least(longest_span / 2, MOST_LATE_LEAD);
-    ms_t for_lateness = least(LEAST_LEAD + TURNS_TO_SUSPEND * lateness(now), most);
-    return for_lateness > span / SPAN_PER_LEAD ? for_lateness : span / SPAN_PER_LEAD;
+    ms_t needed = least(LEAST_LEAD + processes / HELD_PER_MILLISECOND + TURNS_TO_SUSPEND * lateness(now), most);
+    return needed > span / SPAN_PER_LEAD ? needed : span / SPAN_PER_LEAD;
 }
 
 /*

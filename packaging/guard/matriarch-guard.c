@@ -71,16 +71,16 @@ static ms_t longest_span; /* since the last order to watch */
 static int settled; /* whether the suspended server can get no further process */
 static ms_t unreported_kill; /* when it became due, or 0 */
 
-#include "lateness.h"
-#include "processes.h"
-#include "suspension.h"
-
 /* The clock of the deadlines. */
 static ms_t clock_now(void) {
     struct timespec t;
     clock_gettime(CLOCK_BOOTTIME, &t);
     return (ms_t)t.tv_sec * 1000 + t.tv_nsec / 1000000 - offset;
 }
+
+#include "lateness.h"
+#include "processes.h"
+#include "suspension.h"
 
 /* Containers may show an uptime of their own. It is up to 10 ms behind when read, which counts against PostgreSQL. */
 static void measure_offset(void) {
@@ -232,7 +232,7 @@ static int is_spared(ms_t now) {
 }
 
 static ms_t suspension_due(ms_t now) {
-    ms_t due = deadline - suspension_lead(span, longest_span, now);
+    ms_t due = deadline - suspension_lead(span, longest_span, children_to_hold(now), now);
     ms_t timeout = 1000LL * (wd_timeout ? wd_timeout : wd_seconds);
     return wd < 0 ? due : least(due, pinged + timeout - least(timeout / 4, WATCHDOG_LEAD));
 }
@@ -262,7 +262,7 @@ static void enforce(int looks_again) {
         int begins = !suspended;
         suspended = 1;
         held_deadline = deadline;
-        if (begins ? hold_all(now < deadline) : keep_held()) {
+        if (begins ? hold_all() : keep_held()) {
             if (begins) say(1, "suspended the server until the leader lock is renewed");
             return wd_ping();
         }

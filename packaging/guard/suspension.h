@@ -42,12 +42,28 @@ static int escapes(int pid) {
     return !hold(pid);
 }
 
+/* Only a process that is held accepts the interrupt, which costs much less than a look at its program. */
 static int server_escapes(int pid) {
-    return is_server(pid) && !hold(pid);
+    return ptrace(PTRACE_INTERRUPT, pid, NULL, NULL) != 0 && is_server(pid) && !hold(pid);
 }
 
 static int release_sender(int pid) {
     return is_sender(pid) && release(pid);
+}
+
+static int one(int pid) {
+    return pid > 0;
+}
+
+/* Counts once for each deadline, when that is near. */
+static int children_to_hold(ms_t now) {
+    static ms_t counted_for;
+    static int count;
+    if (counted_for != deadline && now >= deadline - MOST_LATE_LEAD) {
+        counted_for = deadline;
+        count = each_child(postmaster, one);
+    }
+    return count > 0 ? count : 0;
 }
 
 /* Has to be repeated, because a fork that the postmaster had begun still completes. Returns whether all are held. */
@@ -56,11 +72,11 @@ static int hold_family(void) {
 }
 
 /* Returns whether all are held. With time to spare, WAL senders get a moment for the last commits, as before a kill. */
-static int hold_all(int has_time) {
+static int hold_all(void) {
     /* The children come first, because the agent takes a held postmaster for a held server. */
     if (!is_server(postmaster) || each_child(postmaster, escapes) != 0) return 0;
     if (!hold_family() || each_process(server_escapes) != 0) return 0;
-    if (!has_time) return 1;
+    if (clock_now() >= deadline) return 1;
     usleep(STOPPING);
     if (each_child(postmaster, release_sender) > 0) usleep(SENDING);
     return hold_family();

@@ -22,9 +22,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
 
 /** The drain and its flag, on real servers without agents. */
 @Needs(Program.POSTGRES)
@@ -96,6 +98,43 @@ class DrainIT extends TwoMembers {
             assertEquals(DONE, run(open, "COMMIT"));
             assertEquals(0, restart.join().aborted());
             assertEquals("0", a.ask(FLAGS));
+        }
+    }
+
+    /** Each snapshot copies the state of all sessions. A wrapper around PostgreSQL's function counts them. */
+    @Test
+    void quietSessionsShareASnapshotAndOpenTransactionsStay() throws Exception {
+        a.mustRun(new Operation.Bootstrap());
+        createApplication();
+        a.sql("""
+                CREATE SEQUENCE public.snapshots;
+                ALTER FUNCTION pg_catalog.pg_stat_clear_snapshot RENAME TO clear_snapshot;
+                CREATE FUNCTION pg_catalog.pg_stat_clear_snapshot() RETURNS void LANGUAGE sql
+                  AS $$ SELECT nextval('public.snapshots'); SELECT clear_snapshot() $$""");
+        List<Connection> sessions = new ArrayList<>();
+        try (Connection agent = a.connect()) {
+            List<Long> pids = new ArrayList<>();
+            while (sessions.size() < 10) {
+                Connection session = connect(a, "quiet");
+                sessions.add(session);
+                pids.add((long) session.unwrap(PGConnection.class).getBackendPID());
+            }
+            assertEquals(DONE, run(sessions.get(0), "BEGIN"));
+            String quiet = "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'quiet'"
+                    + " AND state_change < clock_timestamp() - interval '600 ms'";
+            awaitAnswer("10", quiet);
+            AtomicInteger statements = new AtomicInteger();
+            TestMember.await("the end of the idle sessions", () -> {
+                statements.incrementAndGet();
+                assertEquals(DONE, run(agent, ClientSessions.endingQuiet(pids, LONG)));
+                return "1".equals(a.quietly(quiet));
+            });
+            assertEquals(statements.toString(), a.ask("SELECT last_value FROM snapshots"));
+            assertEquals(DONE, run(sessions.get(0), "COMMIT"));
+        } finally {
+            for (Connection session : sessions) {
+                session.close();
+            }
         }
     }
 

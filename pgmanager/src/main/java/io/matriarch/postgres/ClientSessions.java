@@ -40,28 +40,43 @@ final class ClientSessions {
     private static final String TRANSACTIONS = "SELECT pid, application_name, floor(extract(epoch FROM clock_timestamp() - xact_start))::bigint"
             + " FROM pg_stat_activity WHERE xact_start IS NOT NULL AND " + IS_CLIENT;
     /**
-     * Runs in the server and takes a new snapshot for each session, so that only microseconds pass between the check and the signal. It also
-     * catches a session that is idle for just one round trip between two transactions.
+     * Runs in the server and takes a new snapshot for each session, unless it may reuse the last one. Only
+     * microseconds then pass between the check and the signal. It also catches a session that is idle for just one
+     * round trip between two transactions.
      */
     private static final String TERMINATE = """
             DO $$
             DECLARE
               remaining int[] := ARRAY%s;
               deadline timestamptz := clock_timestamp() + interval '%s ms';
+              reuse interval := interval '%s microseconds';
+              stale timestamptz := '-infinity';
+              missed int[];
               target int;
             BEGIN
               LOOP
+                missed := '{}';
                 FOREACH target IN ARRAY remaining LOOP
-                  PERFORM pg_stat_clear_snapshot();
+                  IF clock_timestamp() NOT BETWEEN stale - reuse AND stale THEN
+                    PERFORM pg_stat_clear_snapshot();
+                    PERFORM FROM pg_stat_get_activity(0) WHERE reuse > '0'; -- takes the snapshot
+                    stale := clock_timestamp() + reuse;
+                  END IF;
                   PERFORM pg_terminate_backend(pid) FROM pg_stat_get_activity(target) WHERE state = 'idle' AND %s;
-                  IF FOUND THEN
-                    remaining := array_remove(remaining, target);
+                  IF NOT FOUND THEN
+                    missed := array_append(missed, target);
                   END IF;
                   EXIT WHEN clock_timestamp() > deadline + interval '200 ms';
                 END LOOP;
+                remaining := missed;
                 EXIT WHEN cardinality(remaining) = 0 OR clock_timestamp() > deadline;
               END LOOP;
             END $$""";
+    /**
+     * A snapshot copies the state of every session, so its cost grows with their number. The time for which one serves
+     * quiet sessions grows likewise, and the cost for each stays the same.
+     */
+    private static final Duration REUSE_PER_SESSION = Duration.ofNanos(5_000);
     private static final String IS_QUIET = "state_change <= clock_timestamp() - interval '" + DrainProgress.QUIET.toMillis() + " ms'";
     /** After its login, or after its pool's test, a session is about to be used. */
     private static final String IS_NOT_CHECKED_OUT = "query <> '' AND strpos(query, '" + DrainFlag.SLOT_PREFIX + "') = 0";
@@ -121,23 +136,28 @@ final class ClientSessions {
 
     /** Terminates those of the sessions that have been idle for {@link DrainProgress#QUIET}. */
     void terminateQuiet(List<Long> pids) {
-        terminate(pids, Duration.ZERO, IS_QUIET);
+        terminate(pids, endingQuiet(pids, REUSE_PER_SESSION.multipliedBy(pids.size())));
+    }
+
+    /** Returns the statement for quiet sessions, which uses each snapshot for the given time. */
+    static String endingQuiet(List<Long> pids, Duration reuse) {
+        return TERMINATE.formatted(pids, 0, reuse.toNanos() / 1000, IS_QUIET);
     }
 
     /** Watches the sessions for at most {@code time}, and terminates each as soon as it is between two transactions. */
     void terminateWhenIdle(List<Long> pids, Duration time) {
-        terminate(pids, time, IS_NOT_CHECKED_OUT);
+        terminate(pids, TERMINATE.formatted(pids, time.toMillis(), 0, IS_NOT_CHECKED_OUT));
     }
 
     /** A failure is only logged, once until the next success: open transactions still deserve their time. */
-    private void terminate(List<Long> pids, Duration time, String condition) {
+    private void terminate(List<Long> pids, String command) {
         if (pids.isEmpty()) {
             return;
         }
         try {
             sql.query(connection -> {
                 try (Statement statement = connection.createStatement()) {
-                    return statement.execute(TERMINATE.formatted(pids, time.toMillis(), condition));
+                    return statement.execute(command);
                 }
             }, QUERY_TIMEOUT);
             failing = false;

@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,7 +104,10 @@ final class Drain {
             DrainProgress.Step step = progress.next(sessions, now);
             if (step.over() || now.compareTo(limit) >= 0 || isExpiring()) {
                 // the shutdown would interrupt the remaining sessions anywhere, even in a commit
-                clients.terminateWhenIdle(sessions.stream().filter(session -> session.age().isPresent()).map(Session::pid).toList(), POLL);
+                clients.terminateQuiet(step.end());
+                Set<Long> quiet = Set.copyOf(step.end());
+                clients.terminateWhenIdle(sessions.stream().filter(session -> session.age().isPresent())
+                        .map(Session::pid).filter(pid -> !quiet.contains(pid)).toList(), POLL);
                 return step.over();
             }
             clients.terminateQuiet(step.end());

@@ -15,6 +15,8 @@ import io.matriarch.ha.SlotName;
 import io.matriarch.ha.StandbyNames;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Program;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -160,6 +162,71 @@ class CutIT {
     @Test
     void aStreamingVoter() throws Exception {
         cutUnderLoad();
+    }
+
+    /** Every reload makes each session parse the configuration, so a retry that repeats it never gets the CPU. */
+    @Test
+    void retriesDoNotReloadTheSessionsAgain() throws Exception {
+        long startup = Long.parseLong(b.ask("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'"));
+        long before = reloads();
+        TestMember.signal("STOP", startup);
+        try {
+            for (int attempt = 0; attempt < 3; attempt++) {
+                assertEquals(Optional.empty(), b.postgres.cut(EPOCH, Duration.ofMillis(50)));
+            }
+        } finally {
+            TestMember.signal("CONT", startup);
+        }
+        cut(b, EPOCH);
+        b.awaitStatus("the sessions know of the cut", status -> status.following().isEmpty());
+        assertEquals(before + 1, reloads());
+    }
+
+    private long reloads() throws Exception {
+        return Files.readAllLines(b.home.resolve("data-postgres.log")).stream()
+                .filter(line -> line.contains("received SIGHUP")).count();
+    }
+
+    @Test
+    void aCutAfterAnotherSourceStartsAnew() throws Exception {
+        cut(b, EPOCH);
+        b.mustRun(new Operation.Follow(Optional.of(a.asUpstream())));
+        b.awaitStatus("streams again", status -> status.receiver().isPresent());
+        cutUnderLoad();
+    }
+
+    /** Counts the system calls that read. A look at a process takes three, and an attempt without time does not poll. */
+    @Test
+    void aSessionIsExaminedOnlyOnce() throws Exception {
+        List<Connection> sessions = new ArrayList<>();
+        try {
+            while (sessions.size() < 80) {
+                sessions.add(b.connect());
+            }
+            cut(b, EPOCH);
+            b.postgres.cut(EPOCH, Duration.ZERO); // loads the classes of a failed attempt
+            long before = reads();
+            b.postgres.cut(EPOCH, Duration.ZERO);
+            long reads = reads() - before;
+            assertTrue(reads < 3L * sessions.size(), reads + " reads");
+        } finally {
+            for (Connection session : sessions) {
+                session.close();
+            }
+        }
+    }
+
+    private static long reads() throws Exception {
+        return Files.readAllLines(Path.of("/proc/thread-self/io")).stream().filter(line -> line.startsWith("syscr: "))
+                .mapToLong(line -> Long.parseLong(line.substring("syscr: ".length()))).sum();
+    }
+
+    @Test
+    void aClientThatSendsNothingDoesNotHoldUpTheCut() throws Exception {
+        try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), b.config.listenPort())) {
+            assertEquals("1", b.ask("SELECT 1"), "the postmaster has accepted the earlier connection too");
+            cut(b, EPOCH);
+        }
     }
 
     private static boolean receivesTimeline2(TestMember member) {

@@ -48,9 +48,9 @@ final class BlockingArchiveCommands {
             LOG.debug("cannot ask whether an archive command blocks the promotion", e);
             return;
         }
-        for (ProcessTable.Identity process : server.all()) {
-            if (parents.contains(Long.toString(process.pid()))) {
-                ProcessTable.children(process).forEach(this::killIfOverdue);
+        for (ServerChildren.Child child : server.children().others()) {
+            if (parents.contains(Long.toString(child.process().pid()))) {
+                ProcessTable.children(child.process()).forEach(this::killIfOverdue);
             }
         }
     }

@@ -105,6 +105,6 @@ public final class ClosedStandby {
 
     /** Checks whether a WAL receiver is streaming, according to its process title. */
     boolean streams() {
-        return server.all().stream().anyMatch(process -> ProcessTable.commandLine(process.pid()).matches(STREAMING));
+        return server.children().others().stream().anyMatch(child -> child.title().matches(STREAMING));
     }
 }

@@ -298,13 +298,15 @@ public final class ConfigurationFiles {
         DurableFiles.write(hba, old + "\n" + String.join("\n", lines) + "\n", dataDirectory.groupMayRead());
     }
 
-    /** Removes recovery settings that ALTER SYSTEM or a tool left, as they would overrule ours. */
-    void stripAutoConf() throws IOException {
+    /** Removes recovery settings that ALTER SYSTEM or a tool left, as they would overrule ours. True if any. */
+    boolean stripAutoConf() throws IOException {
         Path auto = dataDirectory.path().resolve("postgresql.auto.conf");
         String old = DurableFiles.read(auto);
-        if (old != null && DurableFiles.write(auto, strip(old), dataDirectory.groupMayRead())) {
+        boolean changed = old != null && DurableFiles.write(auto, strip(old), dataDirectory.groupMayRead());
+        if (changed) {
             sayTargets(auto, old);
         }
+        return changed;
     }
 
     private static void sayTargets(Path file, String text) {

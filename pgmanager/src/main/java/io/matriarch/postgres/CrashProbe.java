@@ -75,7 +75,7 @@ final class CrashProbe {
 
     private void watch() {
         if (checkpointer.filter(ProcessTable.Identity::isAlive).isEmpty()) {
-            CheckpointProgress.checkpointerAmong(server.all()).ifPresent(found -> {
+            server.children().find("checkpointer").ifPresent(found -> {
                 postmaster = server.postmaster();
                 checkpointer = Optional.of(found);
                 postmaster.ifPresent(parent -> exits.watchCheckpointer(parent, found));

@@ -22,6 +22,7 @@ final class Cut {
     private final Parts parts;
     private final Supplier<ServerSettings> settings;
     private final CutFile file;
+    private ReceiverEnd receiver;
 
     /** What a cut works on. */
     record Parts(DataDirectory dataDirectory, ConfigurationFiles files, ControlFile control, ServerProcess server, LocalSql sql) {
@@ -31,6 +32,12 @@ final class Cut {
         this.parts = parts;
         this.settings = settings;
         this.file = new CutFile(parts.dataDirectory);
+        this.receiver = new ReceiverEnd(parts.server);
+    }
+
+    /** Discards the progress of earlier attempts, because the server may have had a source since. */
+    void startAnew() {
+        receiver = new ReceiverEnd(parts.server);
     }
 
     Revision epoch() {
@@ -87,17 +94,19 @@ final class Cut {
         file.store(epoch);
         if (found.standby) {
             var recorded = parts.control.read().map(ControlFile.Contents::limits).orElse(java.util.Map.of());
-            parts.files.stripAutoConf();
-            parts.files.write(settings.get(), settings.get().parameters().controlledFor(recorded),
+            ReceiverEnd earlier = receiver;
+            startAnew(); // also if a write fails
+            boolean changed = parts.files.stripAutoConf();
+            changed |= parts.files.write(settings.get(), settings.get().parameters().controlledFor(recorded),
                     Optional.of(ConfigurationFiles.Source.NOBODY));
+            if (!changed) {
+                receiver = earlier;
+            }
         }
         if (!found.runs && !parts.server.all().isEmpty()) {
             throw new OperationFailedException("processes without a postmaster are left");
         }
-        if (found.runs) {
-            new ReceiverEnd(parts.server).await(timeout);
-        }
-        CutVote vote = vote(epoch, found.runs, known);
+        CutVote vote = found.runs ? receiver.await(timeout, () -> vote(epoch, true, known)) : vote(epoch, false, known);
         LOG.info("cut for epoch {} in {} ms: timeline {}, {}", epoch, (System.nanoTime() - begun) / 1_000_000,
                 vote.timeline(), vote.position());
         return vote;

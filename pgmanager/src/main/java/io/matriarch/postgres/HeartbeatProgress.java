@@ -4,6 +4,7 @@ import io.matriarch.postgres.StatusDelay.Sign;
 import io.matriarch.postgres.StatusDelay.Verdict;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.postgresql.PGConnection;
 import org.slf4j.Logger;
@@ -15,6 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HeartbeatProgress {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatProgress.class);
+    private static final int NEWEST = 100;
 
     private final StatusDelay delay = new StatusDelay(System.nanoTime());
     private final AtomicBoolean answered = new AtomicBoolean();
@@ -66,13 +68,14 @@ final class HeartbeatProgress {
         return runnable ? Sign.RUNNABLE : Sign.NONE;
     }
 
-    /** The backend of a login is not known yet, so any counts. */
+    /** The backend of a login is not known yet, so any of the newest children counts. */
     private static boolean mayServeLogin(ProcessTable.Identity postmaster) {
         if (ProcessState.of(postmaster).map(ProcessState::isBlocked).orElse(true)) {
             return false;
         }
+        Set<Long> children = ProcessTable.children(postmaster);
         return state(postmaster.pid()) == 'R'
-                || ProcessTable.children(postmaster).stream().anyMatch(child -> state(child) == 'R');
+                || children.stream().skip(Math.max(0, children.size() - NEWEST)).anyMatch(child -> state(child) == 'R');
     }
 
     private static char state(long pid) {

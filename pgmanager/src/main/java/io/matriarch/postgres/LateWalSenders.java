@@ -4,16 +4,15 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.ha.PrivateName;
 import io.matriarch.ha.SlotName;
+import io.matriarch.postgres.ServerChildren.Child;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -39,7 +38,6 @@ final class LateWalSenders {
     private static final Duration GRACE = Duration.ofMillis(300);
     private static final Duration STALLED = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(50);
-    private static final Pattern TITLE = Pattern.compile("postgres: (.*: )?walsender\\b.*");
     /** The processes that remain when the sessions have exited. */
     private static final Pattern LAST_TITLE = Pattern.compile("postgres: (.*: )?(walsender|checkpointer|archiver|logger|stats collector|io worker)\\b.*");
     private static final String WALSENDERS = """
@@ -114,15 +112,14 @@ final class LateWalSenders {
             return;
         }
         nextPoll = now + POLL.toNanos();
-        Map<ProcessTable.Identity, String> children = server.postmaster().map(ProcessTable::children).orElse(Set.of()).stream()
-                .map(ProcessTable::look).flatMap(Optional::stream)
-                .collect(Collectors.toMap(process -> process, process -> ProcessTable.commandLine(process.pid())));
-        List<ProcessTable.Identity> running = children.keySet().stream().filter(process -> TITLE.matcher(children.get(process)).matches()).toList();
+        ServerChildren.Listing children = server.children();
+        List<ProcessTable.Identity> running =
+                children.others().stream().filter(Child::isWalSender).map(Child::process).toList();
         if (running.isEmpty()) {
             return;
         }
         String state = control.read().map(contents -> contents.data().clusterState()).orElse("");
-        boolean stalled = areStalled(now, state, children.values());
+        boolean stalled = areStalled(now, state, children);
         boolean physicalLate = !awaited.isEmpty() && arePhysicalLate(now, state, running);
         for (ProcessTable.Identity process : running) {
             if (stalled || (logical.contains(process.pid()) ? now - began > GRACE.toNanos() : physicalLate && !awaited.contains(process.pid()))) {
@@ -132,9 +129,12 @@ final class LateWalSenders {
     }
 
     /** The time counts only while a primary waits for nothing but walsenders: not for sessions to exit, and not for the checkpoint. */
-    private boolean areStalled(long now, String state, Collection<String> children) {
-        boolean waitsForThem = state.equals("shut down") || (state.equals("in production") && children.stream().allMatch(LAST_TITLE.asMatchPredicate()));
-        Set<String> current = children.stream().filter(TITLE.asMatchPredicate()).collect(Collectors.toSet());
+    private boolean areStalled(long now, String state, ServerChildren.Listing children) {
+        boolean onlyLastOnes = !children.hasSessions()
+                && children.others().stream().map(Child::title).allMatch(LAST_TITLE.asMatchPredicate());
+        boolean waitsForThem = state.equals("shut down") || (state.equals("in production") && onlyLastOnes);
+        Set<String> current =
+                children.others().stream().filter(Child::isWalSender).map(Child::title).collect(Collectors.toSet());
         if (!waitsForThem || !titles.containsAll(current)) {
             progressed = now;
         }

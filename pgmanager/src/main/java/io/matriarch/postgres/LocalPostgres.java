@@ -154,6 +154,7 @@ public final class LocalPostgres implements Postgres {
         if (looks++ % 64 == 0) {
             core.log.bound();
             archiver.start();
+            core.server.children(); // examines new sessions, so that a cut need not
         }
         PostgresStatus status = core.monitor.look(timeout, runner.running());
         timeline = status.timeline();
@@ -165,6 +166,7 @@ public final class LocalPostgres implements Postgres {
 
     @Override
     public boolean begin(Operation operation, Tick now, BooleanSupplier permit) {
+        cut.startAnew();
         boolean begun = runner.begin(operation, now, permit);
         archiver.onOperation(operation);
         return begun;

@@ -151,7 +151,7 @@ public final class Operations {
     private void halt(Work work, StopMode mode, Duration timeout, Optional<Duration> drain, UnaryOperator<List<LateWalSenders.WalSender>> successors)
             throws OperationFailedException {
         Runnable meanwhile = () -> { };
-        List<ProcessTable.Identity> processes = parts.server.all(); // before the drain, after which clients wait
+        parts.server.children(); // examines the sessions before the drain, after which clients wait
         try (DrainFlagSession flag = new DrainFlagSession(parts.sql)) {
             if (parts.server.postmaster().isPresent()) {
                 parts.hooks.beforeStop(work);
@@ -164,11 +164,8 @@ public final class Operations {
             }
             // primary_stop_timeout limits the outage, so progress does not extend it
             boolean fixed = !parts.dataDirectory.isMarkedStandby() && timeout.equals(DynamicNumber.PRIMARY_STOP_TIMEOUT.secondsIn(settings.get().dynamic()));
-            if (CheckpointProgress.checkpointerAmong(processes).isEmpty()) {
-                processes = parts.server.all(); // PostgreSQL has restarted its processes meanwhile
-            }
             BooleanSupplier overdue = fixed ? ServerProcess.after(timeout)
-                    : new CheckpointProgress(processes, timeout)::isStalled;
+                    : new CheckpointProgress(parts.server.children(), timeout)::isStalled;
             boolean hasSuccessor = work.operation() instanceof Operation.Stop stop && !stop.successors().isEmpty();
             SlowArchive archive = new SlowArchive(parts.server, parts.control);
             parts.server.stop(mode, () -> overdue.getAsBoolean() || (hasSuccessor && archive.onlyDelaysSuccessor()), meanwhile);
@@ -349,7 +346,7 @@ public final class Operations {
     private String stop(Work work, Operation.Stop stop) throws OperationFailedException {
         work.show(PostgresState.STOPPING);
         if (stop.checkpointFirst() && stop.mode() != StopMode.IMMEDIATE && canCheckpoint()) {
-            new CheckpointProgress(parts.server.all(), stop.timeout()).checkpoint(parts.sql);
+            new CheckpointProgress(parts.server.children(), stop.timeout()).checkpoint(parts.sql);
         }
         halt(work, stop.mode(), stop.timeout(), stop.drain(), LateWalSenders.of(stop.successors()));
         work.show(PostgresState.STOPPED);
@@ -366,7 +363,7 @@ public final class Operations {
         boolean primary = isPrimary();
         Optional<ConfigurationFiles.Source> source = sourceOnDisk();
         if (canCheckpoint()) {
-            new CheckpointProgress(parts.server.all(), patience()).checkpoint(parts.sql);
+            new CheckpointProgress(parts.server.children(), patience()).checkpoint(parts.sql);
         }
         halt(work, StopMode.FAST, patience(), drain, UnaryOperator.identity()); // one standby gets all WAL, in case the start fails
         work.show(PostgresState.RESTARTING);
@@ -435,7 +432,7 @@ public final class Operations {
         UpstreamServer primary = upstream(operation.primary());
         Map<String, byte[]> states = new LogicalSlotCopies(primary).read(operation.slots());
         if (canCheckpoint()) { // what a restartpoint removes is then fetched while the server still runs
-            new CheckpointProgress(parts.server.all(), patience()).checkpoint(parts.sql);
+            new CheckpointProgress(parts.server.children(), patience()).checkpoint(parts.sql);
         }
         SlotWal wal = new SlotWal(primary, programs, parts.dataDirectory.path());
         Lsn redone = lastRestartpoint();

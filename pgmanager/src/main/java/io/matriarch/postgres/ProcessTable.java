@@ -1,7 +1,9 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.Internal;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -13,11 +15,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The kernel's table of processes, read from {@code /proc}. */
 @Internal
@@ -25,6 +26,7 @@ public final class ProcessTable {
 
     static final Path PROC = Path.of("/proc");
     private static final String DELETED = " (deleted)";
+    private static final int LONGEST_TITLE = 512;
     private static final int MOST_LINKS = 40;
     /** Fields of the file {@code stat}, counted from the one after the name of the process. */
     private static final int USER_TICKS = 11;
@@ -123,17 +125,50 @@ public final class ProcessTable {
 
     /** The ids of the children of a process with one thread; none when it is gone. */
     static Set<Long> children(Identity parent) {
+        return new LinkedHashSet<>(childrenByAge(parent).orElseGet(() -> searchChildren(parent)));
+    }
+
+    /**
+     * The kernel's list of children, the oldest first. It can have gaps while one of them exits. Empty if the process
+     * is gone, or the kernel has no such list.
+     */
+    static Optional<List<Long>> childrenByAge(Identity parent) {
         try {
-            String listed = Files.readString(PROC.resolve(parent.pid() + "/task/" + parent.pid() + "/children"));
-            return Stream.of(listed.split(" ")).filter(word -> !word.isBlank()).map(Long::valueOf).collect(Collectors.toSet());
-        } catch (IOException e) { // a kernel without that file: Java reads the whole table of processes
-            return ProcessHandle.of(parent.pid()).stream().flatMap(ProcessHandle::children).map(ProcessHandle::pid).collect(Collectors.toSet());
+            String listed = ProcFile.read(parent.pid() + "/task/" + parent.pid() + "/children");
+            List<Long> pids = new ArrayList<>();
+            for (int start = 0, end; (end = listed.indexOf(' ', start)) >= 0; start = end + 1) {
+                pids.add(Long.parseLong(listed, start, end, 10));
+            }
+            return Optional.of(pids);
+        } catch (IOException e) {
+            return Optional.empty();
         }
+    }
+
+    /** Finds the children without gaps, by reading the whole table of processes. */
+    static List<Long> searchChildren(Identity parent) {
+        return ProcessHandle.of(parent.pid()).stream().flatMap(ProcessHandle::children).map(ProcessHandle::pid)
+                .toList();
     }
 
     /** The title or command line of a process, words separated by blanks; empty when it is gone. */
     public static String commandLine(long pid) {
         return String.join(" ", arguments(pid)).strip();
+    }
+
+    /** The first word of the command line, which is all of a title; empty when the process is gone. One read. */
+    static String title(long pid) {
+        try (InputStream file = new FileInputStream("/proc/" + pid + "/cmdline")) {
+            byte[] text = new byte[LONGEST_TITLE];
+            int length = file.read(text);
+            int end = 0;
+            while (end < length && text[end] != 0) {
+                end++;
+            }
+            return new String(text, 0, end, StandardCharsets.UTF_8).strip();
+        } catch (IOException e) {
+            return ""; // the process is gone
+        }
     }
 
     /** The words of the command line of a process; empty when it is gone. */

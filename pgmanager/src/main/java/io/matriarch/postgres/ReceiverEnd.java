@@ -1,7 +1,11 @@
 package io.matriarch.postgres;
 
+import io.matriarch.postgres.ProcessTable.Identity;
+import io.matriarch.postgres.ServerChildren.Child;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -11,15 +15,42 @@ import java.util.concurrent.locks.LockSupport;
  * configuration only when it goes on, and the receiver works on meanwhile. To end the receiver is not enough either: the
  * startup process may be about to ask for another one. So every process that can have a hand in it must have been seen to
  * get on since it was told, and then a scan must find no receiver.
+ *
+ * <p>The postmaster is told last and only once, because it makes every session parse the configuration. It has to know
+ * before the result counts: after a crash, a new startup process inherits its settings.
+ *
+ * <p>An instance serves for as long as the configuration has no source. A call continues one that failed.
  */
 final class ReceiverEnd {
 
     private static final Duration POLL = Duration.ofMillis(2);
-    private static final String TITLE = "postgres: ";
-    private static final String RECEIVER = "postgres: (.*: )?walreceiver\\b.*";
     private static final int CLEAN_SCANS = 2;
 
     private final ServerProcess server;
+    private Optional<Identity> reloaded = Optional.empty();
+    private Proof proof;
+
+    /** Reads what the server has received, when that can no longer change. */
+    interface Reading<T> {
+
+        T read() throws OperationFailedException;
+    }
+
+    /** What has been established since a startup process was told. */
+    private static final class Proof {
+
+        private final Identity startup;
+        private final ProcessTable.Progress whenTold;
+        private boolean startupWentOn;
+        /** The children that may be or become a receiver. Null until the postmaster has served all requests. */
+        private Set<Identity> suspects;
+        private int cleanScans;
+
+        Proof(Identity startup, ProcessTable.Progress whenTold) {
+            this.startup = startup;
+            this.whenTold = whenTold;
+        }
+    }
 
     ReceiverEnd(ServerProcess server) {
         this.server = server;
@@ -31,56 +62,100 @@ final class ReceiverEnd {
      * @throws OperationFailedException when that could not be made sure in time
      */
     void await(Duration timeout) throws OperationFailedException {
+        await(timeout, () -> true);
+    }
+
+    /** The same, with a reading that need not compete with the sessions' reload. */
+    <T> T await(Duration timeout, Reading<T> reading) throws OperationFailedException {
+        server.children(); // the first look at many sessions must not use up the timeout
         long deadline = System.nanoTime() + timeout.toNanos();
-        ProcessTable.Identity postmaster = server.postmaster().orElseThrow(() -> new OperationFailedException("no server runs"));
-        server.signal(postmaster, "HUP");
-        ProcessTable.Identity startup = startup(deadline);
-        ProcessTable.Progress before = progress(startup);
-        server.signal(startup, "HUP"); // by itself: through the postmaster it comes later
-        endReceivers();
-        while (!before.hasGoneOn(progress(startup))) {
-            pause(deadline, "the startup process is stalled");
-            endReceivers();
+        Identity postmaster = server.postmaster().orElseThrow(() -> new OperationFailedException("no server runs"));
+        T result;
+        try {
+            prove(postmaster, deadline);
+            result = reading.read();
+        } finally {
+            if (!reloaded.equals(Optional.of(postmaster))) {
+                server.signal(postmaster, "HUP");
+                reloaded = Optional.of(postmaster);
+            }
         }
+        Identity startup = proof.startup;
+        proof = null;
+        if (!startup.isAlive()) {
+            throw new OperationFailedException("the startup process exited");
+        }
+        return result;
+    }
+
+    private void prove(Identity postmaster, long deadline) throws OperationFailedException {
+        Identity startup = startup(deadline);
+        if (proof == null || !proof.startup.equals(startup)) {
+            ProcessTable.Progress before = progress(startup);
+            server.signal(startup, "HUP");
+            proof = new Proof(startup, before);
+        }
+        while (!proof.startupWentOn && !proof.whenTold.hasGoneOn(progress(startup))) {
+            endReceivers();
+            pause(deadline, "the startup process is stalled");
+        }
+        proof.startupWentOn = true;
         // What the startup process asked for before it was told, it has asked for by now. The postmaster serves it before
         // it sleeps again.
-        while (ProcessTable.progress(postmaster).filter(ProcessTable.Progress::sleeps).isEmpty()) {
-            pause(deadline, "the postmaster does not become idle");
-            endReceivers();
+        while (proof.suspects == null) {
+            if (ProcessTable.progress(postmaster).filter(ProcessTable.Progress::sleeps).isPresent()) {
+                proof.suspects = new HashSet<>();
+                server.children().others().forEach(child -> proof.suspects.add(child.process()));
+            } else {
+                endReceivers();
+                pause(deadline, "the postmaster does not become idle");
+            }
         }
-        for (int clean = 0; clean < CLEAN_SCANS; clean = endReceivers() ? clean + 1 : 0) {
+        while (true) {
+            proof.cleanScans = endReceivers() ? proof.cleanScans + 1 : 0;
+            if (proof.cleanScans >= CLEAN_SCANS) {
+                return;
+            }
             pause(deadline, "the WAL receiver does not exit");
         }
     }
 
-    private ProcessTable.Identity startup(long deadline) throws OperationFailedException {
-        Optional<ProcessTable.Identity> found = server.startupProcess();
+    private Identity startup(long deadline) throws OperationFailedException {
+        Optional<Identity> found = server.startupProcess();
         while (found.isEmpty()) {
-            pause(deadline, "there is no startup process");
             endReceivers();
+            pause(deadline, "there is no startup process");
             found = server.startupProcess();
         }
         return found.get();
     }
 
-    private static ProcessTable.Progress progress(ProcessTable.Identity process) throws OperationFailedException {
+    private static ProcessTable.Progress progress(Identity process) throws OperationFailedException {
         return ProcessTable.progress(process).orElseThrow(() -> new OperationFailedException("the startup process exited"));
     }
 
     /** Tells every receiver to end; true when there was none, and no process that might still become one. */
     private boolean endReceivers() {
         boolean none = true;
-        Optional<ProcessTable.Identity> postmaster = server.postmaster();
-        for (ProcessTable.Identity process : server.all()) {
-            String title = ProcessTable.commandLine(process.pid());
-            boolean isReceiver = title.matches(RECEIVER);
-            boolean isNew = !title.isEmpty() && !title.startsWith(TITLE) && !postmaster.equals(Optional.of(process));
-            if (isReceiver) {
-                ProcessHandle.of(process.pid()).ifPresent(ProcessHandle::destroy);
+        for (Child child : server.children().others()) {
+            if (child.is("walreceiver")) {
+                ProcessHandle.of(child.process().pid()).ifPresent(ProcessHandle::destroy);
+                none = false;
+            } else if (child.isUntitled() && isSuspect(child.process()) && !awaitsClient(child.process())) {
+                none = false;
             }
-            none &= !isReceiver && !isNew;
         }
         return none;
+    }
+
+    private boolean isSuspect(Identity process) {
+        return proof == null || proof.suspects == null || proof.suspects.contains(process);
+    }
+
+    /** A receiver sets its title before it first waits for a socket. A backend waits for its client without one. */
+    private static boolean awaitsClient(Identity process) {
+        return ProcessState.of(process).filter(state -> state.state() == 'S' && !state.isBlocked()).isPresent()
+                && new Child(process, ProcessTable.title(process.pid())).isUntitled();
     }
 
     private static void pause(long deadline, String why) throws OperationFailedException {

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,8 +23,6 @@ public final class ServerProcess implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(5);
     /** A guard without a server ends by itself; one that has not after this time is frozen, or about to start a server. */
     private static final Duration TO_END = Duration.ofMillis(150);
-
-    private static final Pattern STARTUP_TITLE = Pattern.compile("postgres: (.*: )?startup\\b.*");
 
     /** A killed process that still sleeps in the kernel after this time is waiting for a disk. */
     private static final Duration STUCK_AFTER = Duration.ofSeconds(1);
@@ -39,6 +36,7 @@ public final class ServerProcess implements AutoCloseable {
     private final SignalShell signals;
     private final VolumeProbe volume;
     private final Set<String> executables;
+    private final ServerChildren children = new ServerChildren();
     private final Object launching = new Object();
     private volatile Optional<ProcessTable.Identity> known = Optional.empty();
     /** What was started here last: the guard, or without one the postmaster itself. */
@@ -103,16 +101,9 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** The live children of the postmaster. Much cheaper than {@link #all}, but finds no orphans. */
-    private List<ProcessTable.Identity> children() {
-        List<ProcessTable.Identity> found = new ArrayList<>();
-        Optional<ProcessTable.Identity> postmaster = postmaster();
-        if (postmaster.isPresent()) {
-            for (long pid : ProcessTable.children(postmaster.get())) {
-                ProcessTable.look(pid).ifPresent(found::add);
-            }
-        }
-        return found;
+    /** The postmaster's children. Unlike {@link #all}, it costs little for a session, but finds no orphans. */
+    ServerChildren.Listing children() {
+        return postmaster().map(children::list).orElse(ServerChildren.Listing.EMPTY);
     }
 
     /**
@@ -240,7 +231,7 @@ public final class ServerProcess implements AutoCloseable {
         long begun = System.nanoTime();
         postmaster().ifPresent(p -> kill(p.pid()));
         List<ProcessTable.Identity> servers = all();
-        List<ProcessTable.Identity> guards = guard.processes();
+        List<ProcessTable.Identity> guards = guardsAfter(servers);
         int seen = servers.size();
         long lastServer = begun;
         while (!servers.isEmpty() || !guards.isEmpty()) {
@@ -260,7 +251,7 @@ public final class ServerProcess implements AutoCloseable {
             }
             java.util.concurrent.locks.LockSupport.parkNanos(Math.max(1_000_000, (now - begun) / 20));
             servers = all();
-            guards = guard.processes();
+            guards = guardsAfter(servers);
         }
         reap();
         if (seen > 0) {
@@ -268,6 +259,11 @@ public final class ServerProcess implements AutoCloseable {
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
         }
         return true;
+    }
+
+    /** The search reads every command line, and must not delay the killing of the sessions. */
+    private List<ProcessTable.Identity> guardsAfter(List<ProcessTable.Identity> servers) {
+        return servers.isEmpty() ? guard.processes() : List.of();
     }
 
     private boolean areStuck(List<ProcessTable.Identity> servers) {
@@ -382,21 +378,9 @@ public final class ServerProcess implements AutoCloseable {
         if (last != null && last.isAlive()) {
             return Optional.of(last);
         }
-        Optional<ProcessTable.Identity> found = startupAmong(children());
-        if (found.isEmpty()) {
-            found = startupAmong(all()); // the kernel's list of children can have gaps while one of them exits
-        }
+        Optional<ProcessTable.Identity> found = children().find("startup");
         startup = found.orElse(null);
         return found;
-    }
-
-    private static Optional<ProcessTable.Identity> startupAmong(List<ProcessTable.Identity> processes) {
-        for (ProcessTable.Identity process : processes) {
-            if (STARTUP_TITLE.matcher(ProcessTable.commandLine(process.pid())).matches()) {
-                return Optional.of(process);
-            }
-        }
-        return Optional.empty();
     }
 
     /** Waits until the parent of a dead child of ours knows of its end; a zombie would look alive to the next server. */

@@ -1,9 +1,9 @@
 package io.matriarch.postgres;
 
+import io.matriarch.postgres.ServerChildren.Child;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,9 +40,8 @@ final class SlowArchive {
             return false;
         }
         nextLook = now + BETWEEN_LOOKS.toNanos();
-        Map<ProcessTable.Identity, String> titles = server.all().stream()
-                .collect(Collectors.toMap(p -> p, p -> ProcessTable.commandLine(p.pid())));
-        var archiver = titles.keySet().stream().filter(p -> is("archiver", titles.get(p))).findFirst();
+        ServerChildren.Listing children = server.children();
+        Optional<ProcessTable.Identity> archiver = children.find("archiver");
         if (archiver.isEmpty() || control.read().filter(c -> c.data().clusterState().startsWith("shut down")).isEmpty()) {
             return false;
         }
@@ -51,7 +50,7 @@ final class SlowArchive {
             told = now;
             endAfterSegment(archiver.get());
         }
-        return now - told > TO_FINISH.toNanos() && titles.values().stream().noneMatch(title -> is("walsender", title));
+        return now - told > TO_FINISH.toNanos() && children.others().stream().noneMatch(Child::isWalSender);
     }
 
     /**
@@ -68,14 +67,13 @@ final class SlowArchive {
             return false;
         }
         boolean mayEnd = false;
-        for (ProcessTable.Identity process : server.all()) {
-            String title = ProcessTable.commandLine(process.pid());
-            if (is("walsender", title)) {
+        for (Child child : server.children().others()) {
+            if (child.isWalSender()) {
                 return false;
             }
-            if (is("archiver", title)) {
-                Set<Long> commands = ProcessTable.children(process);
-                mayEnd = commands.isEmpty() ? isBetweenAttempts(process)
+            if (child.is("archiver")) {
+                Set<Long> commands = ProcessTable.children(child.process());
+                mayEnd = commands.isEmpty() ? isBetweenAttempts(child.process())
                         : commands.stream().allMatch(pid -> ProcessTable.commandLine(pid).matches(PGBACKREST));
             }
         }
@@ -96,9 +94,5 @@ final class SlowArchive {
         } catch (OperationFailedException e) {
             LOG.warn("the archiver keeps running: {}", e.getMessage());
         }
-    }
-
-    private static boolean is(String kind, String title) {
-        return title.matches("postgres: (.*: )?" + kind + "\\b.*");
     }
 }

@@ -6,9 +6,7 @@ import io.matriarch.ha.Operation;
 import io.matriarch.ha.Tick;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Whether the checkpoint of a long stop still writes. Other members keep the majority for that long. One thread. */
 @Internal
@@ -45,9 +43,8 @@ public final class StopProgress {
         return !checkpoint.get().isStalled();
     }
 
-    private List<ProcessTable.Identity> children() {
-        Set<Long> pids = dataDirectory.pidFile().pid().flatMap(ProcessTable::look).map(ProcessTable::children)
-                .orElse(Set.of());
-        return pids.stream().map(ProcessTable::look).flatMap(Optional::stream).toList();
+    private ServerChildren.Listing children() {
+        return dataDirectory.pidFile().pid().flatMap(ProcessTable::look).map(new ServerChildren()::list)
+                .orElse(ServerChildren.Listing.EMPTY);
     }
 }

@@ -20,6 +20,7 @@
  * <li>Long operations (one at a time, on a thread of their own): {@link OperationRunner}, {@link Work}, {@link Operations},
  * {@link BlockingArchiveCommands},
  * {@link Starter}, {@link Drain}, {@link DrainFlagSession}, {@link ClientSessions}, {@link LateWalSenders},
+ * {@link CheckpointerWork},
  * {@link Premises}, {@link RecoverySync}, {@link CheckpointProgress}, {@link StopProgress}, {@link SlowArchive}, {@link OperationFailedException}
  * <li>New data (founded, or copied from another server): {@link Founding}, {@link ReplicaCreation}, {@link BaseBackup}, {@link ProgressOutput},
  * {@link CopyRoom}, {@link OuterDirectories}, {@link AbandonedDirectories}, {@link Mounts}, {@link Ruins}, {@link Orphans}
@@ -47,7 +48,7 @@
  * {@link SuspensionProbe},
  * {@link GuardPlace}, {@link GuardProgram}, {@link GuardChannel}, {@link GuardAnswer}, {@link Watchdog}, {@link Uptime}
  * <li>Processes (found, started, signalled and killed): {@link ServerProcess}, {@link ExitWatch}, {@link ProcessTable},
- * {@link ProcFile}, {@link OwnProcesses}, {@link SignalShell}
+ * {@link ServerChildren}, {@link ProcFile}, {@link OwnProcesses}, {@link SignalShell}
  * <li>Programs (of the server and of the user): {@link Programs}, {@link PostgresBinaries}, {@link FittingPrograms},
  * {@link StreamedOutput},
  * {@link CommandPrefix}, {@link ShellWords}, {@link Hooks}, {@link CallbackLane}, {@link ErrorRelay},

@@ -95,17 +95,20 @@ class RouteTableTest {
 
     @Test
     void readersFallBackToThePrimaryOnlyWhileNoReplicaQualifiesAndAreHeldThere() {
-        Server lagging = new Server(Optional.empty(), false, false, Optional.empty(), Optional.empty());
+        ReaderFallback fallback = new ReaderFallback();
+        assertEquals(Routes.NONE, fallback.apply(after(0), true, now));
+        assertEquals(Routes.NONE, fallback.apply(after(60), true, now));
         says("a", lead(10, "a"), true);
+        assertEquals(List.of(), fallback.apply(after(0), true, now).replicas().targets(), "none has been asked yet");
+        Server lagging = new Server(Optional.empty(), false, false, Optional.empty(), Optional.empty());
         table.hear(report("b", lead(10, "a"), lagging), to("b"), now);
-        assertEquals(List.of(), after(0).replicas().targets());
-        assertEquals(to("a"), after(0).withFallbackToPrimary().replicas());
+        assertEquals(to("a"), fallback.apply(after(2), true, now).replicas());
+        assertEquals(List.of(), fallback.apply(after(0), false, now).replicas().targets());
         says("a", held(11, 10), true);
-        String held = after(0).withFallbackToPrimary().replicas().toString();
+        String held = fallback.apply(after(0), true, now).replicas().toString();
         assertTrue(held.matches("wait: no replica runs .*; a is about to stop.*"), held);
         says("b", lead(12, "a"), false);
-        assertEquals(to("b"), after(0).withFallbackToPrimary().replicas());
-        assertEquals(Routes.NONE, Routes.NONE.withFallbackToPrimary());
+        assertEquals(to("b"), fallback.apply(after(0), true, now).replicas());
     }
 
     @Test

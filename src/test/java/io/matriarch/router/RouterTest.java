@@ -237,8 +237,7 @@ class RouterTest {
     @Test
     void aReaderThatFellBackToThePrimaryStaysUntilAnotherMemberLeads() throws IOException {
         openReplicaPort();
-        leads("a", 1, server.getLocalPort());
-        router.route(router.routes().withFallbackToPrimary());
+        replica("a", "a", server);
         Socket reader = reader();
         Socket accepted = patient(server.accept());
         assertJoined(reader, accepted);

@@ -40,6 +40,7 @@ public final class MemberPolls implements AutoCloseable {
     private final MemberCalls calls;
     private final Consumer<Routes> listener;
     private final RouteTable table = new RouteTable();
+    private final ReaderFallback fallback = new ReaderFallback();
     private final GroupChoice choice = new GroupChoice();
     private final Supplier<Optional<String>> ownGroup;
     /** The address from which the table has each member's report. */
@@ -133,8 +134,8 @@ public final class MemberPolls implements AutoCloseable {
     }
 
     private synchronized void publish() {
-        Routes strict = table.routes(ticker.now(), config.hold());
-        Routes routes = config.fallbackToPrimary() ? strict.withFallbackToPrimary() : strict;
+        Tick now = ticker.now();
+        Routes routes = fallback.apply(table.routes(now, config.hold()), config.fallbackToPrimary(), now);
         if (closed || routes.equals(told)) {
             return;
         }

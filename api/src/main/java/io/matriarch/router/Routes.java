@@ -66,19 +66,6 @@ public record Routes(Choice primary, Choice replicas, Optional<String> leader, l
         return port == Port.PRIMARY ? primary : replicas;
     }
 
-    /** Returns these routes, with the clients of replicas sent to the primary if no replica qualifies. */
-    Routes withFallbackToPrimary() {
-        if (!replicas.targets().isEmpty()) {
-            return this;
-        }
-        boolean hasPrimary = !primary.targets().isEmpty();
-        if (hasPrimary) {
-            return new Routes(primary, primary, leader, epoch, members, extraWait);
-        }
-        Choice none = replicas.equals(primary) ? replicas : Choice.none(replicas.whyNone + "; " + primary.whyNone);
-        return new Routes(primary, none, leader, epoch, members, extraWait);
-    }
-
     /** Returns the port by whose rule a new session ends. After a fallback, that is the primary's. */
     Port ruleFor(Port port, Target target) {
         return leader.equals(Optional.of(target.member)) ? Port.PRIMARY : port;

@@ -9,6 +9,7 @@ import io.matriarch.config.ToolSettings;
 import io.matriarch.ha.LogicalSlot;
 import io.matriarch.ha.LongTaskStatus.Outcome;
 import io.matriarch.ha.Operation;
+import io.matriarch.ha.Upstream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ class SlotWalIT {
 
     private static final Map<String, Object> DYNAMIC = Map.of("postgresql",
             Map.of("parameters", Map.of("wal_level", "logical")));
+    private static final Map<String, LogicalSlot> SLOTS = Map.of("l", new LogicalSlot("postgres", "test_decoding"));
 
     @TempDir(factory = TestMember.InMemory.class)
     Path directory;
@@ -60,18 +62,18 @@ class SlotWalIT {
     }
 
     @Test
-    void aSilentPrimaryEndsTheFetchAndTheNextOneResumes() throws Exception {
+    void aLostPrimaryEndsTheFetchAndTheNextOneResumes() throws Exception {
         Path calls = directory.resolve("calls");
-        Path psql = Files.writeString(directory.resolve("psql"), """
-                #!/bin/sh
+        psql("""
                 echo "$*" >>'%1$s'
-                [ "$(wc -l <'%1$s')" != 2 ] || exec sleep 600
-                exec '%2$s' "$@"
-                """.formatted(calls, PostgresBinaries.find(Optional.empty(), Map.of()).program("psql")));
-        Files.setPosixFilePermissions(psql, PosixFilePermissions.fromString("rwxr-xr-x"));
+                if [ "$(wc -l <'%1$s')" = 2 ]; then
+                    "$real" "$4" -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+                        WHERE usename = current_user AND pid <> pg_backend_pid()" >/dev/null
+                    exec sleep 600
+                fi""".formatted(calls));
         Outcome first = copy();
         assertFalse(first.success());
-        assertTrue(first.message().contains("psql has sent nothing"), first.message());
+        assertTrue(first.message().contains("cannot fetch the WAL"), first.message());
         Path unneeded = Files.createFile(wal(b, "0".repeat(24) + ".for-slot"));
         Path incomplete = Files.createFile(wal(b, segments.get(2) + ".fetched"));
 
@@ -85,6 +87,31 @@ class SlotWalIT {
         assertCopies();
     }
 
+    @Test
+    void aSlowLoginIsTriedOnceAndDoesNotPreventTheCopy() throws Exception {
+        Path calls = directory.resolve("calls");
+        psql("echo >>'" + calls + "'; exec sleep 600");
+        assertCopies();
+        assertEquals(1, Files.readAllLines(calls).size());
+    }
+
+    @Test
+    void aNewAgentKeepsThePasswordForTheSourceOfACascade() throws Exception {
+        b.postgres.close();
+        b.postgres = b.reopen();
+        Upstream other = new Upstream(a.asUpstream().name(), "localhost", a.config.listenPort(), Optional.empty(), 0);
+        Outcome outcome = b.run(new Operation.CopyLogicalSlots(SLOTS, other), () -> true);
+        assertTrue(outcome.success(), outcome.message());
+        b.awaitStreamingFrom(a);
+    }
+
+    private void psql(String prelude) throws Exception {
+        Path real = PostgresBinaries.find(Optional.empty(), Map.of()).program("psql");
+        Path psql = Files.writeString(directory.resolve("psql"),
+                "#!/bin/sh\nreal='" + real + "'\n" + prelude + "\nexec \"$real\" \"$@\"\n");
+        Files.setPosixFilePermissions(psql, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
     private void assertCopies() throws IOException {
         Outcome outcome = copy();
         assertTrue(outcome.success(), outcome.message());
@@ -94,8 +121,7 @@ class SlotWalIT {
     }
 
     private Outcome copy() {
-        Map<String, LogicalSlot> slots = Map.of("l", new LogicalSlot("postgres", "test_decoding"));
-        return b.run(new Operation.CopyLogicalSlots(slots, a.asUpstream()), () -> true);
+        return b.run(new Operation.CopyLogicalSlots(SLOTS, a.asUpstream()), () -> true);
     }
 
     private long count(Path calls, int segment) throws IOException {

@@ -437,8 +437,12 @@ public final class Operations {
         SlotWal wal = new SlotWal(primary, programs, parts.dataDirectory.path());
         Lsn redone = lastRestartpoint();
         wal.discard(states, redone);
-        wal.fetch(work, states, redone);
         ConfigurationFiles.Source source = sourceOnDisk().orElse(ConfigurationFiles.Source.NOBODY);
+        Optional<Upstream> followed = FollowedSource.upstream(source.conninfo(), settings.get());
+        if (followed.isPresent()) {
+            upstream(followed.get()).source(); // the fetch rewrites the password file, with what this agent knows
+        }
+        wal.fetch(work, states, redone);
         halt(work, StopMode.FAST, patience());
         Optional<Exception> trouble = Optional.empty();
         try {

@@ -51,11 +51,13 @@ final class SlotWal {
     private final UpstreamServer primary;
     private final Programs programs;
     private final Path wal;
+    private boolean usesPsql;
 
     SlotWal(UpstreamServer primary, Programs programs, Path dataDirectory) {
         this.primary = primary;
         this.programs = programs;
         this.wal = dataDirectory.resolve("pg_wal");
+        this.usesPsql = programs.has("psql");
     }
 
     /**
@@ -135,27 +137,35 @@ final class SlotWal {
     private void fetch(Work work, Connection connection, Map<String, String> environment, String segment, long size)
             throws SQLException, IOException, InterruptedException, OperationFailedException {
         Path file = wal.resolve(segment + INCOMPLETE);
-        String copy = PIECES.formatted(segment, size);
         try (FileChannel out = FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(DurableFiles.mode(false)))) {
             DurableFiles.giveToOwnerOfDirectory(file);
-            long written;
-            if (programs.has("psql")) {
-                ProcessBuilder psql = programs.builder(programs.command("psql", List.of("--no-psqlrc", "--quiet",
-                        "--no-password", "--dbname=" + primary.rewindConninfo(), "--command=" + copy)));
-                psql.environment().putAll(environment);
-                psql.environment().put("PGAPPNAME", "Matriarch");
-                written = new StreamedOutput("psql", SILENCE).run(psql.directory(Path.of("/").toFile()),
-                        rows -> unpack(rows, out), Programs.Result::complaint);
-            } else {
-                written = readItself(work, connection, segment, size, out);
-            }
+            usesPsql = usesPsql && readWithPsql(environment, segment, size, out);
+            long written = usesPsql ? out.position() : readItself(work, connection, segment, size, out.truncate(0));
             if (size == 0 || written != size) {
                 throw new IOException("the segment " + segment + " was removed there meanwhile");
             }
             out.force(true);
         }
         Files.move(file, wal.resolve(segment + COMPLETE), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Returns whether it succeeded. Each segment needs a login, which can take longer than the silence may. */
+    private boolean readWithPsql(Map<String, String> environment, String segment, long size, FileChannel out)
+            throws InterruptedException {
+        ProcessBuilder psql = programs.builder(programs.command("psql", List.of("--no-psqlrc", "--quiet",
+                "--no-password", "--dbname=" + primary.rewindConninfo(),
+                "--command=" + PIECES.formatted(segment, size))));
+        psql.environment().putAll(environment);
+        psql.environment().put("PGAPPNAME", "Matriarch");
+        try {
+            new StreamedOutput("psql", SILENCE).run(psql.directory(Path.of("/").toFile()),
+                    rows -> unpack(rows, out), Programs.Result::complaint);
+            return true;
+        } catch (IOException e) {
+            LOG.info("fetching the WAL for logical slots without psql, which can be slower: {}", e.getMessage());
+            return false;
+        }
     }
 
     /** Writes the values of a binary COPY with one column, and returns their length. */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,6 +113,24 @@ class LongSlotStepsIT {
             open.commit();
         }
         awaitAnswer(a, "SELECT count(confirmed_flush_lsn) FROM pg_replication_slots", "1");
+    }
+
+    @Test
+    void waitingCreationsEndWhenTheirSlotsLeaveTheConfiguration() throws Exception {
+        Map<String, Object> listed = new HashMap<>(DYNAMIC);
+        listed.put("slots", Map.of("slow1", Map.of("database", "postgres", "plugin", "test_decoding")));
+        assertTrue(a.postgres.applySettings(listed));
+        try (Connection open = a.connect()) {
+            open.setAutoCommit(false);
+            LocalSql.ask(open, "SELECT txid_current()");
+            a.postgres.changeSlots(
+                    SLOW.stream().<SlotStep>map(name -> new SlotStep.CreateLogical(name, LOGICAL)).toList());
+            awaitAnswer(a, WAITING, "4");
+            assertTrue(a.postgres.applySettings(DYNAMIC));
+            awaitAnswer(a, "SELECT count(*) FROM pg_replication_slots", "0");
+        }
+        TestMember.await("a new slot", () -> a.postgres.changeSlots(List.of(new SlotStep.CreateLogical("l", LOGICAL))));
+        awaitAnswer(a, "SELECT string_agg(slot_name, ' ') FROM pg_replication_slots", "l");
     }
 
     private void copy(List<String> names, int bytesToGate) throws SQLException {

@@ -257,6 +257,7 @@ public final class LocalPostgres implements Postgres {
 
     @Override
     public boolean applySettings(Map<String, Object> dynamicConfig) {
+        core.slots.configure(dynamicConfig.get("slots"));
         return applied.setDynamic(dynamicConfig);
     }
 

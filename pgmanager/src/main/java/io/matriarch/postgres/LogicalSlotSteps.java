@@ -49,6 +49,11 @@ final class LogicalSlotSteps implements AutoCloseable {
         }
     }
 
+    /** Forgets the creations, and returns whether there was one. {@link #cancel} ends those that have begun. */
+    synchronized boolean withdrawCreations() {
+        return due.values().removeIf(SlotStep.CreateLogical.class::isInstance);
+    }
+
     /** Frees the slots of a promoted server for their consumers. That includes the steps of an earlier agent. */
     void cancel() {
         try {
@@ -80,7 +85,10 @@ final class LogicalSlotSteps implements AutoCloseable {
             Slots.report(step, e);
         } finally {
             synchronized (this) {
-                if (hasMore || !due.remove(name, step)) {
+                if (!hasMore) {
+                    due.remove(name, step);
+                }
+                if (due.containsKey(name)) {
                     enqueue(name);
                 }
             }
@@ -91,6 +99,7 @@ final class LogicalSlotSteps implements AutoCloseable {
         String database = step.logical().database();
         String option = step.failover() ? ", failover => true" : "";
         try (Connection connection = sql.openUnlimited(database, APPLICATION, TO_ANSWER)) {
+            LOG.info("creating logical replication slot '{}', which waits for running transactions", step.name());
             Slots.call(connection, "SELECT pg_create_logical_replication_slot(?, ?" + option + ")", step.name(),
                     step.logical().plugin());
             LOG.info("created logical replication slot '{}' in database {}", step.name(), database);

@@ -11,12 +11,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,7 @@ final class Slots implements AutoCloseable {
     private final SlotProofs proofs;
     private final LogicalSlotSteps logical;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(new OwnThread("replication-slots"));
+    private final AtomicReference<Object> configured = new AtomicReference<>();
     private Future<Boolean> last;
 
     Slots(LocalSql sql, SlotProofs proofs) {
@@ -66,6 +69,17 @@ final class Slots implements AutoCloseable {
     /** Ends the steps that keep consumers from their slots, and does not wait for that. */
     void promoted() {
         thread.execute(logical::cancel);
+    }
+
+    /**
+     * Takes note of the setting {@code slots}. A change ends the creations that wait for a transaction, because they
+     * retain WAL. The loop asks again for those that are still wanted.
+     */
+    void configure(Object slots) {
+        boolean hasChanged = !Objects.equals(configured.getAndSet(slots), slots);
+        if (hasChanged && logical.withdrawCreations()) {
+            thread.execute(logical::cancel);
+        }
     }
 
     private boolean perform(List<SlotStep> steps) {

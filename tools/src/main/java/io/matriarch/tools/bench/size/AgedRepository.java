@@ -46,7 +46,10 @@ final class AgedRepository {
         return readInfo().getOrDefault(CURRENT, Map.of()).size();
     }
 
-    /** Adds the history files, and the WAL before the real backup. */
+    /**
+     * Adds the history files, and the WAL of the earlier timelines. A gap may remain before the real backup: the
+     * members can still archive those segments, and a fabricated one would make that fail.
+     */
     void addTimelines(int present, Path walDirectory) throws IOException {
         Path archive;
         try (Stream<Path> entries = Files.list(archives)) {
@@ -63,14 +66,6 @@ final class AgedRepository {
             if (timeline < present) {
                 addSegment(archive, AgedData.segmentName(timeline, first + 1));
             }
-        }
-        // The real archive begins only with the first backup, and the first start may have added a timeline.
-        String start = readInfo().get(CURRENT).values().iterator().next()
-                .replaceFirst(".*\"backup-archive-start\":\"(\\w{24})\".*", "$1");
-        int realTimeline = Integer.parseInt(start.substring(0, 8), 16);
-        int segment = AgedData.firstSegment(present) + 1;
-        while (AgedData.segmentName(realTimeline, segment).compareTo(start) < 0) {
-            addSegment(archive, AgedData.segmentName(realTimeline, segment++));
         }
     }
 

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The cut on real PostgreSQL: what the voter says it has holds every commit that was acknowledged, and nothing is
@@ -193,6 +195,18 @@ class CutIT {
         b.mustRun(new Operation.Follow(Optional.of(a.asUpstream())));
         b.awaitStatus("streams again", status -> status.receiver().isPresent());
         cutUnderLoad();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"no_such_parameter = 1", "a syntax error"})
+    void aServerThatRejectsItsConfigurationDoesNotVote(String line) throws Exception {
+        Path base = b.config.dataDir().resolve("postgresql.base.conf");
+        String valid = Files.readString(base);
+        Files.writeString(base, valid + line + "\n");
+        assertEquals(Optional.empty(), b.postgres.cut(EPOCH, TestMember.PATIENCE));
+        Files.writeString(base, valid);
+        cut(b, EPOCH);
+        TestMember.await("the server has no source", () -> "".equals(b.quietly("SHOW primary_conninfo")));
     }
 
     /** Counts the system calls that read. A look at a process takes three, and an attempt without time does not poll. */

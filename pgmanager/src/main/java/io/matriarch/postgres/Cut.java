@@ -19,6 +19,10 @@ final class Cut {
     private static final Logger LOG = LoggerFactory.getLogger(Cut.class);
     private static final Duration QUESTION = Duration.ofSeconds(1);
 
+    /** After a syntax error or an unknown parameter, a reload applies no line, and the source stays. */
+    private static final String KEEPS_SOURCE = "current_setting('primary_conninfo') <> ''"
+            + " AND NOT EXISTS (SELECT FROM pg_file_settings WHERE applied)";
+
     private final Parts parts;
     private final Supplier<ServerSettings> settings;
     private final CutFile file;
@@ -128,13 +132,19 @@ final class Cut {
      * What the server says now. Empty when it does not know what it has: it does not answer, or has received nothing since
      * its start and not replayed everything yet.
      */
-    private Optional<CutVote> ask(Revision epoch, Timeline known) {
+    private Optional<CutVote> ask(Revision epoch, Timeline known) throws OperationFailedException {
         try {
             String[] answer = parts.sql.ask("SELECT concat_ws(' ', coalesce(pg_last_wal_receive_lsn(), '0/0'),"
                     + " coalesce(pg_last_wal_replay_lsn(), '0/0'), greatest(c.timeline_id, r.min_recovery_end_timeline),"
-                    + " pg_is_in_recovery(), pg_size_bytes(current_setting('wal_segment_size')))"
+                    + " pg_is_in_recovery(), pg_size_bytes(current_setting('wal_segment_size')), "
+                    + KEEPS_SOURCE + ")"
                     + " FROM pg_control_checkpoint() c, pg_control_recovery() r", QUESTION)
-                    .orElse("0/0 0/0 0 f").split(" ");
+                    .orElse("0/0 0/0 0 f 0 f").split(" ");
+            if (answer[5].equals("t")) {
+                startAnew(); // the server has to be told again when its files are correct
+                throw new OperationFailedException("PostgreSQL rejects its configuration files, and would reconnect to"
+                        + " the former primary. Correct the errors that the view pg_file_settings shows");
+            }
             Lsn received = Lsn.parse(answer[0]);
             if (!received.isKnown() || !answer[3].equals("t")) {
                 return Optional.empty();

@@ -29,6 +29,8 @@ final class ReceiverEnd {
     private final ServerProcess server;
     private Optional<Identity> reloaded = Optional.empty();
     private Proof proof;
+    /** Whether the last scan has found a receiver. */
+    private boolean sawReceiver;
 
     /** Reads what the server has received, when that can no longer change. */
     interface Reading<T> {
@@ -80,8 +82,14 @@ final class ReceiverEnd {
                 reloaded = Optional.of(postmaster);
             }
         }
+        while (postmaster.isAlive() && !sleeps(postmaster)) {
+            pause(deadline, "the postmaster has not reloaded its configuration");
+        }
         Identity startup = proof.startup;
         proof = null;
+        if (!postmaster.isAlive()) { // its children can no longer be listed, so the scans prove nothing
+            throw new OperationFailedException("the postmaster exited");
+        }
         if (!startup.isAlive()) {
             throw new OperationFailedException("the startup process exited");
         }
@@ -100,24 +108,27 @@ final class ReceiverEnd {
             pause(deadline, "the startup process is stalled");
         }
         proof.startupWentOn = true;
-        // What the startup process asked for before it was told, it has asked for by now. The postmaster serves it before
-        // it sleeps again.
-        while (proof.suspects == null) {
-            if (ProcessTable.progress(postmaster).filter(ProcessTable.Progress::sleeps).isPresent()) {
-                proof.suspects = new HashSet<>();
-                server.children().others().forEach(child -> proof.suspects.add(child.process()));
-            } else {
-                endReceivers();
-                pause(deadline, "the postmaster does not become idle");
-            }
-        }
+        // What the startup process asked for before it was told, it has asked for by now. The postmaster serves it
+        // before it sleeps again, unless it has to wait for the previous receiver to exit.
         while (true) {
-            proof.cleanScans = endReceivers() ? proof.cleanScans + 1 : 0;
+            boolean isClean = endReceivers();
+            proof.cleanScans = isClean && proof.suspects != null ? proof.cleanScans + 1 : 0;
             if (proof.cleanScans >= CLEAN_SCANS) {
                 return;
             }
-            pause(deadline, "the WAL receiver does not exit");
+            if (proof.suspects == null && !sawReceiver && sleeps(postmaster)) {
+                proof.suspects = new HashSet<>();
+                server.children().others().forEach(child -> proof.suspects.add(child.process()));
+            } else if (proof.suspects == null && !sawReceiver) {
+                pause(deadline, "the postmaster does not become idle");
+            } else {
+                pause(deadline, "the WAL receiver does not exit");
+            }
         }
+    }
+
+    private static boolean sleeps(Identity process) {
+        return ProcessTable.progress(process).filter(ProcessTable.Progress::sleeps).isPresent();
     }
 
     private Identity startup(long deadline) throws OperationFailedException {
@@ -137,13 +148,18 @@ final class ReceiverEnd {
     /** Tells every receiver to end; true when there was none, and no process that might still become one. */
     private boolean endReceivers() {
         boolean none = true;
+        sawReceiver = false;
         for (Child child : server.children().others()) {
             if (child.is("walreceiver")) {
                 ProcessHandle.of(child.process().pid()).ifPresent(ProcessHandle::destroy);
+                sawReceiver = true;
                 none = false;
             } else if (child.isUntitled() && isSuspect(child.process()) && !awaitsClient(child.process())) {
                 none = false;
             }
+        }
+        if (sawReceiver && proof != null) {
+            proof.suspects = null; // the postmaster may owe a successor
         }
         return none;
     }

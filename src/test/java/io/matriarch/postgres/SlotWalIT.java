@@ -73,7 +73,7 @@ class SlotWalIT {
                 fi""".formatted(calls));
         Outcome first = copy();
         assertFalse(first.success());
-        assertTrue(first.message().contains("cannot fetch the WAL"), first.message());
+        assertTrue(first.message().contains("psql has sent nothing"), first.message());
         Path unneeded = Files.createFile(wal(b, "0".repeat(24) + ".for-slot"));
         Path incomplete = Files.createFile(wal(b, segments.get(2) + ".fetched"));
 

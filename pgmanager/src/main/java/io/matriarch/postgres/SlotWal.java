@@ -140,7 +140,7 @@ final class SlotWal {
         try (FileChannel out = FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(DurableFiles.mode(false)))) {
             DurableFiles.giveToOwnerOfDirectory(file);
-            usesPsql = usesPsql && readWithPsql(environment, segment, size, out);
+            usesPsql = usesPsql && readWithPsql(connection, environment, segment, size, out);
             long written = usesPsql ? out.position() : readItself(work, connection, segment, size, out.truncate(0));
             if (size == 0 || written != size) {
                 throw new IOException("the segment " + segment + " was removed there meanwhile");
@@ -150,9 +150,9 @@ final class SlotWal {
         Files.move(file, wal.resolve(segment + COMPLETE), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Returns whether it succeeded. Each segment needs a login, which can take longer than the silence may. */
-    private boolean readWithPsql(Map<String, String> environment, String segment, long size, FileChannel out)
-            throws InterruptedException {
+    /** Returns false if only the login has failed, which can take longer than the silence may. */
+    private boolean readWithPsql(Connection connection, Map<String, String> environment, String segment, long size,
+            FileChannel out) throws InterruptedException, IOException, SQLException {
         ProcessBuilder psql = programs.builder(programs.command("psql", List.of("--no-psqlrc", "--quiet",
                 "--no-password", "--dbname=" + primary.rewindConninfo(),
                 "--command=" + PIECES.formatted(segment, size))));
@@ -163,6 +163,10 @@ final class SlotWal {
                     rows -> unpack(rows, out), Programs.Result::complaint);
             return true;
         } catch (IOException e) {
+            boolean hadLoggedIn = out.position() > 0;
+            if (hadLoggedIn || !connection.isValid(1)) {
+                throw e;
+            }
             LOG.info("fetching the WAL for logical slots without psql, which can be slower: {}", e.getMessage());
             return false;
         }

@@ -48,6 +48,11 @@ class BackupDocumentTest {
     }
 
     @Test
+    void aCatalogCountsAsPlainUnderTheLimitWithWhichItIsWritten() {
+        assertEquals(StoreLimits.STANDARD.requestBytes(), BackupDocument.STORE_LIMIT);
+    }
+
+    @Test
     void aCatalogThatFitsIsWrittenAsEarlierReleasesReadIt() {
         BackupState state = state(OldRepository.catalog(3_000, 5));
         assertEquals(Versioned.text(state), text(state));

@@ -29,6 +29,7 @@ import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.postgres.BackupFiles;
 import io.matriarch.postgres.Backups;
+import io.matriarch.store.StoreError;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,11 +59,16 @@ class BackupAuditTest {
     private int examinations;
     private String leader = "self";
     private BackupState state = BackupState.EMPTY;
+    private Predicate<BackupState> refused = next -> false;
     private final BackupKey key = new BackupKey(mock(Dcs.class, (proxy, method, arguments) -> {
         if (method.getName().equals("view")) {
             return Optional.of(view());
         }
-        state = (BackupState) arguments[0];
+        BackupState next = (BackupState) arguments[0];
+        if (refused.test(next)) {
+            return new WriteResult.Rejected(StoreError.REQUEST_TOO_LARGE.text());
+        }
+        state = next;
         return new WriteResult.Applied(new Revision(3));
     }), Optional::empty, Duration.ZERO);
     private final BackupAudit audit = new BackupAudit(key);
@@ -82,6 +89,48 @@ class BackupAuditTest {
         state = state.with(next -> next.catalog = Optional.empty());
         take("50", before);
         assertEquals(List.of("10"), expired);
+        assertEquals(List.of("30"), state.withoutFiles());
+    }
+
+    @Test
+    void verdictsReachOtherAgentsWhileTheStoreRefusesTheCatalog() throws Exception {
+        refused = next -> next.catalog().isPresent();
+        audit.condemn(List.of("20"));
+        assertEquals(Optional.empty(), state.catalog());
+        corrupt.add("30");
+        suspects.add("30");
+        new BackupAudit(key).checkSuspects(files);
+        assertEquals(List.of(), suspects);
+        assertEquals(List.of("20", "30"), new BackupAudit(key).stored());
+        audit.reinstate("20");
+        assertEquals(List.of("30"), new BackupAudit(key).stored());
+        refused = next -> false;
+        take("50", listing());
+        assertEquals(List.of("30"), state.catalog().orElseThrow().withoutFiles());
+        assertEquals(List.of("10"), expired);
+    }
+
+    @Test
+    void anExpiryComparesChecksumsWhereVerdictsMayHaveBeenLost() throws Exception {
+        corrupt.add("30");
+        assertEquals(Set.of(), audit.unreliable(files, List.of("30")));
+        state = BackupState.EMPTY;
+        refused = next -> next.catalog().isPresent();
+        take("50", listing());
+        assertEquals(List.of("10"), expired);
+    }
+
+    @Test
+    void aSuspectStaysUntilItsVerdictIsStored() throws Exception {
+        state = BackupState.EMPTY;
+        refused = next -> true;
+        corrupt.add("30");
+        suspects.add("30");
+        assertThrows(Backups.Failure.class, () -> audit.checkSuspects(files));
+        assertEquals(List.of("30"), suspects);
+        refused = next -> false;
+        audit.checkSuspects(files);
+        assertEquals(List.of(), suspects);
         assertEquals(List.of("30"), state.withoutFiles());
     }
 

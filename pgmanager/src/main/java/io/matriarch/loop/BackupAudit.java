@@ -2,6 +2,7 @@ package io.matriarch.loop;
 
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupChains;
+import io.matriarch.cluster.BackupDocument;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.BackupState;
 import io.matriarch.postgres.BackupFiles;
@@ -23,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the backups with missing or corrupt files in the stored catalog. Only a finding about the files adds or
+ * Maintains the backups with missing or corrupt files in the key {@code backup}. Only a finding about the files adds or
  * removes one, never an error. The repository is no place for that list: it may be full, and nothing orders the writes
  * of several nodes to it. Any thread.
  */
@@ -79,7 +80,7 @@ final class BackupAudit {
 
     /** Examines these backups and their bases. Stores and returns the backups that have become unusable. */
     Set<String> check(BackupFiles files, List<String> labels, Depth depth) throws Failure {
-        Discovery found = discover(files, chains(files), labels, depth, stored());
+        Discovery found = discover(files, chains(files), labels, depth, state().withoutFiles());
         condemn(found.unusable());
         if (!found.failures().isEmpty()) {
             throw found.failures().values().iterator().next();
@@ -87,9 +88,14 @@ final class BackupAudit {
         return found.unusable();
     }
 
-    /** Examines full backups. Returns those that justify no expiry: the unusable and the unreadable ones. */
+    /**
+     * Examines full backups. Returns those that justify no expiry: the unusable and the unreadable ones. An earlier
+     * release keeps the verdicts only in a plain catalog, so without one the content is read.
+     */
     Set<String> unreliable(BackupFiles files, List<String> labels) throws Failure {
-        Discovery found = discover(files, chains(files), labels, Depth.SIZES, stored());
+        BackupState state = state();
+        Depth depth = BackupDocument.hasPlainCatalog(state) ? Depth.SIZES : Depth.CHECKSUMS;
+        Discovery found = discover(files, chains(files), labels, depth, unusable(state));
         condemn(found.unusable());
         Set<String> unreliable = new HashSet<>(found.unusable());
         found.failures().forEach((label, failure) -> {
@@ -128,13 +134,16 @@ final class BackupAudit {
         return new Discovery(unusable, failures);
     }
 
-    /** Reads the backups that have failed to restore here. Each stays a suspect until there is a verdict. */
+    /** Reads the backups that have failed to restore here. Each stays a suspect until its verdict is stored. */
     void checkSuspects(BackupFiles files) throws Failure {
         List<Failure> failures = new ArrayList<>();
         for (String label : files.suspects()) {
             try {
-                check(files, List.of(label), Depth.CHECKSUMS);
+                boolean isUnusable = check(files, List.of(label), Depth.CHECKSUMS).contains(label);
                 stopIfCancelled();
+                if (isUnusable && !state().withoutFiles().contains(label)) {
+                    throw new Failure(Fault.UNREACHABLE, "the store has not recorded that " + label + " is unusable");
+                }
                 files.dismiss(label);
             } catch (Failure e) {
                 stopIfCancelled();
@@ -172,13 +181,19 @@ final class BackupAudit {
 
     /** Returns the backups that the store has last listed as unusable. */
     List<String> stored() {
-        return unusable(key.read().flatMap(view -> view.backup().value()).orElse(BackupState.EMPTY));
+        return unusable(state());
     }
 
-    /** The list outlasts a catalog that the store has refused, or that an earlier release has dropped from the key. */
+    private BackupState state() {
+        return key.read().flatMap(view -> view.backup().value()).orElse(BackupState.EMPTY);
+    }
+
+    /** The list outlasts a write by an earlier release, which drops it unless it is in a plain catalog. */
     synchronized List<String> unusable(BackupState state) {
         if (state.catalog().isPresent()) {
             lastStored = state.withoutFiles();
+        } else {
+            remember(state.withoutFiles(), "");
         }
         return lastStored;
     }
@@ -191,8 +206,8 @@ final class BackupAudit {
     void condemn(Collection<String> labels) {
         if (!labels.isEmpty()) {
             remember(labels, "");
-            key.update(Optional.empty(), state -> state.with(next ->
-                    next.catalog = state.catalog().map(catalog -> catalog.without(labels))));
+            key.update(Optional.empty(), state ->
+                    state.withUnusable(Stream.concat(state.withoutFiles().stream(), labels.stream()).toList()));
         }
     }
 
@@ -200,10 +215,7 @@ final class BackupAudit {
     void reinstate(String label) {
         LOG.info("all files of backup {} match their checksums, so it is usable again", label);
         remember(List.of(), label);
-        key.update(Optional.empty(), state -> state.with(next -> {
-            List<String> rest = new ArrayList<>(state.withoutFiles());
-            rest.remove(label);
-            next.catalog = state.catalog().map(catalog -> catalog.withUnusable(rest));
-        }));
+        key.update(Optional.empty(), state ->
+                state.withUnusable(state.withoutFiles().stream().filter(other -> !other.equals(label)).toList()));
     }
 }

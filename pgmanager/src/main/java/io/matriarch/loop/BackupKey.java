@@ -107,7 +107,7 @@ final class BackupKey {
         if (next.catalog().isEmpty()) {
             return result;
         }
-        BackupState reduced = next.with(state -> state.catalog = Optional.empty());
+        BackupState reduced = next.with(state -> state.catalog = Optional.empty()).withUnusable(next.withoutFiles());
         return reduced.equals(stored) ? new WriteResult.Applied(modified)
                 : dcs.writeBackup(reduced, modified, mine, TIMEOUT);
     }

@@ -19,6 +19,8 @@ import java.util.Optional;
 @Internal
 public final class BackupDocument {
 
+    /** The largest request that the store takes. */
+    static final int STORE_LIMIT = 1_572_864;
     /** Leaves space for the requests and outcomes that an earlier release adds. */
     private static final int SPARE_BYTES = 65_536;
     private static final int LEAST_BACKUP_BYTES = 180;
@@ -56,18 +58,31 @@ public final class BackupDocument {
         if (state.catalog().isEmpty()) {
             return Versioned.text(state);
         }
-        BackupCatalog catalog = state.catalog().get();
-        long forks = catalog.branches().stream().mapToLong(branch -> branch.forks().size()).sum();
-        if (forks * LEAST_FORK_BYTES + (long) catalog.backups().size() * LEAST_BACKUP_BYTES <= limit - SPARE_BYTES) {
-            String plain = Versioned.text(state);
-            if (plain.getBytes(StandardCharsets.UTF_8).length <= limit - SPARE_BYTES) {
-                return plain;
-            }
+        Optional<String> plain = plain(state, limit);
+        if (plain.isPresent()) {
+            return plain.get();
         }
+        BackupCatalog catalog = state.catalog().get();
         Map<Object, Object> fields = Versioned.fields(state.with(next -> next.catalog = Optional.empty()));
         BackupCatalog rest = with(catalog, new Packing("", List.of(), List.of(), List.of()));
         fields.put(FIELD, RecordJson.write(new Packed(pack(catalog).text, rest)));
         return Json.write(fields);
+    }
+
+    /** Checks whether the key has a catalog that earlier releases read, and keep when they write the key. */
+    public static boolean hasPlainCatalog(BackupState state) {
+        return state.catalog().isPresent() && plain(state, STORE_LIMIT).isPresent();
+    }
+
+    private static Optional<String> plain(BackupState state, int limit) {
+        BackupCatalog catalog = state.catalog().orElseThrow();
+        long forks = catalog.branches().stream().mapToLong(branch -> branch.forks().size()).sum();
+        if (forks * LEAST_FORK_BYTES + (long) catalog.backups().size() * LEAST_BACKUP_BYTES > limit - SPARE_BYTES) {
+            return Optional.empty();
+        }
+        String text = Versioned.text(state);
+        boolean fits = text.getBytes(StandardCharsets.UTF_8).length <= limit - SPARE_BYTES;
+        return fits ? Optional.of(text) : Optional.empty();
     }
 
     public Versioned<BackupState> read(Optional<StoredKey> key) {

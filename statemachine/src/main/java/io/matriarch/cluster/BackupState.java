@@ -20,17 +20,24 @@ import java.util.function.Consumer;
  * @param lastTest    the last attempt
  * @param proof       the last restore test that passed
  * @param amcheck     empty if no test has passed since a release before 0.3.0 wrote the key
+ * @param unusable    {@link #withoutFiles} while there is no catalog; absent if none
  */
 @Internal
 public record BackupState(Optional<Stanza> stanza, Optional<BackupCatalog> catalog, List<Long> tablespaces, List<Request> requests,
                           Optional<TestOrder> test, Optional<Outcome> lastBackup, Optional<Outcome> lastTest, Optional<Outcome> proof,
-                          Optional<AmcheckState> amcheck) {
+                          Optional<AmcheckState> amcheck, Optional<List<String>> unusable) {
 
     public static final BackupState EMPTY = new BackupState(Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.empty(),
             Optional.empty(), Optional.empty(), Optional.empty());
     /** Followed by a label, the id of the request to replace that backup. */
     public static final String REPLACE = "replace-";
     private static final int ANSWERED_KEPT = 8;
+
+    public BackupState(Optional<Stanza> stanza, Optional<BackupCatalog> catalog, List<Long> tablespaces,
+                       List<Request> requests, Optional<TestOrder> test, Optional<Outcome> lastBackup,
+                       Optional<Outcome> lastTest, Optional<Outcome> proof, Optional<AmcheckState> amcheck) {
+        this(stanza, catalog, tablespaces, requests, test, lastBackup, lastTest, proof, amcheck, Optional.empty());
+    }
 
     public BackupState(Optional<Stanza> stanza, Optional<BackupCatalog> catalog, List<Long> tablespaces,
                        List<Request> requests, Optional<TestOrder> test, Optional<Outcome> lastBackup,
@@ -91,7 +98,8 @@ public record BackupState(Optional<Stanza> stanza, Optional<BackupCatalog> catal
         Draft draft = new Draft(this);
         change.accept(draft);
         return new BackupState(draft.stanza, draft.catalog, List.copyOf(draft.tablespaces), List.copyOf(draft.requests), draft.test, draft.lastBackup,
-                draft.lastTest, draft.proof, draft.amcheck);
+                draft.lastTest, draft.proof, draft.amcheck,
+                draft.unusable.filter(labels -> draft.catalog.isEmpty() && !labels.isEmpty()));
     }
 
     /** Adds a request unless it is there, and forgets the oldest answers. */
@@ -116,7 +124,15 @@ public record BackupState(Optional<Stanza> stanza, Optional<BackupCatalog> catal
 
     /** Returns the backups with missing or corrupt files. Each new catalog inherits them. */
     public List<String> withoutFiles() {
-        return catalog.map(BackupCatalog::withoutFiles).orElse(List.of());
+        return catalog.map(BackupCatalog::withoutFiles).or(this::unusable).orElse(List.of());
+    }
+
+    /** Replaces {@link #withoutFiles}, with or without a catalog. */
+    public BackupState withUnusable(List<String> labels) {
+        return with(state -> {
+            state.catalog = catalog.map(listed -> listed.withUnusable(labels));
+            state.unusable = Optional.of(labels.stream().distinct().sorted().toList());
+        });
     }
 
     public Optional<Request> request(String id) {
@@ -139,6 +155,7 @@ public record BackupState(Optional<Stanza> stanza, Optional<BackupCatalog> catal
         public Optional<Outcome> lastTest;
         public Optional<Outcome> proof;
         public Optional<AmcheckState> amcheck;
+        private Optional<List<String>> unusable;
         private final List<Request> requests;
 
         private Draft(BackupState from) {
@@ -151,6 +168,7 @@ public record BackupState(Optional<Stanza> stanza, Optional<BackupCatalog> catal
             lastTest = from.lastTest;
             proof = from.proof;
             amcheck = from.amcheck;
+            unusable = from.unusable;
         }
     }
 }

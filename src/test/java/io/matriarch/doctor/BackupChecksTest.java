@@ -59,7 +59,8 @@ class BackupChecksTest {
     @Test
     void aWriteThatTheStoreRefusesIsReportedWithItsReason() {
         patient.publish("a", "", Map.of(), new BackupReport(List.of("restore"), Optional.empty(), true, false,
-                Optional.empty(), Optional.of("etcdserver: request is too large"), Optional.empty()).fields());
+                Optional.empty(), Optional.of("etcdserver: request is too large"), Optional.empty(), Optional.of(true))
+                .fields());
         assertEquals(List.of("critical backup-repository"), found());
         assertTrue(first().toString().contains("key backup (etcdserver: request is too large)"), first()::toString);
     }

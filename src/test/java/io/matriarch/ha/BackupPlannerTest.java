@@ -56,6 +56,7 @@ class BackupPlannerTest {
     private boolean backlog;
     private String upgrade = "";
     private boolean space = true;
+    private Optional<Boolean> reserve = Optional.of(true);
     private BackupState state = BackupState.EMPTY.with(next -> {
         next.stanza = Optional.of(new BackupState.Stanza("/backup", IDENTIFIER));
         next.lastTest = outcome(Optional.empty());
@@ -133,6 +134,16 @@ class BackupPlannerTest {
     }
 
     @Test
+    void aReplicaOfAnEarlierReleaseTestsOnlyIfItCanReadTheCatalog() {
+        reserve = Optional.empty();
+        state = state.asking("t", Kind.TEST);
+        assertTrue(planner().next().orElseThrow() instanceof BackupPlanner.Refuse refuse
+                && refuse.reason().contains("update"));
+        state = state.with(next -> next.catalog = planner().catalog());
+        assertEquals(Optional.of(new BackupPlanner.OrderTest(REPLICA, "I", List.of("t"))), planner().next());
+    }
+
+    @Test
     void theStanzaIsCreatedOnceAndAgainOnlyOnRequest() {
         stanzaSeen = false;
         assertEquals(Optional.empty(), planner().next());
@@ -192,8 +203,9 @@ class BackupPlannerTest {
                 .map(key -> new StoredKey(key.getKey(), key.getValue(), new Revision(1), LeaseId.NONE)).toList());
     }
 
-    private static String member(boolean hasSpace) {
-        Map<String, Object> fields = new HashMap<>(new BackupReport(List.of("restore"), Optional.empty(), hasSpace, false, Optional.empty()).fields());
+    private String member(boolean hasSpace) {
+        Map<String, Object> fields = new HashMap<>(new BackupReport(List.of("restore"), Optional.empty(), hasSpace,
+                false, Optional.empty(), Optional.empty(), Optional.empty(), reserve).fields());
         fields.put("state", "running");
         return ClusterDocuments.config(fields);
     }

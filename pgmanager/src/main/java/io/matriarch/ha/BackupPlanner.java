@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Decides the next backup work of the primary. The repository is the only record of what has been done: a backup is due until one that
@@ -200,7 +201,7 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
             return Optional.empty();
         }
         Optional<Backup> backup = newest().filter(found -> found.tablespaces().containsAll(primary.tablespaces));
-        Optional<MemberName> member = tester();
+        Optional<MemberName> member = tester(report -> report.space() && !report.mayOverfill(state()));
         boolean restoring = isRestoring(view);
         if (backup.isPresent() && member.isPresent() && !restoring) {
             return Optional.of(new OrderTest(member.get(), backup.get().label(), requests));
@@ -210,14 +211,17 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
         }
         return Optional.of(new Refuse(restoring ? "a restore is under way; see 'matriarch restore show'" : backup.isEmpty()
                 ? "there is no backup to test, and the last attempt failed; see 'matriarch backup list'"
+                : tester(BackupReport::space).isPresent() ? "the free space of the replicas is unknown, because their"
+                        + " earlier version finds no catalog of the backups in the store; update Matriarch on one"
                 : "no running replica has free space for a second copy of the data; " + BackupAccess.SPACE_OVERRIDE,
                 requests));
     }
 
     /** The primary tests only if it is the only member. A replica with a problem is the last choice, and its test shows the problem. */
-    private Optional<MemberName> tester() {
+    private Optional<MemberName> tester(Predicate<BackupReport> hasSpace) {
         return view.members().values().stream().filter(member -> view.members().size() == 1 || !member.name().equals(primary.name))
-                .filter(member -> member.record().state().equals("running") && BackupReport.of(member).filter(BackupReport::space).isPresent())
+                .filter(member -> member.record().state().equals("running"))
+                .filter(member -> BackupReport.of(member).filter(hasSpace).isPresent())
                 .min(Comparator.comparing((Member member) -> BackupReport.of(member).flatMap(BackupReport::problem).isPresent())
                         .thenComparing(member -> view.sync().filter(sync -> sync.standbys().contains(member.name())).isPresent())).map(Member::name);
     }

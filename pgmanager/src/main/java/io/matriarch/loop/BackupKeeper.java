@@ -123,7 +123,7 @@ public final class BackupKeeper implements AutoCloseable {
         boolean answering = reading && !view.backup().value().orElse(BackupState.EMPTY).open(Kind.values()).isEmpty();
         return backups.flatMap(open -> local.map(own -> new BackupReport(List.of(RestoreOperation.KIND), problem, own.space(), own.linked(),
                 open.restoring().or(() -> activity), key.refusal(view),
-                answering ? Optional.of(true) : Optional.empty()).fields())).orElse(Map.of());
+                answering ? Optional.of(true) : Optional.empty(), Optional.of(true)).fields())).orElse(Map.of());
     }
 
     private void run() {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.cluster.BackupCatalog.Backup;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.OldRepository;
 import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Kept;
 import io.matriarch.cluster.RestoreOperation.Order;
@@ -73,6 +74,19 @@ class RestorePlaceTest {
         Map.of("a", a, "b", b, "c", c).forEach(this::describe);
         String result = place(beside, named, backup("F", "02:00", 1, 2));
         assertTrue(result.contains(expected), result);
+    }
+
+    @Test
+    void anEarlierReleaseThatCannotReadTheCatalogGetsNoCopyNextToItsData() {
+        Backup backup = backup("F", "02:00", 1, 2);
+        assertEquals("on b next to its data", place(false, "b", backup));
+        backups.state(state -> state.catalog = Optional.of(OldRepository.catalog(9000, 1)));
+        for (boolean beside : List.of(false, true)) {
+            String refusal = place(beside, "b", backup);
+            assertTrue(refusal.contains("b runs an earlier version"), refusal);
+        }
+        backups.world.empty.add("b");
+        assertEquals("on b over its data", place(false, "b", backup));
     }
 
     private void describe(String name, String words) {

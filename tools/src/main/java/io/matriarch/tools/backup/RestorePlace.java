@@ -76,6 +76,9 @@ record RestorePlace(MemberName member, boolean overOwnData, boolean hasData) {
         Optional<String> obstacle = report.problem().filter(problem -> CANNOT_READ.contains(problem.fault())).map(problem -> "reports that " + BackupText.problem(problem))
                 .or(() -> when(beside && !space,
                         "has no free space for a second copy of the data (" + BackupAccess.SPACE_OVERRIDE + ")"))
+                .or(() -> when(!place.overOwnData() && report.mayOverfill(cluster.state()),
+                        "runs an earlier version, which cannot read so large a catalog of backups and so cannot check"
+                        + " its free space (update Matriarch there)"))
                 .or(() -> when(!beside && !member.record().mayLead(), "may not become primary (tag nofailover, or a missing watchdog)"))
                 .or(() -> place.overOwnData() ? againstOwnData(cluster, place, space, tablespaces) : Optional.empty());
         boolean primary = cluster.view().isLockedBy(member.name());

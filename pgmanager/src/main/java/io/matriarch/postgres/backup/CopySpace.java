@@ -8,6 +8,7 @@ import io.matriarch.postgres.TableSize;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.Path;
 
 /**
  * The space for a copy of a backup next to the live data. An estimate admits the copy, and since that may be wrong,
@@ -40,8 +41,9 @@ final class CopySpace {
         if (free > needed) {
             return true;
         }
+        Path base = live.realPath().resolve("base");
         boolean mayShrink = settings.copySpacePercent().isEmpty() && TableSize.mayCompress(volume)
-                && Files.exists(live.realPath());
+                && Files.exists(base) && Files.getFileStore(base).equals(volume);
         return mayShrink && free > tables.of(live).onVolume(needed, volume);
     }
 

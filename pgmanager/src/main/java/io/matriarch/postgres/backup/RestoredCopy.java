@@ -40,6 +40,7 @@ import io.matriarch.postgres.copy.PrivateServer;
 import io.matriarch.removal.MountTable;
 import io.matriarch.removal.Proof;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -72,7 +73,7 @@ final class RestoredCopy {
     private final List<String> remarks = new ArrayList<>();
     private final CopyForks forks = new CopyForks();
     private CopyRecovery recovery;
-    /** Present once files are restored next to the live data. Any other copy may take all space. */
+    /** Present from the restore of files next to the live data until a promotion. Other copies may take all space. */
     private Optional<CopySpace> space = Optional.empty();
     private volatile boolean leads;
     /** A test is about one backup, for which no other may stand in. */
@@ -306,7 +307,7 @@ final class RestoredCopy {
         directory.prepare(backup.tablespaces());
         Optional<Path> mapped = order.overOwnData() ? Optional.empty() : Optional.of(directory.mappedTablespaces());
         if (!order.overOwnData() && space.isEmpty()) {
-            space = Optional.of(new CopySpace(Files.getFileStore(directory.home())));
+            leaveReserveOn(Files.getFileStore(directory.home()));
         }
         try {
             WatchedCopy.run(() -> {
@@ -319,7 +320,11 @@ final class RestoredCopy {
         }
     }
 
-    private void requireSpace() throws OperationFailedException, IOException {
+    void leaveReserveOn(FileStore volume) throws IOException {
+        space = Optional.of(new CopySpace(volume));
+    }
+
+    void requireSpace() throws OperationFailedException, IOException {
         if (space.isPresent()) {
             space.get().requireReserve();
         }
@@ -451,6 +456,7 @@ final class RestoredCopy {
 
     /** Promotes the ready copy to a timeline above {@code highest}, gives the agents' roles their present passwords, and shuts it down. */
     void promote(Timeline highest) throws OperationFailedException, IOException {
+        space = Optional.empty(); // the copy is complete, and the cluster waits for it
         for (int timeline = 2; timeline <= highest.value(); timeline++) { // PostgreSQL takes the first number without a history file
             if (!Files.exists(historyFile(data, timeline))) {
                 DurableFiles.write(historyFile(data, timeline), Optional.ofNullable(DurableFiles.read(historyFile(directory.live().path(), timeline)))

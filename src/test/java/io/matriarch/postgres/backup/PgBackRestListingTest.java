@@ -3,6 +3,7 @@ package io.matriarch.postgres.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.BackupCatalog;
@@ -109,6 +110,13 @@ class PgBackRestListingTest {
         BackupCatalog routine = list(Optional.of(withGap));
         assertEquals(2, calls("00000000$"), "the timeline with the gap, and the present one");
         assertEquals(list(Optional.of(withGap.withoutWal())), routine);
+    }
+
+    @Test
+    void aFailureInTheArchiveWastesNoQueryForABackup() throws Exception {
+        Files.delete(temp.resolve("0000000E00000000"));
+        assertThrows(Backups.Failure.class, () -> list(Optional.empty()));
+        assertEquals(0, calls("/pg_data"));
     }
 
     @Test

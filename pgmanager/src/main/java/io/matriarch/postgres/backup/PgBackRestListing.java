@@ -78,35 +78,43 @@ final class PgBackRestListing {
                 .filter(annotation -> annotation.getKey().startsWith(PgBackRest.FOREIGN)).map(annotation -> annotation.getValue().asText()).toList();
     }
 
+    /** Reads the archive first: any failure there ends the listing, and would waste the query for each backup. */
     BackupCatalog catalog() throws Failure {
-        List<Backup> backups = new ArrayList<>();
-        long segmentBytes = 0;
-        int later = info.path("backup").size();
-        for (JsonNode backup : info.path("backup")) {
-            later--;
-            if (backup.path("database").path("id").equals(database.path("id")) && backup.path("lsn").path("start").isTextual()) {
-                ifReadable(backup, later < Backups.Stored.RECENT).ifPresent(backups::add);
-                segmentBytes = Math.max(segmentBytes, segmentBytes(backup));
-            }
-        }
+        List<JsonNode> described = info.path("backup").valueStream().filter(this::isOfDatabase).toList();
+        long segmentBytes = described.stream().mapToLong(PgBackRestListing::segmentBytes).max().orElse(0);
         List<Branch> branches = new ArrayList<>();
         List<WalRun> wal = new ArrayList<>();
         SortedMap<String, JsonNode> archive = sorted(tool.list(archiveId(info)));
         if (segmentBytes == 0) {
-            segmentBytes = backups.isEmpty() ? USUAL_SEGMENT : segmentBytes(archive);
+            segmentBytes = described.isEmpty() ? USUAL_SEGMENT : segmentBytes(archive);
         }
         Map<Timeline, WalRun> complete = completeAncestors();
         for (Map.Entry<String, JsonNode> entry : archive.entrySet()) {
             if (entry.getKey().matches("[0-9A-F]{8}\\.history")) {
                 branches.add(branch(entry.getKey(), time(entry.getValue().path("time"))));
-            } else if (entry.getKey().matches("[0-9A-F]{16}") && !backups.isEmpty()) {
+            } else if (entry.getKey().matches("[0-9A-F]{16}") && !described.isEmpty()) {
                 addDirectory(entry.getKey(), segmentBytes, complete, wal);
             }
+        }
+        List<Backup> backups = new ArrayList<>();
+        int later = described.size();
+        for (JsonNode backup : described) {
+            later--;
+            ifReadable(backup, later < Backups.Stored.RECENT).ifPresent(backups::add);
+        }
+        if (backups.isEmpty()) { // WAL without a backup restores nothing
+            wal.clear();
+            walBytes.clear();
         }
         return new BackupCatalog(database.path("system-id").asText(), segmentBytes, backups, branches, wal,
                 Optional.of(new BackupInventory(!info.path("cipher").asText().equals("none"), sets(), damaged, walBytes,
                         tool.ignoredOptions(), withoutFiles.isEmpty() ? Optional.empty() : Optional.of(withoutFiles))))
                 .omitting(uncompared);
+    }
+
+    private boolean isOfDatabase(JsonNode backup) {
+        return backup.path("database").path("id").equals(database.path("id"))
+                && backup.path("lsn").path("start").isTextual();
     }
 
     /** The label of a backup begins with that of its full backup. */

@@ -45,6 +45,7 @@ final class CopyRecovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(CopyRecovery.class);
     private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration PROMOTION_POLL = Duration.ofMillis(10);
     private static final Duration FOR_NEXT_SEGMENT = Duration.ofSeconds(15);
     /** How long a standby may stay closed before it is asked to promote itself at the end of the archive. */
     private static final Duration TO_OPEN = Duration.ofSeconds(10);
@@ -146,6 +147,17 @@ final class CopyRecovery {
         boolean reached = promoted ? await(local) : recover(local);
         if (!reached) {
             throw new OperationFailedException("the copy did not reach its target again: " + server.errors());
+        }
+    }
+
+    /** A standby that accepts no connections opens once it is promoted. */
+    void promoteClosed() throws OperationFailedException, IOException {
+        boolean asked = server.promoteAtEndOfWal();
+        while (!server.isOpen()) {
+            if (!asked || !server.isAlive()) {
+                throw new OperationFailedException("the copy was not promoted: " + server.errors());
+            }
+            pause(PROMOTION_POLL);
         }
     }
 

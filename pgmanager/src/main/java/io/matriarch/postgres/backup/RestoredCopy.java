@@ -422,7 +422,7 @@ final class RestoredCopy {
     private void endRecovery() throws SQLException, OperationFailedException, IOException {
         recovery.seal();
         if (!server.isOpen()) {
-            promoteClosed();
+            recovery.promoteClosed();
         }
         try (Connection connection = server.connect(server.target().database())) {
             endRecovery(connection);
@@ -439,17 +439,6 @@ final class RestoredCopy {
             }
         }
         while (LocalSql.ask(connection, "SELECT pg_is_in_recovery()").orElseThrow().equals("t")) {
-            CopyRecovery.pause(POLL);
-        }
-    }
-
-    /** A standby that accepts no connections opens once it is promoted. */
-    private void promoteClosed() throws OperationFailedException, IOException {
-        boolean asked = server.promoteAtEndOfWal();
-        while (!server.isOpen()) {
-            if (!asked || !server.isAlive()) {
-                throw new OperationFailedException("the copy was not promoted: " + server.errors());
-            }
             CopyRecovery.pause(POLL);
         }
     }

@@ -7,13 +7,11 @@ import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.Revision;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.WriteResult;
-import io.matriarch.store.StoreError;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +28,7 @@ final class BackupKey {
     private volatile Optional<Refusal> refusal = Optional.empty();
 
     /** The store's reason, and the revision of the key that stayed. */
-    private record Refusal(StoreError error, Revision modified) {
+    private record Refusal(String error, Revision modified) {
     }
 
     /**
@@ -48,7 +46,7 @@ final class BackupKey {
     /** Returns why the store has refused a change, until any member has stored a catalog. */
     Optional<String> refusal(ClusterView view) {
         return refusal.filter(last -> view.backup().modified().equals(last.modified)
-                || view.backup().value().flatMap(BackupState::catalog).isEmpty()).map(last -> last.error.text());
+                || view.backup().value().flatMap(BackupState::catalog).isEmpty()).map(Refusal::error);
     }
 
     Optional<ClusterView> read() {
@@ -95,15 +93,13 @@ final class BackupKey {
         if (result.isApplied() && next.catalog().isPresent()) {
             refusal = Optional.empty();
         }
-        Optional<StoreError> error = Stream.of(StoreError.values())
-                .filter(known -> result.equals(new WriteResult.Rejected(known.text()))).findFirst();
-        if (error.isEmpty()) {
+        if (!(result instanceof WriteResult.Rejected rejected) || !rejected.isRefusal()) {
             return result;
         }
-        if (!refusal.map(Refusal::error).equals(error)) {
-            LOG.error("backups: the store refuses the key backup: {}", error.get().text());
+        if (!refusal.map(Refusal::error).equals(Optional.of(rejected.why()))) {
+            LOG.error("backups: the store refuses the key backup: {}", rejected.why());
         }
-        refusal = Optional.of(new Refusal(error.get(), modified));
+        refusal = Optional.of(new Refusal(rejected.why(), modified));
         if (next.catalog().isEmpty()) {
             return result;
         }

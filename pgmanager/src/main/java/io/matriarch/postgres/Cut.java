@@ -20,13 +20,15 @@ final class Cut {
     private static final Duration QUESTION = Duration.ofSeconds(1);
 
     /** After a syntax error or an unknown parameter, a reload applies no line, and the source stays. */
-    private static final String KEEPS_SOURCE = "current_setting('primary_conninfo') <> ''"
+    private static final String KEEPS_SOURCE = "SELECT current_setting('primary_conninfo') <> ''"
             + " AND NOT EXISTS (SELECT FROM pg_file_settings WHERE applied)";
 
     private final Parts parts;
     private final Supplier<ServerSettings> settings;
     private final CutFile file;
     private ReceiverEnd receiver;
+    /** The last answer of the server, which holds while it gives none. */
+    private boolean rejectsFiles;
 
     /** What a cut works on. */
     record Parts(DataDirectory dataDirectory, ConfigurationFiles files, ControlFile control, ServerProcess server, LocalSql sql) {
@@ -110,10 +112,26 @@ final class Cut {
         if (!found.runs && !parts.server.all().isEmpty()) {
             throw new OperationFailedException("processes without a postmaster are left");
         }
+        if (found.runs) {
+            requireReloadable();
+        }
         CutVote vote = found.runs ? receiver.await(timeout, () -> vote(epoch, true, known)) : vote(epoch, false, known);
         LOG.info("cut for epoch {} in {} ms: timeline {}, {}", epoch, (System.nanoTime() - begun) / 1_000_000,
                 vote.timeline(), vote.position());
         return vote;
+    }
+
+    private void requireReloadable() throws OperationFailedException {
+        try {
+            rejectsFiles = parts.sql.ask(KEEPS_SOURCE, QUESTION).equals(Optional.of("t"));
+        } catch (SQLException e) {
+            LOG.info("the server does not say whether it accepts its configuration: {}", e.getMessage());
+        }
+        if (rejectsFiles) {
+            startAnew(); // the server has to be told again when its files are correct
+            throw new OperationFailedException("PostgreSQL rejects its configuration files, and would reconnect to the"
+                    + " former primary. Correct the errors that the view pg_file_settings shows");
+        }
     }
 
     private CutVote vote(Revision epoch, boolean runs, Timeline known) throws OperationFailedException {
@@ -132,19 +150,13 @@ final class Cut {
      * What the server says now. Empty when it does not know what it has: it does not answer, or has received nothing since
      * its start and not replayed everything yet.
      */
-    private Optional<CutVote> ask(Revision epoch, Timeline known) throws OperationFailedException {
+    private Optional<CutVote> ask(Revision epoch, Timeline known) {
         try {
             String[] answer = parts.sql.ask("SELECT concat_ws(' ', coalesce(pg_last_wal_receive_lsn(), '0/0'),"
                     + " coalesce(pg_last_wal_replay_lsn(), '0/0'), greatest(c.timeline_id, r.min_recovery_end_timeline),"
-                    + " pg_is_in_recovery(), pg_size_bytes(current_setting('wal_segment_size')), "
-                    + KEEPS_SOURCE + ")"
+                    + " pg_is_in_recovery(), pg_size_bytes(current_setting('wal_segment_size')))"
                     + " FROM pg_control_checkpoint() c, pg_control_recovery() r", QUESTION)
-                    .orElse("0/0 0/0 0 f 0 f").split(" ");
-            if (answer[5].equals("t")) {
-                startAnew(); // the server has to be told again when its files are correct
-                throw new OperationFailedException("PostgreSQL rejects its configuration files, and would reconnect to"
-                        + " the former primary. Correct the errors that the view pg_file_settings shows");
-            }
+                    .orElse("0/0 0/0 0 f").split(" ");
             Lsn received = Lsn.parse(answer[0]);
             if (!received.isKnown() || !answer[3].equals("t")) {
                 return Optional.empty();

@@ -27,10 +27,10 @@ final class ReceiverEnd {
     private static final int CLEAN_SCANS = 2;
 
     private final ServerProcess server;
+    /** The receivers that were told to end, and still exist. An exiting process has no title. */
+    private final Set<Identity> ending = new HashSet<>();
     private Optional<Identity> reloaded = Optional.empty();
     private Proof proof;
-    /** Whether the last scan has found a receiver. */
-    private boolean sawReceiver;
 
     /** Reads what the server has received, when that can no longer change. */
     interface Reading<T> {
@@ -82,8 +82,9 @@ final class ReceiverEnd {
                 reloaded = Optional.of(postmaster);
             }
         }
+        long reloadDeadline = System.nanoTime() + timeout.toNanos(); // the reading may have used up the first
         while (postmaster.isAlive() && !sleeps(postmaster)) {
-            pause(deadline, "the postmaster has not reloaded its configuration");
+            pause(reloadDeadline, "the postmaster has not reloaded its configuration");
         }
         Identity startup = proof.startup;
         proof = null;
@@ -116,10 +117,10 @@ final class ReceiverEnd {
             if (proof.cleanScans >= CLEAN_SCANS) {
                 return;
             }
-            if (proof.suspects == null && !sawReceiver && sleeps(postmaster)) {
+            if (proof.suspects == null && ending.isEmpty() && sleeps(postmaster)) {
                 proof.suspects = new HashSet<>();
                 server.children().others().forEach(child -> proof.suspects.add(child.process()));
-            } else if (proof.suspects == null && !sawReceiver) {
+            } else if (proof.suspects == null && ending.isEmpty()) {
                 pause(deadline, "the postmaster does not become idle");
             } else {
                 pause(deadline, "the WAL receiver does not exit");
@@ -148,20 +149,19 @@ final class ReceiverEnd {
     /** Tells every receiver to end; true when there was none, and no process that might still become one. */
     private boolean endReceivers() {
         boolean none = true;
-        sawReceiver = false;
+        ending.removeIf(receiver -> !receiver.isAlive());
         for (Child child : server.children().others()) {
             if (child.is("walreceiver")) {
                 ProcessHandle.of(child.process().pid()).ifPresent(ProcessHandle::destroy);
-                sawReceiver = true;
-                none = false;
+                ending.add(child.process());
             } else if (child.isUntitled() && isSuspect(child.process()) && !awaitsClient(child.process())) {
                 none = false;
             }
         }
-        if (sawReceiver && proof != null) {
+        if (!ending.isEmpty() && proof != null) {
             proof.suspects = null; // the postmaster may owe a successor
         }
-        return none;
+        return none && ending.isEmpty();
     }
 
     private boolean isSuspect(Identity process) {

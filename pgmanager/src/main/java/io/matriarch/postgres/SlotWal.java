@@ -150,7 +150,7 @@ final class SlotWal {
         Files.move(file, wal.resolve(segment + COMPLETE), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Returns false if only the login has failed, which can take longer than the silence may. */
+    /** Returns false if psql has failed while the primary answers. A slow login or link looks like silence. */
     private boolean readWithPsql(Connection connection, Map<String, String> environment, String segment, long size,
             FileChannel out) throws InterruptedException, IOException, SQLException {
         ProcessBuilder psql = programs.builder(programs.command("psql", List.of("--no-psqlrc", "--quiet",
@@ -163,8 +163,7 @@ final class SlotWal {
                     rows -> unpack(rows, out), Programs.Result::complaint);
             return true;
         } catch (IOException e) {
-            boolean hadLoggedIn = out.position() > 0;
-            if (hadLoggedIn || !connection.isValid(1)) {
+            if (!connection.isValid(1)) {
                 throw e;
             }
             LOG.info("fetching the WAL for logical slots without psql, which can be slower: {}", e.getMessage());

@@ -37,9 +37,9 @@ final class AgedData {
         }
         YamlSettings logins = YamlSettings.of(agent).section("postgresql.authentication");
         String roles = """
-                alter role postgres password '%s'
-                create role replicator login replication password '%s'
-                create role rewinder login superuser password '%s'
+                ALTER ROLE postgres PASSWORD '%s'
+                CREATE ROLE replicator LOGIN REPLICATION PASSWORD '%s'
+                CREATE ROLE rewinder LOGIN SUPERUSER PASSWORD '%s'
                 """.formatted(logins.get("superuser.password"), logins.get("replication.password"),
                 logins.get("rewind.password"));
         plan.account().give(Files.writeString(agent.site().dir().resolve("roles.sql"), roles));

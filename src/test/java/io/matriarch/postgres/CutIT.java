@@ -204,7 +204,16 @@ class CutIT {
         String valid = Files.readString(base);
         Files.writeString(base, valid + line + "\n");
         assertEquals(Optional.empty(), b.postgres.cut(EPOCH, TestMember.PATIENCE));
+        long heartbeat = Long.parseLong(
+                b.ask("SELECT pid FROM pg_stat_activity WHERE application_name = 'Patroni heartbeat'"));
+        TestMember.signal("STOP", heartbeat);
+        try {
+            assertEquals(Optional.empty(), b.postgres.cut(EPOCH, TestMember.PATIENCE), "also without an answer");
+        } finally {
+            TestMember.signal("CONT", heartbeat);
+        }
         Files.writeString(base, valid);
+        b.awaitStatus("it answers again", status -> status.connectable());
         cut(b, EPOCH);
         TestMember.await("the server has no source", () -> "".equals(b.quietly("SHOW primary_conninfo")));
     }

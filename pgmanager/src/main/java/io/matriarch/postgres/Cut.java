@@ -27,7 +27,7 @@ final class Cut {
     private final Supplier<ServerSettings> settings;
     private final CutFile file;
     private ReceiverEnd receiver;
-    /** The last answer of the server, which holds while it gives none. */
+    /** The last answer of the server, which holds while it gives none, until the next operation. */
     private boolean rejectsFiles;
 
     /** What a cut works on. */
@@ -43,6 +43,7 @@ final class Cut {
 
     /** Discards the progress of earlier attempts, because the server may have had a source since. */
     void startAnew() {
+        rejectsFiles = false;
         receiver = new ReceiverEnd(parts.server);
     }
 
@@ -101,7 +102,7 @@ final class Cut {
         if (found.standby) {
             var recorded = parts.control.read().map(ControlFile.Contents::limits).orElse(java.util.Map.of());
             ReceiverEnd earlier = receiver;
-            startAnew(); // also if a write fails
+            receiver = new ReceiverEnd(parts.server); // also if a write fails
             boolean changed = parts.files.stripAutoConf();
             changed |= parts.files.write(settings.get(), settings.get().parameters().controlledFor(recorded),
                     Optional.of(ConfigurationFiles.Source.NOBODY));
@@ -112,30 +113,33 @@ final class Cut {
         if (!found.runs && !parts.server.all().isEmpty()) {
             throw new OperationFailedException("processes without a postmaster are left");
         }
-        if (found.runs) {
-            requireReloadable();
-        }
-        CutVote vote = found.runs ? receiver.await(timeout, () -> vote(epoch, true, known)) : vote(epoch, false, known);
+        boolean answers = found.runs && requireReloadable(); // a silent server is not waited for twice
+        CutVote vote = found.runs ? receiver.await(timeout, () -> vote(epoch, answers, known))
+                : vote(epoch, false, known);
         LOG.info("cut for epoch {} in {} ms: timeline {}, {}", epoch, (System.nanoTime() - begun) / 1_000_000,
                 vote.timeline(), vote.position());
         return vote;
     }
 
-    private void requireReloadable() throws OperationFailedException {
+    /** Fails if a reload would change nothing. Returns whether the server has answered. */
+    private boolean requireReloadable() throws OperationFailedException {
+        boolean answers = true;
         try {
             rejectsFiles = parts.sql.ask(KEEPS_SOURCE, QUESTION).equals(Optional.of("t"));
         } catch (SQLException e) {
+            answers = false;
             LOG.info("the server does not say whether it accepts its configuration: {}", e.getMessage());
         }
         if (rejectsFiles) {
-            startAnew(); // the server has to be told again when its files are correct
+            receiver = new ReceiverEnd(parts.server); // it has to be told again when its files are correct
             throw new OperationFailedException("PostgreSQL rejects its configuration files, and would reconnect to the"
                     + " former primary. Correct the errors that the view pg_file_settings shows");
         }
+        return answers;
     }
 
-    private CutVote vote(Revision epoch, boolean runs, Timeline known) throws OperationFailedException {
-        Optional<CutVote> told = runs ? ask(epoch, known) : Optional.empty();
+    private CutVote vote(Revision epoch, boolean answers, Timeline known) throws OperationFailedException {
+        Optional<CutVote> told = answers ? ask(epoch, known) : Optional.empty();
         if (told.isPresent()) {
             return told.get();
         }

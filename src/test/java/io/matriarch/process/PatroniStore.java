@@ -8,6 +8,11 @@ import io.matriarch.etcd.RealEtcd;
 import io.matriarch.harness.Program;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +95,23 @@ final class PatroniStore implements AutoCloseable {
     /** Leaves a key of an earlier cluster in etcd's v3 API. */
     void leaveInV3(String key) throws Exception {
         etcd.etcdctl("put", key, "{}");
+    }
+
+    /** Deletes every key that Patroni has in etcd's v2 API. */
+    void emptyV2() throws Exception {
+        sendToV2("DELETE", "?recursive=true");
+    }
+
+    /** Does what the rollback advises for a store without the key {@code config}. */
+    void pauseInV2() throws Exception {
+        sendToV2("PUT", "/demo/config?value=" + URLEncoder.encode("{\"pause\":true}", StandardCharsets.UTF_8));
+    }
+
+    private void sendToV2(String method, String path) throws Exception {
+        URI key = URI.create("http://" + etcd.address(0) + "/v2/keys/service" + path);
+        HttpRequest request = HttpRequest.newBuilder(key).method(method, HttpRequest.BodyPublishers.noBody()).build();
+        HttpResponse<String> reply = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        assertTrue(reply.statusCode() < 300, reply.body());
     }
 
     @Override

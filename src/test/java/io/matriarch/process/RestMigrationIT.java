@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Live migrations through Patroni's REST API, under a writer that has one connection and no second try. */
 @Needs(Program.PATRONI)
@@ -68,12 +70,15 @@ class RestMigrationIT {
 
     @Test
     void fromPatroni4InQuorumModeAndBack() throws Exception {
+        migrate(PatroniStore.Kind.ETCD_2, Replication.QUORUM, patroni4(), Set.of(Also.ROLLBACK));
+    }
+
+    private List<String> patroni4() throws Exception {
         Program.require(Files.isDirectory(PATRONI_4), "Patroni 4 in " + PATRONI_4, "patroni, of Debian 13");
         // The servers' account may be unable to read the checkout.
         assertEquals(0, new ProcessBuilder("cp", "-r", PATRONI_4.toString(), dir.toString()).start().waitFor());
-        List<String> patroni = List.of("env", "PYTHONPATH=" + dir.resolve("usr/lib/python3/dist-packages"),
+        return List.of("env", "PYTHONPATH=" + dir.resolve("usr/lib/python3/dist-packages"),
                 dir.resolve("usr/bin/patroni").toString());
-        migrate(PatroniStore.Kind.ETCD_2, Replication.QUORUM, patroni, Set.of(Also.ROLLBACK));
     }
 
     @Test
@@ -101,6 +106,24 @@ class RestMigrationIT {
             site.here = primary;
             rollBack(site, false);
             assertTrue(etcd.read("sync") instanceof OldStore.Reading.Value key && key.text().contains(primary.name()));
+        }
+    }
+
+    /** A returning replica takes the pause from {@code patroni.dynamic.json}. Only Patroni 3.0 needs the remedy. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag(Part.RELEASE)
+    void backToAnEmptiedEtcd2(boolean needsRemedy) throws Exception {
+        List<String> patroni = needsRemedy ? installed() : patroni4();
+        try (PatroniStore store = new PatroniStore(PatroniStore.Kind.ETCD_2, storeDir);
+             PatroniSite site = new PatroniSite(dir, store, Replication.SYNC, patroni)) {
+            site.start();
+            site.migrate("run", false);
+            store.emptyV2();
+            if (needsRemedy) {
+                store.pauseInV2();
+            }
+            rollBack(site, false);
         }
     }
 

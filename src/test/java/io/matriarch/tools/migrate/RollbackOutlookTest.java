@@ -185,7 +185,7 @@ class RollbackOutlookTest {
     }
 
     @Test
-    void aRemovedPatroniOrAChangedStoreIsRefused() throws Exception {
+    void aRemovedPatroniOrAResumedStoreIsRefused() throws Exception {
         world.run();
         hasUnit = false;
         store = name -> new Reading.Value("{\"ttl\":30}");
@@ -193,12 +193,22 @@ class RollbackOutlookTest {
         assertRefused("is not installed");
         assertRefused("is not paused");
         hasUnit = true;
-        store = name -> new Reading.Absent(name);
-        files("name: b");
-        assertRefused("has no key config");
         store = name -> new Reading.Silent(List.of(new HostPort("store", 2379)));
         files("name: b");
         assertRollsBack("does not answer at [store:2379]");
+    }
+
+    @Test
+    void anEmptiedStoreIsAnnouncedAndNamedAgainIfTheRollbackStops() throws Exception {
+        world.run();
+        store = name -> new Reading.Absent(name);
+        files("name: b");
+        world.admitsNobody = true;
+        assertThrows(MigrationException.class, world::rollback);
+        assertSaid("has no key config");
+        assertTrue(world.fresh().read().view().isPaused(), "it has begun");
+        world.admitsNobody = false;
+        assertRollsBack("has no key config");
     }
 
     @Test

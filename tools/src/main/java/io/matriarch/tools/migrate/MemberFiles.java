@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  * Patroni's and the agent's configuration of one member, and what its host lacks for Patroni.
  *
  * @param source     the path of Patroni's configuration
- * @param isComplete whether no variable can give Patroni other REST settings, or another place in a store. One that
- *                   was recorded before the migration counts, because it may have been changed since
+ * @param isComplete whether no variable can give Patroni other REST settings. One that was recorded before the
+ *                   migration counts, because it may have been changed since
  * @param missing    those of {@link #neededPaths} that do not exist
  * @param hasUnit    false if Patroni's unit is known to be uninstalled
  */

@@ -29,6 +29,7 @@ import java.util.function.Consumer;
  */
 final class RollbackOutlook {
 
+    private static final String STORE = "Patroni's store";
     private static final String SECTIONS_OF_BOTH = "(postgresql|restapi|tags|watchdog)\\..*";
 
     private final WayBack way;
@@ -51,6 +52,8 @@ final class RollbackOutlook {
         way.members().forEach(this::member);
         if (note.direction() == Note.Direction.FORWARD) {
             cluster();
+        } else if (way.store().read(Picture.CONFIG) instanceof OldStore.Reading.Absent absent) {
+            ofCluster.add(emptied(absent));
         }
         List<Check> all = new ArrayList<>();
         membersByCheck.forEach((check, names) -> all.add(
@@ -220,27 +223,29 @@ final class RollbackOutlook {
     }
 
     private void oldStore() {
-        String subject = "Patroni's store";
-        String danger = ", so a returning replica could be promoted beside the primary. ";
         boolean hasReplica = now.view().members().size() > 1;
-        boolean isCertain = hasReplica && !way.members().isEmpty()
-                && way.members().stream().allMatch(MemberFiles::isComplete);
         OldStore.Reading config = way.store().read(Picture.CONFIG);
         if (config instanceof OldStore.Reading.Value value) {
             if (!ClusterDocuments.configIn(value.text()).isPaused()) {
                 // Refused even in doubt: a second primary loses commits, and the remedy is one command.
-                ofCluster.add(finding(hasReplica, subject, "is not paused" + danger + "With Patroni's file, run:"
+                ofCluster.add(finding(hasReplica, STORE, "is not paused, so a returning replica could be promoted"
+                        + " beside the primary. With Patroni's file, run:"
                         + " patronictl -c FILE edit-config --force -s pause=true"));
             }
         } else if (config instanceof OldStore.Reading.Absent absent) {
-            ofCluster.add(finding(isCertain, subject, "has no key " + absent.path() + danger
-                    + "Restore the store, or write {\"pause\":true} to that key"));
+            ofCluster.add(emptied(absent));
         } else if (config instanceof OldStore.Reading.Silent silent) {
-            ofCluster.add(Check.notice(subject, "does not answer at " + silent.addresses() + ". Start it with its"
+            ofCluster.add(Check.notice(STORE, "does not answer at " + silent.addresses() + ". Start it with its"
                     + " former data; until then, the rollback waits with the cluster paused"));
         } else {
-            ofCluster.add(Check.notice(subject, "cannot be examined. Patroni needs it with its former data, and still"
+            ofCluster.add(Check.notice(STORE, "cannot be examined. Patroni needs it with its former data, and still"
                     + " paused; otherwise a returning replica could be promoted beside the primary"));
         }
+    }
+
+    /** No replica is promoted: without that key, Patroni takes the pause from {@code patroni.dynamic.json}. */
+    private static Check emptied(OldStore.Reading.Absent config) {
+        return Check.notice(STORE, "has no key " + config.path() + ". Patroni 3.0 then accepts no configuration, and"
+                + " the rollback stops with the cluster paused. Write {\"pause\":true} to that key with etcd's v2 API");
     }
 }

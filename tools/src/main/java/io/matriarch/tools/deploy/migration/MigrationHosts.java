@@ -230,7 +230,7 @@ public final class MigrationHosts implements Orders {
                     "missing " + MigrationScript.words(needed)).lines().map(Path::of).toList();
             // The variables were recorded before the migration, and may have been changed since.
             boolean isComplete = survey.variables().keySet().stream()
-                    .noneMatch(name -> name.matches("PATRONI_(RESTAPI|CTL|ETCD|NAMESPACE|SCOPE).*"));
+                    .noneMatch(name -> name.matches("PATRONI_(RESTAPI|CTL).*"));
             all.add(new MemberFiles(survey.source(), survey.patroni(), survey.agent(), isComplete, missing,
                     !survey.has(Fact.PATRONI_REMOVED)));
         }

@@ -13,6 +13,7 @@ import io.matriarch.ha.Operation;
 import io.matriarch.ha.Operation.StopMode;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Program;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,10 +131,38 @@ class DoctorCausesIT extends TwoMembers {
     }
 
     @Test
+    void aLogThatHangsDoesNotHoldUpAFailedStart() throws Exception {
+        a.mustRun(new Operation.Bootstrap());
+        a.mustRun(new Operation.Stop(StopMode.FAST, true, START));
+        Path data = a.config.dataDir();
+        Files.writeString(data.resolve("postgresql.auto.conf"), "logging_collector = on\n");
+        Path list = data.resolve("current_logfiles");
+        Path needed = data.resolve("pg_logical/replorigin_checkpoint");
+        replaceByPipe(needed); // holds the start, which fails when the pipe is closed
+        assertTrue(a.postgres.begin(new Operation.StartPrimary(START), TestMember.now(), () -> true));
+        OutputStream hold = assertTimeoutPreemptively(START, () -> Files.newOutputStream(needed));
+        try (hold) {
+            TestMember.await("the collector runs", () -> Files.exists(list));
+            replaceByPipe(list);
+        }
+        try {
+            TestMember.await("the start fails", () -> !a.postgres.task().orElseThrow().isRunning());
+            assertFalse(a.postgres.task().orElseThrow().outcome().orElseThrow().success());
+        } finally {
+            new RandomAccessFile(list.toFile(), "rw").close(); // releases the reader
+        }
+    }
+
+    private static void replaceByPipe(Path file) throws Exception {
+        Files.deleteIfExists(file);
+        assertEquals(0, new ProcessBuilder("mkfifo", "-m", "644", file.toString()).start().waitFor());
+    }
+
+    @Test
     void aLogThatHangsHidesNoFacts() throws Exception {
         pair();
         Path pipe = b.config.dataDir().resolve("current_logfiles");
-        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+        replaceByPipe(pipe);
         try {
             assertTrue(assertTimeoutPreemptively(Duration.ofSeconds(5), () -> facts(b)).replica());
             assertTrue(a.postgres.fence(START));

@@ -3,7 +3,6 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.HostPort;
-import io.matriarch.config.OwnThread;
 import io.matriarch.doctor.ArchiveFacts;
 import io.matriarch.doctor.BackupFacts;
 import io.matriarch.doctor.CloneRoom;
@@ -26,18 +25,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds out for the doctor how the local server is, and whether this member may log in to others. Any thread; each call ends within seconds. */
 public final class PostgresFactFinder {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PostgresFactFinder.class);
     private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final Duration LOG_PATIENCE = Duration.ofMillis(300);
     private static final LogEntries NO_ENTRIES = new LogEntries("stderr", List.of());
@@ -56,7 +48,7 @@ public final class PostgresFactFinder {
     private final Supplier<Optional<ArchiveFacts>> backlog;
     private final BackupTool.Polls backups;
     private final TableSize.Recent tables = new TableSize.Recent(Duration.ZERO, System::nanoTime);
-    private CompletableFuture<LogEntries> reading = CompletableFuture.completedFuture(NO_ENTRIES);
+    private final LogLook serverLog;
 
     PostgresFactFinder(Supplier<ServerSettings> settings, Supplier<Connections.Target> target, Programs programs, PgPass pgpass,
             Operations.Parts parts, Supplier<Optional<ArchiveFacts>> backlog) {
@@ -66,6 +58,7 @@ public final class PostgresFactFinder {
         this.programs = programs;
         this.pgpass = pgpass;
         this.server = parts.server();
+        this.serverLog = new LogLook(() -> Optional.of(parts.server().log().current()), LOG_PATIENCE);
         this.data = parts.dataDirectory();
         this.files = parts.files();
         this.hooks = parts.hooks();
@@ -125,7 +118,7 @@ public final class PostgresFactFinder {
         boolean archiverStalls = facts.archiver().filter(archiver -> archiver.stalled() > 0).isPresent();
         boolean lacksStream = facts.replica() && !"on".equals(facts.settings().get("receiver_streams"));
         if (lacksStream || archiverFails || archiverStalls) {
-            LogEntries log = readLog();
+            LogEntries log = serverLog.read().orElse(NO_ENTRIES);
             if (lacksStream) {
                 log.receiverError().ifPresent(error -> all.add(Failure.of(Failure.STREAMING, error)));
             }
@@ -135,21 +128,6 @@ public final class PostgresFactFinder {
             }
         }
         return all;
-    }
-
-    /** Returns no entries if the log directory hangs. That ties up one thread at most. */
-    private synchronized LogEntries readLog() {
-        if (reading.isDone()) {
-            reading = CompletableFuture.supplyAsync(() -> server.log().current(), new OwnThread("server-log-look"));
-        }
-        try {
-            return reading.get(LOG_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("cannot read PostgreSQL's log", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return NO_ENTRIES;
     }
 
     /** Returns whether a clone can keep the present data; empty if there is none. It may measure all tables. */

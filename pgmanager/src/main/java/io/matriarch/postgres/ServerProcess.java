@@ -26,6 +26,8 @@ public final class ServerProcess implements AutoCloseable {
 
     /** The logging collector outlives its postmaster until it has written the last lines. */
     private static final Duration TO_FLUSH = Duration.ofMillis(200);
+    /** The collector's volume may hang, and a failover may wait for the failure of a start. */
+    private static final Duration TO_READ = Duration.ofSeconds(1);
 
     /** A killed process that still sleeps in the kernel after this time is waiting for a disk. */
     private static final Duration STUCK_AFTER = Duration.ofSeconds(1);
@@ -34,6 +36,7 @@ public final class ServerProcess implements AutoCloseable {
     private final ControlFile control;
     private final Programs programs;
     private final ServerLog log;
+    private final LogLook collected;
     private final ExitWatch exits;
     private final Guard guard;
     private final SignalShell signals;
@@ -56,6 +59,7 @@ public final class ServerProcess implements AutoCloseable {
         this.control = control;
         this.programs = programs;
         this.log = log;
+        this.collected = new LogLook(() -> log.isRedirected() ? log.collected() : Optional.empty(), TO_READ);
         this.exits = exits;
         this.guard = guard;
         this.signals = new SignalShell(programs);
@@ -212,7 +216,7 @@ public final class ServerProcess implements AutoCloseable {
             while (!all().isEmpty() && !overdue.getAsBoolean()) {
                 java.util.concurrent.locks.LockSupport.parkNanos(POLL.toNanos());
             }
-            fatal = log.isRedirected() ? log.collected().flatMap(LogEntries::fatal) : Optional.empty();
+            fatal = collected.read().flatMap(LogEntries::fatal);
             fatal.ifPresent(line -> LOG.error("PostgreSQL has logged: {}", line));
         }
         OperationFailedException failure = new OperationFailedException(message + log.tail(logStart));

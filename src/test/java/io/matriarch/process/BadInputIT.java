@@ -180,9 +180,6 @@ class BadInputIT {
         assertFalse(Files.exists(sameName.site().dataDir()));
 
         foreign.join(first, "node2");
-        Files.setPosixFilePermissions(foreign.site().dataDir(), PosixFilePermissions.fromString("rwxr-xr-x"));
-        assertRefused(foreign, "is open to others, and PostgreSQL refuses that: chmod 0700 ");
-        Files.setPosixFilePermissions(foreign.site().dataDir(), PosixFilePermissions.fromString("rwx------"));
         assertRefused(foreign, "CRITICAL: system ID mismatch, node node2 belongs to a different cluster: ");
         assertTrue(Files.exists(foreign.site().dataDir().resolve("global/pg_control")), "its data is untouched");
         first.await("nobody disturbed the first", () -> first.node().sql().isWritable());

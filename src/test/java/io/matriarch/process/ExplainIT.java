@@ -172,12 +172,12 @@ class ExplainIT {
     void theDataDirectoryHasTheWrongMode() throws IOException {
         LocalAgent replica = running.replica();
         replica.killNode();
-        Files.setPosixFilePermissions(replica.site().dataDir(), PosixFilePermissions.fromString("rwxrwxrwx"));
+        Files.setPosixFilePermissions(replica.site().dataDir(), PosixFilePermissions.fromString("---------"));
         replica.start();
         operator.seeConsole("wrong-mode", all, "PostgreSQL could not be run");
         String command = "chmod 0700 " + replica.site().dataDir();
-        operator.explain(all, 1, "is open to others", command);
-        assertNoOpenRouteQuotes(replica, "is open to others");
+        operator.explain(all, 1, "cannot be read by", command);
+        assertNoOpenRouteQuotes(replica, "cannot be read by");
         operator.run(replica, command);
     }
 

@@ -26,6 +26,11 @@ public enum KnownCause {
             + " member's own file; for the dynamic configuration"),
     CERTIFICATE("certificate verify failed|certificate expired|could not load (server certificate|private key) file",
             "an unusable certificate", "renew the certificate, or correct its file"),
+    OPEN_KEY("private key file .* has group or world access", "a private key that others may use",
+            "run chmod 0600 on the file of ssl_key_file"),
+    /** The agent repairs the mode if it can. */
+    OPEN_DATA("data directory .* has invalid permissions", "a data directory that others may use",
+            "run chmod 0700 on the data directory, or mount its volume with that mode"),
     LIBRARY("could not access file \"[^\"]*\": No such file|could not load library", "a missing library",
             "install that library, or remove it from shared_preload_libraries"),
     PORT("Address already in use|of postgresql\\.listen is taken", "a port that is in use",
@@ -71,7 +76,7 @@ public enum KnownCause {
             case MEMORY, NO_RULE, BAD_RULE, SENDERS ->
                     Optional.of(Remedy.run("matriarch edit-config " + Words.shell(cluster)));
             case WAL_REMOVED -> Optional.of(Remedy.run("matriarch doctor"));
-            case SEMAPHORES, READ_ONLY, CERTIFICATE, LIBRARY, PORT -> Optional.empty();
+            case SEMAPHORES, READ_ONLY, CERTIFICATE, OPEN_KEY, OPEN_DATA, LIBRARY, PORT -> Optional.empty();
         };
     }
 }

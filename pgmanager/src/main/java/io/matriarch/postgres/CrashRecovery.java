@@ -35,6 +35,7 @@ record CrashRecovery(DataDirectory dataDirectory, ControlFile control, Configura
             return;
         }
         Tablespaces.require(dataDirectory);
+        DataAccess.repairMode(dataDirectory.path());
         LOG.info("doing crash recovery in a single user mode");
         work.goOn();
         boolean marked = dataDirectory.isMarkedStandby();

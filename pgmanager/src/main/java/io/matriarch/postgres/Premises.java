@@ -1,15 +1,13 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.PostgresqlConfig;
+import io.matriarch.config.ShellQuoting;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.PostgresStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.util.EnumSet;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,8 +15,6 @@ import org.slf4j.LoggerFactory;
 final class Premises {
 
     private static final Logger LOG = LoggerFactory.getLogger(Premises.class);
-    private static final Set<PosixFilePermission> TOO_OPEN = EnumSet.of(PosixFilePermission.GROUP_WRITE,
-            PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE, PosixFilePermission.OTHERS_EXECUTE);
 
     private final DataDirectory dataDirectory;
     private final PortCheck ports;
@@ -49,23 +45,22 @@ final class Premises {
         Path directory = dataDirectory.realPath();
         PostgresStatus.DataDirectory kind = dataDirectory.kind();
         try {
-            String me = Files.getOwner(Path.of("/proc/self")).getName();
-            if (kind == PostgresStatus.DataDirectory.UNREADABLE) {
-                return Optional.of("the data directory " + directory + " cannot be read by the user " + me + ": give " + me
-                        + " the directory with all its content and mode 0700, or set postgresql.data_dir to another place");
-            }
-            if (kind == PostgresStatus.DataDirectory.PRESENT && !Files.getOwner(directory).getName().equals(me)) {
-                return Optional.of("the data directory " + directory + " belongs to the user " + Files.getOwner(directory)
-                        + " and the agent runs as " + me + ": start it as the owner, or give " + me
-                        + " the directory with all its content");
-            }
             if (kind == PostgresStatus.DataDirectory.EMPTY) {
                 return dataDirectory.staging().obstacle();
             }
-            if (kind == PostgresStatus.DataDirectory.PRESENT
-                    && Files.getPosixFilePermissions(directory).stream().anyMatch(TOO_OPEN::contains)) {
-                return Optional.of("the data directory " + directory + " is open to others, and PostgreSQL refuses that: chmod 0700 "
-                        + directory + " (or 0750)");
+            boolean isUnreadable = kind == PostgresStatus.DataDirectory.UNREADABLE;
+            if (kind == PostgresStatus.DataDirectory.PRESENT || (isUnreadable && Files.isDirectory(directory))) {
+                Optional<String> foreign = DataAccess.foreignOwner(directory);
+                if (foreign.isPresent()) {
+                    return foreign;
+                }
+            }
+            if (isUnreadable) {
+                String me = Files.getOwner(Path.of("/proc/self")).getName();
+                return Optional.of("the data directory " + directory + " cannot be read by the user " + me + ": let "
+                        + me + " enter its parents, and give it mode 0700 (chmod 0700 "
+                        + ShellQuoting.printable(directory.toString())
+                        + "), or set postgresql.data_dir to another place");
             }
             dataDirectory.asides().obstacle(config.tools().basebackupOptions())
                     .ifPresent(why -> LOG.warn("this data could not be reinitialized: {}", why));
@@ -92,6 +87,9 @@ final class Premises {
     void prepare(Operation operation, ServerProcess server, Programs programs, ServerSettings settings)
             throws OperationFailedException {
         WalLocation.noteBefore(operation, dataDirectory);
+        if (operation instanceof Operation.UpgradeStep step && step.kind() == Operation.UpgradeStep.Kind.CONVERT) {
+            DataAccess.repairMode(dataDirectory.path()); // pg_upgrade starts a server on it
+        }
         if (server.postmaster().isEmpty()) {
             ports.removeStaleLocks(settings);
             programs.refit(dataDirectory, settings.tools());

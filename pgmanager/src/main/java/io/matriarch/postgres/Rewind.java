@@ -169,6 +169,7 @@ public final class Rewind {
     private void rewind(Work work, UpstreamServer upstream, ServerSettings settings) throws OperationFailedException {
         LOG.info("running pg_rewind from {}", upstream.name());
         work.goOn();
+        DataAccess.repairMode(dataDirectory.path());
         ControlFile.Contents before = contents();
         boolean wasStandby = wasReplica(before.data());
         String walEnd = new WalOnDisk(dataDirectory.path()).find(before).map(end -> end.position().toString())

@@ -60,7 +60,7 @@ public final class Starter {
         work.goOn();
         killLeftovers();
         refuseHalfRewound();
-        Tablespaces.require(dataDirectory);
+        prepareDirectory();
         String state = control.read().map(c -> c.data().clusterState()).orElse("");
         if (state.equals("shut down in recovery") || state.equals("in archive recovery")) {
             // started without the signal file it would write on under the old timeline: two histories of one name
@@ -116,7 +116,7 @@ public final class Starter {
             throws OperationFailedException {
         work.goOn();
         killLeftovers();
-        Tablespaces.require(dataDirectory);
+        prepareDirectory();
         try {
             if (recovery.isPresent()) {
                 dataDirectory.markRecovery();
@@ -170,7 +170,7 @@ public final class Starter {
         killLeftovers();
         work.preparing(false);
         refuseHalfRewound();
-        Tablespaces.require(dataDirectory);
+        prepareDirectory();
         work.show(PostgresState.STARTING);
         try {
             dataDirectory.markStandby();
@@ -322,6 +322,22 @@ public final class Starter {
         } catch (SQLException e) {
             throw new OperationFailedException("the local server does not answer: " + e.getMessage(), e);
         }
+    }
+
+    private void prepareDirectory() throws OperationFailedException {
+        Tablespaces.require(dataDirectory);
+        Optional<String> foreign;
+        try {
+            foreign = DataAccess.foreignOwner(dataDirectory.realPath());
+        } catch (IOException e) {
+            throw new OperationFailedException("cannot prepare the start: " + e, e);
+        }
+        if (foreign.isPresent()) {
+            OperationFailedException failure = new OperationFailedException(foreign.get());
+            server.failures().exited(failure, foreign); // in place of the FATAL line, which names no cure
+            throw failure;
+        }
+        DataAccess.repairMode(dataDirectory.path());
     }
 
     private void refuseHalfRewound() throws OperationFailedException {

@@ -62,7 +62,7 @@
  * {@link ServerSettings}, {@link ValueText}, {@link ConfigCache}, {@link SettingsTree}, {@link SettingsWriter},
  * {@link AppliedSettings},
  *     {@link FileProbe}, {@link OwnConfig}
- * <li>Files: {@link DataDirectory}, {@link PidFile}, {@link WorkMarks}, {@link StagingDirectory},
+ * <li>Files: {@link DataDirectory}, {@link DataAccess}, {@link PidFile}, {@link WorkMarks}, {@link StagingDirectory},
  * {@link AsideDirectories}, {@link OldData}, {@link DurableFiles}
  * <li>The ports of the features: {@link Backups}, {@link BackupFiles}, {@link RestoreSite}, {@link UpgradeSite}
  * <li>What starts and rewinds need of backups and upgrades: {@link PgBackRestConfig}, {@link RestoreMark},

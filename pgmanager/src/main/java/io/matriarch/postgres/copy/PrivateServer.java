@@ -5,6 +5,7 @@ import io.matriarch.config.Internal;
 import io.matriarch.config.Redaction;
 import io.matriarch.postgres.Connections;
 import io.matriarch.postgres.ControlFile;
+import io.matriarch.postgres.DataAccess;
 import io.matriarch.postgres.DataDirectory;
 import io.matriarch.postgres.DurableFiles;
 import io.matriarch.postgres.GuardLaunch;
@@ -141,6 +142,7 @@ public final class PrivateServer {
             arguments.add("-b");
         }
         options.forEach((name, value) -> arguments.add("--" + name + "=" + value));
+        DataAccess.repairMode(data);
         postmaster = programs.builder(programs.command("postgres", arguments)).directory(data.toFile()).redirectErrorStream(true)
                 .redirectOutput(log().toFile()).start();
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Revision;
+import io.matriarch.doctor.ServerFacts;
 import io.matriarch.ha.Closed;
 import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Operation;
@@ -73,6 +74,9 @@ class ClosedStandbyIT extends TwoMembers {
         startClosed(b);
         assertEquals(Closed.INCONSISTENT, b.look().closed());
         assertEquals(Lsn.ZERO, b.look().position());
+        String segment = a.ask("SELECT pg_walfile_name('" + kept + "')");
+        TestMember.await("the facts tell how far the recovery is",
+                () -> segment.equals(b.postgres.facts().server().settings().get(ServerFacts.RECOVERING_SEGMENT)));
         long before = b.postmasterPid();
         assertTrue(b.postgres.begin(new Operation.Restart(Duration.ofMinutes(10), Optional.empty()), TestMember.now(), () -> true));
         b.awaitStatus("closed after a restart", status -> status.closed() != Closed.NO && ProcessTable.look(before).isEmpty());

@@ -79,6 +79,7 @@ class ExitCodesTest {
     @Test
     void oneFailedMemberFailsTheCommandButNotTheOthers() {
         world.replies.put("b", new Reply(503, "restart failed"));
+        world.replies.put("b/patroni", FakeWorld.replica(1, 1, ""));
         assertFailsUnlessPatronictl("restart batman --force");
         assertEquals("Success: restart on member c", world.lastLine());
     }

@@ -86,6 +86,8 @@ public final class FakeWorld {
     /** Before each read of the store. */
     public Runnable onRead = () -> { };
     public final Map<String, String> environment = new TreeMap<>();
+    /** What members that do not run publish as their state. */
+    final Map<String, String> states = new TreeMap<>();
     /** Members without a data directory. */
     public final List<String> empty = new ArrayList<>();
     public Timeline timeline = new Timeline(1);
@@ -274,7 +276,7 @@ public final class FakeWorld {
         Map<String, Object> tags = nofailover.contains(name) ? Map.of("nofailover", true) : Map.of();
         return new Member(new MemberName(name), new Revision(3 + (renewing ? looks++ : 0)), new Member.MemberRecord(
                 Optional.of("postgres://10.0.0." + (name.charAt(0) - 'a' + 1) + ":5432/postgres"),
-                Optional.of("http://" + name + ":8008/patroni"), "running",
+                Optional.of("http://" + name + ":8008/patroni"), states.getOrDefault(name, "running"),
                 locked ? leaderRole : empty.contains(name) ? PostgresRole.UNINITIALIZED : PostgresRole.REPLICA, "0.1.0", Optional.of(new Lsn(POSITION)),
                 locked ? Optional.empty() : Optional.of(new Lsn(POSITION)),
                 locked ? Optional.empty() : Optional.of(new Lsn(POSITION)),

@@ -83,6 +83,7 @@ class MemberCommandsTest {
         assertEquals(1, world.run("", "restart", "batman", "a", "--force"));
         assertEquals("Failed: another restart is already scheduled on member a\n", afterTable());
         world.reply = new MemberApi.Reply(503, "restart failed");
+        world.replies.put("a/patroni", new MemberApi.Reply(200, "{\"state\": \"running\"}"));
         assertEquals(1, world.run("", "restart", "batman", "a", "--force"));
         assertEquals("Failed: restart for member a, status code=503, (restart failed)\n", afterTable());
     }

@@ -3,10 +3,14 @@ package io.matriarch.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.ha.Operation;
 import io.matriarch.tools.cli.MemberApi.Reply;
+import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +46,102 @@ class RestartSequenceTest {
         world.replies.put(member + "/patroni", new Reply(503, "{\"state\": \"stopped\", \"role\": \"replica\"}"));
         world.replies.put(member + "/doctor", new Reply(200,
                 "{\"facts\": {\"server\": {\"running\": false, \"silence\": \"" + error + "\"}}}"));
+    }
+
+    private void stillStarts(String member) {
+        world.replies.put(member + "/restart", new Reply(503, Operation.Restart.STILL_STARTING));
+        world.replies.put(member + "/patroni", new Reply(503, "{\"state\": \"starting\"}"));
+    }
+
+    private void atSecondLook(Runnable change) {
+        AtomicInteger looks = new AtomicInteger();
+        world.onRequest = () -> {
+            if (world.requests.get(world.requests.size() - 1).contains(" patroni ") && looks.incrementAndGet() == 2) {
+                change.run();
+            }
+        };
+    }
+
+    @Test
+    void aSlowStartIsAwaited() {
+        stillStarts("b");
+        atSecondLook(() -> {
+            assertEquals(List.of("b"), restarted());
+            world.replies.remove("b/patroni");
+        });
+        assertEquals(0, restart(), world::err);
+        assertEquals(List.of("b", "c", "a"), restarted());
+        assertTrue(world.out().contains("Success: restart on member b"), world.out());
+    }
+
+    @Test
+    void aSlowStartThatFailsSkipsTheRest() {
+        stillStarts("b");
+        atSecondLook(() -> staysDown("b", "", FATAL));
+        assertEquals(1, restart());
+        assertEquals(List.of("b"), restarted());
+        assertTrue(world.out().contains("PostgreSQL did not start on b: " + FATAL), world.out());
+    }
+
+    @Test
+    void aSlowStartIsAwaitedOnlyWhileItMakesProgress() {
+        stillStarts("b");
+        AtomicInteger looks = new AtomicInteger();
+        world.onRequest = () -> {
+            if (world.requests.get(world.requests.size() - 1).contains(" doctor ")) {
+                world.replies.put("b/doctor", new Reply(200, """
+                        {"facts": {"server": {"running": true, "settings": {"recovering_segment": "%024X"}}}}"""
+                        .formatted(Math.min(3, looks.incrementAndGet()))));
+            }
+        };
+        assertEquals(List.of("skipped", "unknown", "skipped"),
+                world.json(1, "--timeout", "1s", "restart", "batman", "--force").findValuesAsText("outcome"));
+        assertEquals(List.of("b"), restarted());
+        assertTrue(looks.get() > 3, looks::toString);
+    }
+
+    @Test
+    void aTimeoutOfTheStartIsNotExtended() {
+        stillStarts("b");
+        atSecondLook(() -> world.replies.remove("b/patroni"));
+        assertEquals(1, world.run("", "restart", "batman", "--force", "--timeout", "5"));
+        assertEquals(List.of("b"), restarted());
+    }
+
+    @Test
+    void aServerThatWasStartingAlreadyIsRestartedAfterwards() {
+        world.states.put("b", "starting");
+        stillStarts("b");
+        atSecondLook(() -> world.replies.keySet().removeIf(key -> key.startsWith("b/")));
+        assertEquals(0, restart(), world::err);
+        assertEquals(List.of("b", "b", "c", "a"), restarted());
+    }
+
+    @Test
+    void theOutcomeOnAnUnreachableMemberIsUnknown() {
+        world.replies.put("b/restart", new Reply(503, "restart failed"));
+        world.onRequest = () -> world.apiFailure = Optional.of(new IOException("connection refused"));
+        assertEquals(1, restart());
+        assertEquals("Skipped: restart for member a (it is unknown whether PostgreSQL starts on b)", world.lastLine());
+    }
+
+    @Test
+    void aFailureWithoutAStoppedServerHasAnUnknownOutcome() {
+        staysDown("b", "restart failed", "");
+        for (String status : List.of("{\"state\": \"restarting\"}", "Bad Gateway")) {
+            world.replies.put("b/patroni", new Reply(503, status));
+            assertEquals(List.of("skipped", "unknown", "skipped"),
+                    world.json(1, "restart", "batman", "--force").findValuesAsText("outcome"), status);
+        }
+    }
+
+    @Test
+    void patronictlDoesNotWaitForAStart() {
+        world.program = "patronictl";
+        stillStarts("b");
+        assertEquals(0, restart());
+        assertEquals(List.of("a", "b", "c"), restarted());
+        assertTrue(world.out().contains("status code=503, (postgres is still starting)"), world.out());
     }
 
     @Test

@@ -45,6 +45,8 @@ public record ServerFacts(boolean running, String silence, long version, String 
 
     /** The key of {@code settings} that is {@code on} if the member has no rewind user of its own. */
     public static final String REWINDS_AS_SUPERUSER = "rewinds_as_superuser";
+    /** The key of {@code settings} with the WAL segment of a recovery that accepts no connections yet. */
+    public static final String RECOVERING_SEGMENT = "recovering_segment";
 
     /** Creates the facts of a server without logged errors. */
     public ServerFacts(boolean running, String silence, long version, String programs, boolean replica,

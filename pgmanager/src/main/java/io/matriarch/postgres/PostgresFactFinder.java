@@ -26,6 +26,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Finds out for the doctor how the local server is, and whether this member may log in to others. Any thread; each call ends within seconds. */
 public final class PostgresFactFinder {
@@ -33,6 +35,7 @@ public final class PostgresFactFinder {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final Duration LOG_PATIENCE = Duration.ofMillis(300);
     private static final LogEntries NO_ENTRIES = new LogEntries("stderr", List.of());
+    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
     /** Too many connections, starting up or shutting down. */
     private static final Set<String> PASSING = Set.of("53300", "57P03");
 
@@ -151,8 +154,19 @@ public final class PostgresFactFinder {
                 return stopped();
             }
             List<Failure> refusal = Failure.ofLogin(told(e), e.getSQLState()).stream().toList();
-            return ServerFacts.without(true, told(e)).withFailures(refusal);
+            return ServerFacts.without(true, told(e)).withFailures(refusal).withSettings(recovery());
         }
+    }
+
+    /** Without a session, only the title of the startup process shows that a recovery advances. */
+    private Map<String, String> recovery() {
+        for (ServerChildren.Child child : server.children().others()) {
+            Matcher segment = SEGMENT.matcher(child.description());
+            if (child.is("startup") && segment.find()) {
+                return Map.of(ServerFacts.RECOVERING_SEGMENT, segment.group());
+            }
+        }
+        return Map.of();
     }
 
     private ServerFacts stopped() {

@@ -10,34 +10,98 @@ import io.matriarch.doctor.ServerFacts;
 import io.matriarch.tools.cli.CtlSession;
 import io.matriarch.tools.cli.Pause;
 import io.matriarch.tools.cli.ServerAnswer;
+import io.matriarch.tools.cli.Waiting;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 
-/** Finds out whether a restart has failed because PostgreSQL does not start. */
-final class FailedStart {
+/**
+ * A restart after which PostgreSQL is not known to run, and how a command finds that out.
+ *
+ * @param outcome {@code FAILED} if the server did not start, and otherwise {@code UNKNOWN}
+ * @param detail  PostgreSQL's error, or why the outcome is unknown
+ */
+record FailedStart(OrderOutcome outcome, String detail) {
 
     /** The agent keeps trying, and reports the error only between two attempts. */
     private static final int LOOKS = 3;
     private static final long BETWEEN_LOOKS_MILLIS = 300;
+    private static final Duration WITHOUT_PROGRESS = Duration.ofMinutes(2);
     private static final String RUNNING = PostgresState.RUNNING.wire();
     private static final Set<String> WITHOUT_SERVER = Set.of(PostgresState.STOPPED.wire(), PostgresState.CRASHED.wire(),
             PostgresState.START_FAILED.wire(), PostgresState.RESTART_FAILED.wire());
+    private static final FailedStart NO_STATE = unknown("the member does not tell its state");
 
-    private FailedStart() {
+    static FailedStart unknown(String why) {
+        return new FailedStart(OrderOutcome.UNKNOWN, why);
     }
 
     /**
-     * Returns PostgreSQL's error, or where to find it. Empty if the restart has failed for another reason.
+     * Examines a member whose restart has failed. Empty if that was for another reason.
      *
      * @param wasStopped whether the member may have stopped a running server for this request
      */
-    static Optional<String> on(CtlSession session, Member member, boolean wasStopped) {
+    static Optional<FailedStart> on(CtlSession session, Member member, boolean wasStopped) {
+        Optional<String> state;
         try {
-            if (state(session, member).orElse(RUNNING).equals(RUNNING)) {
-                return Optional.empty();
+            state = state(session, member);
+        } catch (IOException e) {
+            session.terminal().warning("member " + member.name() + " cannot be asked why: " + e.getMessage());
+            return wasStopped ? Optional.of(unknown("the member cannot be asked")) : Optional.empty();
+        }
+        if (state.isEmpty()) {
+            return wasStopped ? Optional.of(NO_STATE) : Optional.empty();
+        }
+        return inState(session, member, state.get(), wasStopped);
+    }
+
+    /** Waits for a server that is still starting, while its recovery advances. Empty if it runs then. */
+    static Optional<FailedStart> await(CtlSession session, Member member) {
+        AtomicReference<Optional<String>> state = new AtomicReference<>(Optional.empty());
+        Duration limit = session.timeout().orElse(WITHOUT_PROGRESS);
+        Optional<String> stuck = Waiting.of(session.terminal()).whileProgressing(limit, () -> {
+            try {
+                state.set(state(session, member));
+                return state.get().filter(now -> !now.equals(RUNNING) && !WITHOUT_SERVER.contains(now))
+                        .map(now -> member.name() + ": " + ControlCharacters.escape(now) + recovery(session, member));
+            } catch (IOException e) {
+                return Optional.of(member.name() + " cannot be asked");
             }
+        });
+        if (stuck.isPresent()) {
+            return Optional.of(unknown("no progress for " + limit.toSeconds() + " s (" + stuck.get() + ")"));
+        }
+        return state.get().isEmpty() ? Optional.of(NO_STATE) : inState(session, member, state.get().get(), true);
+    }
+
+    private static String recovery(CtlSession session, Member member) {
+        try {
+            return ServerAnswer.read(get(session, member, "doctor"))
+                    .map(server -> server.settings().get(ServerFacts.RECOVERING_SEGMENT))
+                    .map(segment -> ", at WAL segment " + ControlCharacters.escape(segment)).orElse("");
+        } catch (IOException e) {
+            return ", progress unknown";
+        }
+    }
+
+    private static Optional<FailedStart> inState(CtlSession session, Member member, String state, boolean wasStopped) {
+        if (state.equals(RUNNING)) {
+            return Optional.empty();
+        }
+        Optional<String> error = error(session, member, wasStopped);
+        if (error.isPresent() || !wasStopped) {
+            return error.map(text -> new FailedStart(OrderOutcome.FAILED, text));
+        }
+        return Optional.of(WITHOUT_SERVER.contains(state)
+                ? new FailedStart(OrderOutcome.FAILED, "the cause is unknown; see matriarch explain")
+                : unknown("its state is " + ControlCharacters.escape(state)));
+    }
+
+    private static Optional<String> error(CtlSession session, Member member, boolean wasStopped) {
+        try {
             for (int look = 0; look < LOOKS; look++) {
                 Optional<ServerFacts> server = ServerAnswer.read(get(session, member, "doctor"));
                 // Unless the server ran until now, a logged failure alone may be that of an earlier clone or rewind.
@@ -51,7 +115,7 @@ final class FailedStart {
         } catch (IOException e) {
             session.terminal().warning("member " + member.name() + " cannot be asked why: " + e.getMessage());
         }
-        return wasStopped ? Optional.of("the cause is unknown; see matriarch explain") : Optional.empty();
+        return Optional.empty();
     }
 
     /** Whether the member says now that its server is down, so that a restart would stop nothing. */

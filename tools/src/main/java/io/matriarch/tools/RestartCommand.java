@@ -222,33 +222,60 @@ final class RestartCommand extends PatroniCommand implements Callable<Integer> {
         };
     }
 
-    /** Returns PostgreSQL's error if the restart has failed because the server does not start. */
-    private static Optional<String> startError(CtlSession session, Member member, MemberApi.Reply reply) {
+    /** Returns empty unless the restart may have left the member without a running server. */
+    private Optional<FailedStart> failedStart(CtlSession session, Member member, MemberApi.Reply reply) {
         if (session.isPatronictl() || reply.status() != UNAVAILABLE || !outcome(reply).isFailure()) {
             return Optional.empty();
         }
+        if (isStarting(session, reply)) {
+            return timeout.isPresent() ? Optional.of(FailedStart.unknown("it has not started within --timeout"))
+                    : FailedStart.await(session, member);
+        }
         boolean ran = member.record().state().equals(PostgresState.RUNNING.wire());
         return FailedStart.on(session, member, ran && reply.text().equals(RESTART_FAILED));
+    }
+
+    private static boolean isStarting(CtlSession session, MemberApi.Reply reply) {
+        return !session.isPatronictl() && reply.status() == UNAVAILABLE && reply.text().equals(STILL_STARTING);
+    }
+
+    /** Returns the reason for skipping the other members. */
+    private static String report(Terminal terminal, Member member, FailedStart start) {
+        if (start.outcome() == OrderOutcome.UNKNOWN) {
+            terminal.line("Unknown: restart for member " + member.name() + ": " + start.detail());
+            terminal.line("See 'matriarch explain'. When PostgreSQL runs there, restart any skipped members.");
+            return "it is unknown whether PostgreSQL starts on " + member.name();
+        }
+        String reason = "PostgreSQL did not start on " + member.name();
+        terminal.line("Failed: " + reason + ": " + start.detail());
+        terminal.line("Remove the cause, for a parameter with 'matriarch edit-config'."
+                + " The agent then starts it, except during a pause.");
+        return reason;
     }
 
     private static String skipped(Member member, String why) {
         return "Skipped: restart for member " + member.name() + " (" + why + ")";
     }
 
-    /** Returns why no further server may be stopped: the same settings would leave it down as well. */
+    /** Returns why no further server may be stopped: the same settings might leave it down as well. */
     private Optional<String> restart(CtlSession session, MemberOrder order, Member member, Map<String, Object> body) {
         if (force && body.containsKey("schedule") && member.record().extra().containsKey("scheduled_restart")) {
             order.report(member, order.send(member, "DELETE", "restart", Map.of()), "flush scheduled restart", true);
         }
         MemberApi.Reply reply = sendWhenIdle(session, order, member, body);
-        Optional<String> error = startError(session, member, reply);
-        if (error.isPresent()) {
-            String reason = "PostgreSQL did not start on " + member.name();
-            order.record(member, OrderOutcome.FAILED, reply.text() + ": " + error.get());
-            session.terminal().line("Failed: " + reason + ": " + error.get());
-            session.terminal().line("Remove the cause, for a parameter with 'matriarch edit-config'."
-                    + " The agent then starts it, except during a pause.");
-            return Optional.of(reason);
+        Optional<FailedStart> failed = failedStart(session, member, reply);
+        boolean wasStarting = member.record().state().equals(PostgresState.STARTING.wire());
+        if (failed.isEmpty() && wasStarting && isStarting(session, reply)) {
+            // That start was an earlier one, for which the member has refused the request.
+            reply = sendWhenIdle(session, order, member, body);
+            failed = failedStart(session, member, reply);
+        }
+        if (failed.isPresent()) {
+            order.record(member, failed.get().outcome(), reply.text() + ": " + failed.get().detail());
+            return Optional.of(report(session.terminal(), member, failed.get()));
+        }
+        if (isStarting(session, reply)) {
+            reply = new MemberApi.Reply(OK, "restarted successfully");
         }
         OrderOutcome outcome = outcome(reply);
         order.record(member, outcome, reply.text());

@@ -64,6 +64,11 @@ public record Waiting(Consumer<String> report, Duration betweenReports, LongSupp
         return poll(limit, text -> false, () -> obstacle.get().flatMap(Waiting::pending));
     }
 
+    /** Polls until there is no obstacle, or no new one has appeared within the limit. Returns the last obstacle. */
+    public Optional<String> whileProgressing(Duration limit, Supplier<Optional<String>> obstacle) {
+        return poll(limit, new HashSet<String>()::add, () -> obstacle.get().flatMap(Waiting::pending));
+    }
+
     /** Polls at least twice: on a busy machine, the first poll may use up the limit to load the HTTP client. */
     private Optional<String> poll(Duration limit, Predicate<String> isProgress, Supplier<Optional<Pending>> poll) {
         String reported = "";

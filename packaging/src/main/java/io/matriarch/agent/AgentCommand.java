@@ -6,6 +6,7 @@ import io.matriarch.config.ConfigReport;
 import io.matriarch.config.DynamicCheck;
 import io.matriarch.config.LoadedConfig;
 import io.matriarch.config.RoleOptions;
+import io.matriarch.postgres.IgnoredParameters;
 import io.matriarch.postgres.Volumes;
 import io.matriarch.tools.ConfigDraft;
 import java.io.IOException;
@@ -76,6 +77,8 @@ final class AgentCommand implements Callable<Integer> {
         }
         if (validate || print) {
             loaded.warnings().forEach(System.err::println);
+            IgnoredParameters.of(loaded.config(), loaded.config().bootstrap().dcs())
+                    .forEach(ignored -> System.err.println(ignored.warning(loaded.config().scope())));
             if (print) {
                 System.out.print(ConfigReport.render(loaded));
             }

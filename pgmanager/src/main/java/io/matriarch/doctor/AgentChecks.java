@@ -35,6 +35,12 @@ final class AgentChecks {
             }
             agent.ignored().forEach(remark -> found.add(Check.CONFIG_IGNORED, Severity.WARNING, name, remark + ".",
                     Remedy.run("Correct the file, then", "matriarch reload " + Words.shell(cluster.cluster()) + " " + Words.shell(name))));
+            for (IgnoredParameter parameter : agent.ignoredParameters()) {
+                if (!parameter.local().equals(parameter.cluster())) {
+                    found.add(Check.CONFIG_IGNORED, Severity.WARNING, name, parameter.meaning(),
+                            parameter.remedy(cluster.cluster()));
+                }
+            }
             if (!agent.founding().isEmpty()) {
                 found.add(Check.BOOTSTRAP_DIFFERS, Severity.HINT, name, "bootstrap.dcs was changed after the cluster was bootstrapped, so the change has no effect: "
                         + String.join(", ", agent.founding()) + ".", Remedy.run("matriarch edit-config"));

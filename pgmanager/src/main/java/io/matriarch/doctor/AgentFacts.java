@@ -18,10 +18,21 @@ import java.util.Optional;
  * @param certificates with their ends
  * @param failedHooks  the callbacks and hooks whose last run failed
  * @param unsuspendable the name of this primary's {@link SuspensionObstacle}; empty if none is known
+ * @param ignoredParameters the local parameters that only the dynamic configuration may set
  */
 public record AgentFacts(Optional<String> open, List<String> readable, List<String> ignored, boolean unguarded, String trouble,
                          List<String> strangers, String pgpass, List<String> founding, Optional<Long> pausedFor,
-                         List<Certificate> certificates, List<FailedHook> failedHooks, String unsuspendable) {
+                         List<Certificate> certificates, List<FailedHook> failedHooks, String unsuspendable,
+                         List<IgnoredParameter> ignoredParameters) {
+
+    /** Without ignored parameters. */
+    public AgentFacts(Optional<String> open, List<String> readable, List<String> ignored, boolean unguarded,
+                      String trouble, List<String> strangers, String pgpass, List<String> founding,
+                      Optional<Long> pausedFor, List<Certificate> certificates, List<FailedHook> failedHooks,
+                      String unsuspendable) {
+        this(open, readable, ignored, unguarded, trouble, strangers, pgpass, founding, pausedFor, certificates,
+                failedHooks, unsuspendable, List.of());
+    }
 
     /** Without an obstacle to a suspension. */
     public AgentFacts(Optional<String> open, List<String> readable, List<String> ignored, boolean unguarded,

@@ -48,7 +48,8 @@ public final class PublicFacts {
                         + " --validate-config FILE"),
                 agent.unguarded(), agent.trouble(), replaced(agent.strangers(), "servers outside this cluster"), agent.pgpass(),
                 replaced(agent.founding(), "one or more keys"), agent.pausedFor(), agent.certificates(),
-                agent.failedHooks().stream().map(FailedHook::withoutOutput).toList(), agent.unsuspendable());
+                agent.failedHooks().stream().map(FailedHook::withoutOutput).toList(), agent.unsuspendable(),
+                agent.ignoredParameters());
     }
 
     private static Link link(Link link) {

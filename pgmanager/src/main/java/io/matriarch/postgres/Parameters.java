@@ -163,21 +163,35 @@ public record Parameters(Map<String, String> controlled, SortedMap<String, Strin
     private static String walKeepSize(Map<String, String> dynamic, List<String> warnings) {
         String size = dynamic.get("wal_keep_size");
         if (size != null) {
-            Optional<BigInteger> megabytes = ValueText.megabytes(size).filter(m -> m.longValue() >= 16 && m.longValue() <= Integer.MAX_VALUE);
-            if (megabytes.isPresent()) {
-                return megabytes.get() + "MB";
-            }
-            warnings.add("value '" + size + "' of parameter wal_keep_size is not allowed; using 128MB");
-            return "128MB";
+            return choose(new Rule("wal_keep_size", "128MB", Parameters::keptSize), size, warnings);
         }
-        String segments = dynamic.get("wal_keep_segments");
-        if (segments != null && segments.strip().matches("[1-9]\\d{0,8}")) {
-            return Long.parseLong(segments.strip()) * 16 + "MB";
-        }
-        return "128MB";
+        return keptSegments(dynamic.getOrDefault("wal_keep_segments", "")).orElse("128MB");
     }
 
-    private static boolean isWalKeep(String name) {
+    private static Optional<String> keptSize(String given) {
+        return ValueText.megabytes(given).filter(m -> m.longValue() >= 16 && m.longValue() <= Integer.MAX_VALUE)
+                .map(megabytes -> megabytes + "MB");
+    }
+
+    private static Optional<String> keptSegments(String given) {
+        return Optional.of(given.strip()).filter(count -> count.matches("[1-9]\\d{0,8}"))
+                .map(count -> Long.parseLong(count) * 16 + "MB");
+    }
+
+    /** Checks whether only the dynamic configuration can set a parameter. */
+    static boolean isClusterWide(String name) {
+        return isWalKeep(name) || RULES.stream().anyMatch(rule -> rule.name.equals(name));
+    }
+
+    /** Returns the normal form of such a parameter's value; empty if the value is not allowed. */
+    static Optional<String> clusterWide(String name, String given) {
+        if (isWalKeep(name)) {
+            return name.equals("wal_keep_size") ? keptSize(given) : keptSegments(given);
+        }
+        return RULES.stream().filter(rule -> rule.name.equals(name)).findFirst().orElseThrow().reads.apply(given);
+    }
+
+    static boolean isWalKeep(String name) {
         return name.equals("wal_keep_size") || name.equals("wal_keep_segments");
     }
 

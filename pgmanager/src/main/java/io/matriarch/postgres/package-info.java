@@ -60,7 +60,7 @@
  * {@link UnixSocketFactory}, {@link EncryptedKeyFactory}, {@link CatalogRows}
  * <li>Configuration files: {@link ConfigurationFiles}, {@link SettingsFile}, {@link Parameters}, {@link KnownParameters},
  * {@link ServerSettings}, {@link ValueText}, {@link ConfigCache}, {@link SettingsTree}, {@link SettingsWriter},
- * {@link AppliedSettings},
+ * {@link AppliedSettings}, {@link IgnoredParameters},
  *     {@link FileProbe}, {@link OwnConfig}
  * <li>Files: {@link DataDirectory}, {@link DataAccess}, {@link PidFile}, {@link WorkMarks}, {@link StagingDirectory},
  * {@link AsideDirectories}, {@link OldData}, {@link DurableFiles}

@@ -10,6 +10,7 @@ import io.matriarch.config.RestApiConfig;
 import io.matriarch.doctor.AgentFacts;
 import io.matriarch.ha.StandbyCluster;
 import io.matriarch.loop.NodeStatus;
+import io.matriarch.postgres.IgnoredParameters;
 import io.matriarch.postgres.LocalPostgres;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -51,7 +52,9 @@ final class AgentLook {
                 .orElse(""),
                 view.isPresent() ? founding(config, view.get()) : List.of(), pausedFor, known.certificates(),
                 server.map(local -> local.facts().failedHooks(journal)).orElse(List.of()),
-                server.flatMap(local -> local.facts().suspensionObstacle()).map(Enum::name).orElse(""));
+                server.flatMap(local -> local.facts().suspensionObstacle()).map(Enum::name).orElse(""),
+                view.filter(read -> read.initialize().isPresent())
+                        .map(read -> IgnoredParameters.of(config, read.config().document())).orElse(List.of()));
     }
 
     /** Where everybody may send orders; an address of this machine alone is no matter. */

@@ -27,9 +27,8 @@ final class MeshChecks {
         cluster.each(MemberFacts::mesh, (name, mesh) -> mesh.links().stream()
                 .filter(link -> cluster.members().containsKey(new MemberName(link.member())) || cluster.answersOthers(new MemberName(link.member())))
                 .forEach(link -> {
-                    boolean runs = runs(cluster, new MemberName(link.member()));
                     if (!RestPortChecks.isBlocked(cluster, new MemberName(link.member()))) {
-                        ports(cluster, name, link, runs, found);
+                        ports(cluster, name, link, found);
                     }
                     link.ahead().map(Duration::ofMillis).filter(ahead -> ahead.compareTo(EXACT) > 0).ifPresent(ahead ->
                             found.add(Check.CLOCK_OFFSET, Severity.WARNING, new MemberName(link.member()), "This member's clock is " + Words.time(ahead)
@@ -93,12 +92,21 @@ final class MeshChecks {
                 && cluster.view().member(name).filter(member -> member.record().state().equals(PostgresState.RUNNING.wire())).isPresent();
     }
 
-    private static void ports(ClusterFacts cluster, MemberName name, Link link, boolean runs, Findings found) {
+    /**
+     * Returns whether a member's server listened while its port was probed. Its key and its status are older than the
+     * probe, whereas its agent looks at the server at the same time.
+     */
+    private static boolean listenedAtProbe(ClusterFacts cluster, MemberName name) {
+        return runs(cluster, name) && (cluster.server(name).map(ServerFacts::answers).orElse(true)
+                || cluster.failure(name, Failure.LOGIN).isPresent());
+    }
+
+    private static void ports(ClusterFacts cluster, MemberName name, Link link, Findings found) {
         Map<String, String> closed = new LinkedHashMap<>();
         boolean isExpired = ExpiredCertificates.blockRestApi(cluster, new MemberName(link.member()));
         closed.put("the REST API", isExpired ? "" : link.rest());
         closed.put("the Raft port", link.raft());
-        closed.put("PostgreSQL", runs ? link.postgres() : "");
+        closed.put("PostgreSQL", listenedAtProbe(cluster, new MemberName(link.member())) ? link.postgres() : "");
         closed.values().removeIf(String::isEmpty);
         if (!closed.isEmpty()) {
             found.add(Check.NET_PARTIAL, Severity.CRITICAL, name, "This member cannot reach " + String.join(", ", closed.keySet()).replaceFirst(", ([^,]+)$",

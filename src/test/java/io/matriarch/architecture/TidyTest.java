@@ -92,7 +92,7 @@ class TidyTest {
                     "config", "platform", "postgres.backup")),
             Map.entry("tools.report", Set.of("tools.cli", "tools.deploy.hosts", "cluster", "config", "platform")),
             Map.entry("tools.diagnose", Set.of("identity", "tools.cli", "tools.roll", "cluster", "config", "dcs",
-                    "doctor", "explain", "rest")),
+                    "doctor", "explain", "rest", "tls")),
             Map.entry("tools.bench", Set.of("platform", "tools.drill", "config")),
             Map.entry("tools.bench.size", Set.of("tools.bench", "tools.drill", "config")),
             Map.entry("tools.roll", Set.of("tools.cli", "doctor", "rest", "raft", "dcs", "store", "cluster", "config")),

@@ -133,8 +133,8 @@ class ExplanationTest {
                 What is wrong:
                   node1 is unreachable from here.
                 To do:
-                  check the network; start node1 if it is down, which loses nothing: \
-                systemctl start matriarch (on node1)
+                  check the network, disk space and certificates; start node1 if it is down, \
+                which loses nothing: systemctl start matriarch (on node1)
                 Replicas:
                   node1  unreachable
                   node3  streaming, 0 bytes behind
@@ -192,8 +192,8 @@ class ExplanationTest {
                 What is wrong:
                   node1 is unreachable from here.
                 To do:
-                  check the network; start node1 if it is down, which loses nothing: \
-                systemctl start matriarch (on node1)
+                  check the network, disk space and certificates; start node1 if it is down, \
+                which loses nothing: systemctl start matriarch (on node1)
                   or see what a promotion of node2 would lose: matriarch failover main --candidate node2 --plan
                 """);
     }
@@ -218,6 +218,7 @@ class ExplanationTest {
 
     @Test
     void theMajorityIsLost() {
+        facts.clear(); // those of the fixture have no Raft peer
         majority = false;
         silent("node1");
         silent("node3");
@@ -230,11 +231,12 @@ class ExplanationTest {
                   node1 is unreachable from here.
                   node3 is unreachable from here.
                 To do:
-                  check the network; start node1 if it is down, which loses nothing: \
-                systemctl start matriarch (on node1)
-                  check the network; start node3 if it is down, which loses nothing: \
-                systemctl start matriarch (on node3)
-                  check the network: every Raft voter must be running and reachable at its raft.self_addr: matriarch raft status
+                  check the network, disk space and certificates; start node1 if it is down, \
+                which loses nothing: systemctl start matriarch (on node1)
+                  check the network, disk space and certificates; start node3 if it is down, \
+                which loses nothing: systemctl start matriarch (on node3)
+                  check the network, disk space and certificates: each Raft voter must answer \
+                at its raft.self_addr: matriarch raft status
                 """);
     }
 
@@ -255,10 +257,10 @@ class ExplanationTest {
                   node3 is unreachable from here.
                 To do:
                   node1: Enlarge the disk, or find files to remove (never from pg_wal): du -xh --max-depth=2 /data | sort -h | tail (on node1)
-                  check the network; start node2 if it is down, which loses nothing: \
-                systemctl start matriarch (on node2)
-                  check the network; start node3 if it is down, which loses nothing: \
-                systemctl start matriarch (on node3)
+                  check the network, disk space and certificates; start node2 if it is down, \
+                which loses nothing: systemctl start matriarch (on node2)
+                  check the network, disk space and certificates; start node3 if it is down, \
+                which loses nothing: systemctl start matriarch (on node3)
                 """);
     }
 
@@ -293,7 +295,8 @@ class ExplanationTest {
                 What is wrong:
                   The Raft leader gets no response from the voter witness:2380.
                 To do:
-                  check the network: every Raft voter must be running and reachable at its raft.self_addr: matriarch raft status
+                  check the network, disk space and certificates: each Raft voter must answer \
+                at its raft.self_addr: matriarch raft status
                 Replicas:
                   node2  streaming, 0 bytes behind
                   node3  streaming, 0 bytes behind
@@ -408,8 +411,8 @@ class ExplanationTest {
                 What is wrong:
                   node1 is unreachable from here.
                 To do:
-                  check the network; start node1 if it is down, which loses nothing: \
-                systemctl start matriarch (on node1)
+                  check the network, disk space and certificates; start node1 if it is down, \
+                which loses nothing: systemctl start matriarch (on node1)
                 Its last events:
                   02:00:00.000  node1  LEADING  is the primary: writes are accepted
                 """, String.join("\n", lost.lines()) + "\n");

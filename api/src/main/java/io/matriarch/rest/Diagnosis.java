@@ -78,7 +78,7 @@ public record Diagnosis(List<Finding> findings, int examined, Map<String, String
     public static Diagnosis withoutStore(String why) {
         return new Diagnosis(List.of(new Finding(Check.QUORUM_MARGIN, Severity.CRITICAL, Optional.empty(),
                 "Too few Raft peers respond, and without a majority no member can lead or take over: " + why + ".",
-                Remedy.run("Check the network between the nodes and, on each whose agent is down",
+                Remedy.run("Check " + Remedy.CAUSES_OF_SILENCE + " and, on each node whose agent is down",
                         "systemctl start matriarch"))),
                 0, Map.of());
     }

@@ -2,6 +2,7 @@ package io.matriarch.rest;
 
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.doctor.Finding;
 import io.matriarch.explain.MemberStatus;
 import io.matriarch.explain.Messages;
 import java.io.IOException;
@@ -30,6 +31,12 @@ public final class ExplanationWithoutStore {
      * @param events   the answer to {@code GET /events}
      */
     public static Explanation of(String cluster, String why, String document, String events, ZoneId zone) {
+        return of(cluster, why, document, events, zone, List.of());
+    }
+
+    /** The same with the causes that were found on this host. */
+    public static Explanation of(String cluster, String why, String document, String events, ZoneId zone,
+                                 List<Finding> causes) {
         Map<?, ?> status = object(document);
         Object name = status.get("patroni") instanceof Map<?, ?> agent ? agent.get("name") : "this node";
         boolean suspended = MemberStatus.of(status).filter(MemberStatus::suspended).isPresent();
@@ -49,7 +56,12 @@ public final class ExplanationWithoutStore {
             known.subList(Math.max(0, known.size() - EVENTS), known.size()).forEach(event -> lines.add("  " + TIME.format(event.at().atZone(zone)) + "  "
                     + event.member() + "  " + event.name() + "  " + event.text()));
         }
+        if (!causes.isEmpty()) {
+            lines.add("What is wrong:");
+            causes.forEach(cause -> lines.add("  " + cause.meaning()));
+        }
         lines.add("To do:");
+        causes.forEach(cause -> lines.add("  " + cause.remedy()));
         lines.add("  restore access to the store: " + why);
         return new Explanation(lines, leads ? 1 : 3);
     }

@@ -13,13 +13,8 @@ import io.matriarch.raft.GroupStatus;
 import io.matriarch.raft.GroupStatus.PeerStatus;
 import io.matriarch.rest.Measurement;
 import io.matriarch.rest.Measurement.Metric;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
+import io.matriarch.tls.CertificateEnd;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,13 +25,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** What this agent has to tell {@code /metrics} beyond Patroni's figures. Threads: any. */
 final class Figures implements Function<RestApiConfig, List<Measurement>> {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Figures.class);
     private static final double MILLIS = 1000.0;
     private static final double NANOS = 1e9;
 
@@ -114,15 +106,6 @@ final class Figures implements Function<RestApiConfig, List<Measurement>> {
 
     /** The earliest end of a certificate in a file. */
     private static Optional<Double> end(Path file) {
-        if (!Files.isRegularFile(file)) { // a pipe would block every request for the metrics
-            return Optional.empty();
-        }
-        try (InputStream in = Files.newInputStream(file)) {
-            return CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
-                    .map(c -> ((X509Certificate) c).getNotAfter().getTime() / MILLIS).min(Double::compare);
-        } catch (IOException | GeneralSecurityException e) {
-            LOG.debug("{} has no certificate that could be measured", file, e);
-            return Optional.empty();
-        }
+        return CertificateEnd.of(file).map(end -> end.toEpochMilli() / MILLIS);
     }
 }

@@ -72,11 +72,11 @@ final class AgentChecks {
 
     private static void end(Instant now, MemberName name, Certificate certificate, Findings found) {
         Duration left = Duration.between(now, Instant.ofEpochSecond(certificate.ends()));
-        if (left.compareTo(MONTH) < 0) {
-            String meaning = "The certificate of " + certificate.of() + " "
-                    + (left.isNegative() ? "has expired" : "expires in " + Words.time(left)) + ".";
+        SilentVoters.expired(Optional.of(name), certificate, now).ifPresent(found::add);
+        if (!left.isNegative() && left.compareTo(MONTH) < 0) {
+            String meaning = "The certificate of " + certificate.of() + " expires in " + Words.time(left) + ".";
             found.add(new Finding(Check.CERT_END, left.compareTo(WEEK) < 0 ? Severity.CRITICAL : Severity.WARNING,
-                    Optional.of(name), meaning, ExpiredCertificates.remedy(certificate.file()), !left.isNegative()));
+                    Optional.of(name), meaning, ExpiredCertificates.remedy(certificate.file()), true));
         }
     }
 

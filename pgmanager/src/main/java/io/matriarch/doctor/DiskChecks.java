@@ -17,8 +17,6 @@ final class DiskChecks {
     private static final long LITTLE = 512 * Words.MIB;
     private static final Duration NOW = Duration.ofHours(4);
     private static final Duration SOON = Duration.ofDays(1);
-    /** The peer stops soon below it. */
-    private static final long FOR_RAFT = 64 * Words.MIB;
     private static final long SLOW_MILLIS = 20;
     private static final long STUCK_MILLIS = 1000;
 
@@ -29,11 +27,9 @@ final class DiskChecks {
         cluster.each(MemberFacts::disks, (name, disks) -> {
             disks.volumes().stream().filter(volume -> !volume.holds().equals(DiskFacts.RAFT)).filter(volume -> isFirst(disks, volume))
                     .forEach(volume -> room(name, volume, RetainedWal.cause(cluster, name, found).filter(cause -> holdsWal(disks, volume)), found));
-            disks.volume(DiskFacts.RAFT).filter(volume -> volume.free() < FOR_RAFT)
-                    .ifPresent(volume -> found.add(Check.RAFT_SPACE, Severity.CRITICAL, name,
-                    "The disk of the Raft log has " + Words.bytes(volume.free()) + " of free space, and the Raft peer stops when the disk is full.",
-                    Remedy.run("Free space on that disk",
-                    "df -h " + Words.shell(volume.path())).on(name)));
+            disks.volume(DiskFacts.RAFT)
+                    .flatMap(volume -> SilentVoters.disk(Optional.of(name), volume.path(), volume.free()))
+                    .ifPresent(found::add);
             disks.syncMillis().filter(millis -> millis > SLOW_MILLIS).ifPresent(millis -> slow(name, disks, millis, found));
             boolean full = disks.volume(DiskFacts.DATA).filter(volume -> volume.free() < Words.MIB).isPresent(); // disk-data has said why
             if (!disks.unwritable().isEmpty() && !full) {

@@ -14,6 +14,12 @@ import java.util.Optional;
 @Internal
 public record Remedy(String step, Optional<String> command, Optional<MemberName> node) {
 
+    /** What others cannot tell apart when an agent is silent. */
+    public static final String CAUSES_OF_SILENCE = "the network, disk space and certificates";
+    /** What an external store needs. The options of {@code etcdctl} are unknown here, so no command goes with it. */
+    public static final String HEALTHY_ETCD =
+            "a majority of the etcd members is running, and that each node reaches it";
+
     /** Returns a remedy without a command. */
     public static Remedy of(String step) {
         return new Remedy(step, Optional.empty(), Optional.empty());
@@ -37,7 +43,8 @@ public record Remedy(String step, Optional<String> command, Optional<MemberName>
 
     /** Returns the remedy for a member that does not answer for an unknown reason. */
     static Remedy reach(MemberName member) {
-        return run("Check the network and, if the agent is down", "systemctl start matriarch").on(member);
+        return run("Check " + CAUSES_OF_SILENCE + " and, if the agent is down", "systemctl start matriarch")
+                .on(member);
     }
 
     public Remedy on(MemberName member) {

@@ -31,6 +31,8 @@ final class Advisor {
     private static final String READ_LOG = "journalctl -u matriarch -n 50";
     private static final Advice WAIT = Advice.of(Kind.WAIT, "matriarch explain");
     private static final Advice CHECK_RAFT = Advice.of(Kind.CHECK_RAFT, "matriarch raft status");
+    private static final Advice CHECK_ETCD =
+            new Advice(Kind.CHECK_ETCD, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     private static final Advice CHECK_NETWORK = Advice.of(Kind.CHECK_NETWORK, "matriarch doctor");
 
     private final Observations seen;
@@ -73,13 +75,13 @@ final class Advisor {
                     investigate(holder);
                 }
             }
-            case PRIMARY_WITHOUT_LOCK -> steps.add(seen.current() ? WAIT : CHECK_RAFT);
-            case NO_MAJORITY -> steps.add(CHECK_RAFT);
+            case PRIMARY_WITHOUT_LOCK -> steps.add(seen.current() ? WAIT : checkStore());
+            case NO_MAJORITY -> steps.add(checkStore());
             case NOTHING_KNOWN -> {
                 if (!hasFinding(Check.CERT_END)) {
                     steps.add(Advice.of(Kind.START_AGENT, START));
                 }
-                steps.add(CHECK_RAFT);
+                steps.add(checkStore());
             }
             case MINORITY -> regainMajority();
             case NO_LEADER -> provideLeader();
@@ -92,6 +94,10 @@ final class Advisor {
         if (seen.view().isPaused() && !migrating) {
             steps.add(Advice.of(Kind.RESUME, "matriarch resume"));
         }
+    }
+
+    private Advice checkStore() {
+        return seen.survey().group().external() ? CHECK_ETCD : CHECK_RAFT;
     }
 
     /** Advises to wait for the restoring member or, if it is gone, to do without it. */
@@ -135,7 +141,7 @@ final class Advisor {
                     steps.add(CHECK_NETWORK);
                 }
             }
-            case VOTER_DOWN, NO_MAJORITY -> steps.add(CHECK_RAFT);
+            case VOTER_DOWN, NO_MAJORITY -> steps.add(checkStore());
             case NOT_RUNNING -> member.ifPresent(this::investigate);
             case NOT_STREAMING -> {
                 if (seen.survey().observer().isPresent()) { // an agent does not test logins and ports
@@ -232,7 +238,7 @@ final class Advisor {
     private void regainMajority() {
         boolean confirmed = !seen.reports().isEmpty() && seen.missing().equals(seen.unreachable()) && seen.missing().size() >= seen.reports().size()
                 && seen.reports().keySet().stream().allMatch(name -> seen.status(name).filter(MemberStatus::unlocked).isPresent());
-        steps.add(CHECK_RAFT);
+        steps.add(checkStore());
         if (confirmed && !seen.survey().group().external()) {
             steps.add(Advice.of(Kind.RECOVER_GROUP, "matriarch raft force-new-cluster --help"));
         }

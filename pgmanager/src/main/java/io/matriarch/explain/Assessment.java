@@ -5,10 +5,9 @@ import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Internal;
 import io.matriarch.doctor.BackupStatus;
-import io.matriarch.doctor.Check;
-import io.matriarch.doctor.ExpiredCertificates;
 import io.matriarch.doctor.OtherSite;
 import io.matriarch.doctor.RestoreStatus;
+import io.matriarch.doctor.SilentVoters;
 import io.matriarch.doctor.UpgradeStatus;
 import io.matriarch.ha.Succession;
 import io.matriarch.lost.LostCommits;
@@ -138,8 +137,13 @@ public record Assessment(String cluster, Optional<MemberName> observer, Instant 
 
     /** Returns whether a full disk or an expired certificate may be why a Raft voter does not respond. */
     public boolean hasCauseForSilentVoters() {
-        return faults.stream().flatMap(fault -> fault.finding().stream())
-                .anyMatch(finding -> finding.check() == Check.RAFT_SPACE || ExpiredCertificates.isReportedBy(finding));
+        return hasCauseForSilenceOf(Optional.empty());
+    }
+
+    /** The same for one member, or for any if it is empty. A finding without a member may be about that one. */
+    boolean hasCauseForSilenceOf(Optional<MemberName> member) {
+        return faults.stream().flatMap(fault -> fault.finding().stream()).filter(SilentVoters::mayBeCausedBy)
+                .anyMatch(found -> member.isEmpty() || found.member().isEmpty() || found.member().equals(member));
     }
 
     /** Returns 0 if all is well, 1 if the primary runs and something needs attention, 2 if there is no primary, 3 if that is unknown. */

@@ -6,6 +6,7 @@ import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
 import io.matriarch.doctor.Failure;
 import io.matriarch.doctor.KnownCause;
+import io.matriarch.doctor.Remedy;
 import io.matriarch.doctor.RestoreStatus;
 import io.matriarch.doctor.UpgradeStatus;
 import io.matriarch.doctor.Words;
@@ -157,13 +158,16 @@ public final class Messages {
         String name = step.member().map(MemberName::value).orElse("");
         return switch (step.kind()) {
             case WAIT -> "wait a few seconds, then check again";
-            case START_AGENT -> "check the network; start " + (name.isEmpty() ? "the agent of each node" : name)
+            case START_AGENT -> (state.hasCauseForSilenceOf(step.member()) ? "after that,"
+                    : "check " + Remedy.CAUSES_OF_SILENCE + ";")
+                    + " start " + (name.isEmpty() ? "each agent" : name)
                     + " if it is down, which loses nothing";
             case CHECK_ACCESS -> "run this command on another node; if " + name
                     + " responds there, check the network path and the TLS settings from here to its REST API";
             case CHECK_NETWORK -> "check the network between these members";
             case CHECK_RAFT -> state.hasCauseForSilentVoters() ? "after that, see whether every Raft voter responds"
-                    : "check the network: every Raft voter must be running and reachable at its raft.self_addr";
+                    : "check " + Remedy.CAUSES_OF_SILENCE + ": each Raft voter must answer at its raft.self_addr";
+            case CHECK_ETCD -> "check that " + Remedy.HEALTHY_ETCD;
             case RECOVER_GROUP -> "only after you have confirmed that those nodes are permanently lost, read how to recover the Raft group";
             case READ_LOG -> correction(step.member().orElseThrow());
             case SAVE_ROWS -> "keep clients away, and save the rows that you need from " + name + " before you resume management";

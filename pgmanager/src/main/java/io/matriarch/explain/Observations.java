@@ -47,7 +47,12 @@ public record Observations(String cluster, ClusterView view, boolean current, Ma
 
     /** Returns the observations of an observer that can read nothing. */
     public static Observations none(String cluster, Instant now) {
-        return new Observations(cluster, NOTHING, false, Map.of(), Survey.NONE, List.of(), List.of(), now);
+        return none(cluster, Survey.NONE, now);
+    }
+
+    /** The same with what is known about the kind of the store. */
+    public static Observations none(String cluster, Survey survey, Instant now) {
+        return new Observations(cluster, NOTHING, false, Map.of(), survey, List.of(), List.of(), now);
     }
 
     /** Returns these observations with other findings. */

@@ -38,6 +38,12 @@ public record Survey(Optional<MemberName> observer, Map<MemberName, MemberStatus
         return new Survey(observer, statuses, reasons, reaches, group, unchecked);
     }
 
+    /** Takes the store for an external etcd, unless a member has reported a Raft group. */
+    public Survey withEtcd() {
+        RaftGroup known = group.equals(RaftGroup.UNKNOWN) ? RaftGroup.EXTERNAL : group;
+        return new Survey(observer, statuses, errors, reaches, known, unchecked);
+    }
+
     /** Adds members that did not answer {@code GET /doctor}, with the reason. */
     public Survey withUnchecked(Map<MemberName, String> reasons) {
         Map<MemberName, String> all = new TreeMap<>(unchecked);

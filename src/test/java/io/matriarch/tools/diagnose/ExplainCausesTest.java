@@ -65,6 +65,7 @@ class ExplainCausesTest {
     void aFullDiskOfTheRaftLogIsNotBlamedOnTheNetwork() {
         world.majority = false;
         facts("c", """
+                "peer": {"self": "c:2380"},
                 "disks": {"volumes": [{"holds": "the Raft log", "path": "/raft", "free": 8000, "total": 90000000}]}""");
         assertPrints("explain", List.of("Free space on that disk: df -h /raft", "matriarch raft status"), "network");
     }

@@ -248,7 +248,8 @@ class ExplainCommandTest {
                 What is wrong:
                   a is unreachable from here: the answer from http://a:8008/patroni is not a status document.
                 To do:
-                  check the network; start a if it is down, which loses nothing: systemctl start matriarch (on a)
+                  check the network, disk space and certificates; start a if it is down, \
+                which loses nothing: systemctl start matriarch (on a)
                   or see what a promotion of c would lose: matriarch failover batman --candidate c --plan
                 """, world.out());
     }

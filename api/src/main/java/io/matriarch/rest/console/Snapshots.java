@@ -59,7 +59,8 @@ final class Snapshots {
                         group.stream().collect(Collectors.toMap(GroupPeer::address, peer -> peer.answers().orElse(false), Boolean::logicalOr))));
             }
         });
-        return new Survey(Optional.of(observer), statuses, Map.of(), reaches, views.isEmpty() ? RaftGroup.EXTERNAL : RaftGroup.of(views), Map.of());
+        RaftGroup voters = views.isEmpty() && !answers.isEmpty() ? RaftGroup.EXTERNAL : RaftGroup.of(views);
+        return new Survey(Optional.of(observer), statuses, Map.of(), reaches, voters, Map.of());
     }
 
     private static MemberStatus.Work work(Map<?, ?> document) {

@@ -9,6 +9,7 @@ import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.Remedy;
 import io.matriarch.doctor.RestoreStatus;
 import io.matriarch.doctor.Severity;
+import io.matriarch.doctor.SilentVoters;
 import io.matriarch.doctor.Words;
 import io.matriarch.rest.Diagnosis;
 import io.matriarch.tools.cli.ClusterAccess;
@@ -24,6 +25,7 @@ import io.matriarch.tools.roll.RollException;
 import io.matriarch.tools.roll.RollProgress;
 import io.matriarch.tools.roll.RollStore;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -73,13 +75,16 @@ final class DoctorCommand implements Callable<Integer> {
 
     /** @param first whether a store without a majority is read again, since it may only be electing a Raft leader */
     private DiagnosisText examined(CtlSession session, boolean first) {
+        Instant now = root.context().clock().instant();
         ClusterAccess.Known known;
         try {
             known = session.store().readKnown();
         } catch (CtlError e) {
             List<Finding> foreign = Stream.concat(ForeignFindings.ofCommand(session, List.of()).stream(),
                     ForeignFindings.ofOwnAgent(session, root.config().restapi()).stream()).distinct().toList();
-            return new DiagnosisText(session.cluster(), new Diagnosis(foreign, 0, Map.of("the store", e.getMessage())),
+            List<Finding> found = new ArrayList<>(foreign);
+            found.addAll(OwnHost.findings(root.config(), now));
+            return new DiagnosisText(session.cluster(), new Diagnosis(found, 0, Map.of("the store", e.getMessage())),
                     List.of());
         }
         ClusterView view = known.view();
@@ -89,7 +94,10 @@ final class DoctorCommand implements Callable<Integer> {
         Map<MemberName, String> facts = askedFacts.patiently(ServerAnswer.PATIENCE, session.timeout());
         Diagnosis ofMembers = Diagnosis.of(session.cluster(), view, status, facts, root.context().clock().instant());
         List<Finding> findings = new ArrayList<>(ofMembers.findings());
-        findings.removeIf(finding -> !known.current() && finding.check() != Check.FOREIGN_ANSWER);
+        findings.removeIf(finding -> !known.current() && finding.check() != Check.FOREIGN_ANSWER
+                && !SilentVoters.mayBeCausedBy(finding));
+        findings.addAll(
+                OwnHost.findings(root.config(), view, name -> !ofMembers.unexamined().containsKey(name.value()), now));
         List<Finding> foreign = new ArrayList<>(ForeignFindings.ofCommand(session, askedFacts.errors().values()));
         if (facts.isEmpty() && !askedFacts.isAnyAwaited()) {
             foreign.addAll(ForeignFindings.ofOwnAgent(session, root.config().restapi()));
@@ -100,7 +108,7 @@ final class DoctorCommand implements Callable<Integer> {
             }
         }
         if (!known.current() && !status.isEmpty()) {
-            findings.addAll(Diagnosis.withoutStore("no reachable Raft peer has a majority").findings());
+            findings.addAll(withoutMajority());
             return first ? examined(session, false)
                     : new DiagnosisText(session.cluster(), new Diagnosis(findings, 0, Map.of()), List.of());
         }
@@ -116,7 +124,9 @@ final class DoctorCommand implements Callable<Integer> {
                 unexamined.put("the roll", e.getMessage());
             }
         } else {
-            unexamined.put("the store", "no majority of the Raft voters responds, so the list of members may be out of date");
+            unexamined.put("the store", "no majority of the "
+                    + (OwnHost.usesEtcd(root.config()) ? "etcd members" : "Raft voters")
+                    + " responds, so the list of members may be out of date");
         }
         findings.sort(Comparator.comparing(Finding::severity));
         return new DiagnosisText(session.cluster(), new Diagnosis(findings, ofMembers.examined(), unexamined,
@@ -124,6 +134,15 @@ final class DoctorCommand implements Callable<Integer> {
                 unanswered,
                 BackupStatus.of(view).isPresent() || RestoreStatus.of(view).isPresent(),
                 AcceptedFindings.of(view.config().document()));
+    }
+
+    private List<Finding> withoutMajority() {
+        if (OwnHost.usesEtcd(root.config())) {
+            return List.of(new Finding(Check.QUORUM_MARGIN, Severity.CRITICAL, Optional.empty(),
+                    "No majority of etcd responds, and without one no member can take over.",
+                    "Check that " + Remedy.HEALTHY_ETCD));
+        }
+        return Diagnosis.withoutStore("no reachable Raft peer has a majority").findings();
     }
 
     private static Finding unfinished(RollProgress roll, String cluster) {

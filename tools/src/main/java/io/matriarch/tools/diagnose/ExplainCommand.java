@@ -13,6 +13,7 @@ import io.matriarch.explain.Assessor;
 import io.matriarch.explain.ExplainText;
 import io.matriarch.explain.FailoverLosses;
 import io.matriarch.explain.Observations;
+import io.matriarch.explain.Survey;
 import io.matriarch.rest.Diagnosis;
 import io.matriarch.rest.Evidence;
 import io.matriarch.rest.Explanation;
@@ -36,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
@@ -103,7 +105,20 @@ final class ExplainCommand implements Callable<Integer> {
 
     private int withoutStore(CtlSession session, CtlError silent) {
         LOG.warn("the store cannot be read: {}", silent.getMessage());
-        return print(session, Assessor.assess(Observations.none(session.cluster(), root.context().clock().instant())));
+        return print(session, ofNothing(session, ofOwnHost()));
+    }
+
+    private List<Finding> ofOwnHost() {
+        return OwnHost.findings(root.config(), root.context().clock().instant());
+    }
+
+    private Assessment ofNothing(CtlSession session, List<Finding> found) {
+        Instant now = root.context().clock().instant();
+        return Assessor.assess(Observations.none(session.cluster(), withStore(Survey.NONE), now).with(found));
+    }
+
+    private Survey withStore(Survey survey) {
+        return OwnHost.usesEtcd(root.config()) ? survey.withEtcd() : survey;
     }
 
     private static int print(CtlSession session, Assessment assessment) {
@@ -114,13 +129,14 @@ final class ExplainCommand implements Callable<Integer> {
     /** The agent of this node remembers what it has read. */
     private int ofOwnAgent(CtlSession session, CtlError silent) {
         MemberApi api = session.api();
-        List<Finding> found = new ArrayList<>();
+        List<Finding> found = new ArrayList<>(ofOwnHost());
         for (String scheme : List.of("https", "http")) { // the login is not to be sent in clear text where TLS is spoken
             Optional<String> url = root.config().restapi().map(address -> scheme + "://" + address + "/patroni");
             try {
                 if (url.isPresent()) {
                     Explanation known = ExplanationWithoutStore.of(session.cluster(), silent.getMessage(), api.send("GET", url.get(), "patroni", Map.of()).text(),
-                            api.send("GET", url.get(), "events", Map.of()).text(), root.context().clock().getZone());
+                            api.send("GET", url.get(), "events", Map.of()).text(), root.context().clock().getZone(),
+                            found);
                     known.lines().forEach(session.terminal()::line);
                     return known.exitCode();
                 }
@@ -132,8 +148,7 @@ final class ExplainCommand implements Callable<Integer> {
                 }
             }
         }
-        Assessment unknown = Assessor.assess(Observations.none(session.cluster(), root.context().clock().instant())
-                .with(found));
+        Assessment unknown = ofNothing(session, found);
         new ExplainText(unknown, Instant::toString).lines().forEach(session.terminal()::line);
         session.terminal().line("The store cannot be read: " + silent.getMessage());
         return unknown.exitCode();
@@ -167,9 +182,10 @@ final class ExplainCommand implements Callable<Integer> {
             ExplanationOfPast.failover(seen, failover.get()).forEach(session.terminal()::line);
             return 0;
         }
+        Map<MemberName, String> facts = new TreeMap<>();
         if (!documents.isEmpty()) { // a full disk or a cut link shows in no status. Asked afterwards, since its looks would delay that
             MemberAnswers asked = new MemberAnswers(view, api, "doctor");
-            Map<MemberName, String> facts = new TreeMap<>(asked.patiently(ServerAnswer.PATIENCE, session.timeout()));
+            facts.putAll(asked.patiently(ServerAnswer.PATIENCE, session.timeout()));
             seen.leader().filter(documents::containsKey).ifPresent(holder -> asked.of(holder, session.timeout().orElse(LONGEST)).ifPresent(late -> facts.put(holder, late)));
             facts.putAll(asked.within(Duration.ZERO));
             documents.putAll(status.within(Duration.ZERO)); // a member that has answered in the meantime is not unreachable
@@ -186,7 +202,13 @@ final class ExplainCommand implements Callable<Integer> {
         view.members().forEach((name, key) -> key.record().apiUrl().ifPresent(url -> reasons.put(name,
                 documents.containsKey(name) ? "the answer from " + url + " is not a status document"
                         : errors.getOrDefault(name, "timeout at " + url))));
-        seen = seen.withSurvey(seen.survey().withErrors(reasons)).with(withExpired(seen.findings(), status));
+        List<Finding> findings = withExpired(seen.findings(), status);
+        Set<MemberName> up = seen.reports().keySet();
+        findings.addAll(
+                OwnHost.findings(root.config(), view, name -> up.contains(name) && facts.containsKey(name), now));
+        // with a majority, the configuration must not predict a failover: its etcd may be the adapter of a Raft group
+        Survey survey = known.current() ? seen.survey() : withStore(seen.survey());
+        seen = seen.withSurvey(survey.withErrors(reasons)).with(findings);
         if (format == OutputFormat.JSON && member.isPresent()) {
             Map<String, Object> document = AssessmentDocument.of(seen.assessment());
             document.put("member", member.get().value());

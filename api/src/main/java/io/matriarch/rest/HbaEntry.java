@@ -1,15 +1,13 @@
 package io.matriarch.rest;
 
+import io.matriarch.config.HbaFields;
 import io.matriarch.config.Network;
 import java.math.BigInteger;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 
 /**
  * A line that is proposed for {@code pg_hba.conf}. What needs a catalog, a file or a name server is unknown. Pure.
@@ -18,8 +16,6 @@ import java.util.regex.Pattern;
  */
 record HbaEntry(List<String> fields) {
 
-    private static final Pattern FIELD = Pattern.compile("#.*|(?:\"[^\"]*\"|,\\s*|[^\\s\"#,])++");
-    private static final Pattern NAME = Pattern.compile("(?:\"[^\"]*\"|[^\\s\",])++");
     private static final Set<String> TYPES =
             Set.of("local", "host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc");
     private static final Set<String> METHODS = Set.of("trust", "reject", "scram-sha-256", "md5", "password", "gss",
@@ -52,8 +48,7 @@ record HbaEntry(List<String> fields) {
 
     /** Empty for a comment or a blank line. */
     static Optional<HbaEntry> parse(String line) {
-        List<String> fields = new ArrayList<>(FIELD.matcher(line).results().map(MatchResult::group).toList());
-        fields.removeIf(field -> field.startsWith("#"));
+        List<String> fields = HbaFields.of(line);
         return fields.isEmpty() ? Optional.empty() : Optional.of(new HbaEntry(fields));
     }
 
@@ -137,7 +132,7 @@ record HbaEntry(List<String> fields) {
         if (name.matches("same(user|role|group)|\"?/.*")) {
             return Match.MAYBE;
         }
-        return Match.of(name.equals("all") || unquoted(name).equals(login.database().get()));
+        return Match.of(name.equals("all") || HbaFields.unquoted(name).equals(login.database().get()));
     }
 
     private static Match user(String name, Login login) {
@@ -145,12 +140,11 @@ record HbaEntry(List<String> fields) {
             return Match.YES;
         }
         boolean isUnknown = login.user().isEmpty() || name.matches("([+@]|\"?/).*");
-        return isUnknown ? Match.MAYBE : Match.of(unquoted(name).equals(login.user().get()));
+        return isUnknown ? Match.MAYBE : Match.of(HbaFields.unquoted(name).equals(login.user().get()));
     }
 
     private Match any(int index, Function<String, Match> match) {
-        return NAME.matcher(fields.get(index)).results().map(name -> match.apply(name.group()))
-                .max(Match::compareTo).orElse(Match.NO);
+        return HbaFields.names(fields.get(index)).stream().map(match).max(Match::compareTo).orElse(Match.NO);
     }
 
     private boolean isInclude() {
@@ -171,10 +165,6 @@ record HbaEntry(List<String> fields) {
     }
 
     private String field(int index) {
-        return index < fields.size() ? unquoted(fields.get(index)) : "";
-    }
-
-    private static String unquoted(String text) {
-        return text.replace("\"", "");
+        return index < fields.size() ? HbaFields.unquoted(fields.get(index)) : "";
     }
 }

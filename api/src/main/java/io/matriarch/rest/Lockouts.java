@@ -2,6 +2,7 @@ package io.matriarch.rest;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
+import io.matriarch.config.HbaFields;
 import io.matriarch.config.Network;
 import io.matriarch.ha.Prerequisites;
 import io.matriarch.rest.HbaEntry.Login;
@@ -116,16 +117,12 @@ final class Lockouts {
     }
 
     private static String line(Login login) {
-        String who = login.database().map(Lockouts::quoted).orElse("replication") + " "
-                + login.user().map(Lockouts::quoted).orElse(login.database().isEmpty() ? "USER" : "SUPERUSER");
+        String who = login.database().map(HbaFields::quoted).orElse("replication") + " "
+                + login.user().map(HbaFields::quoted).orElse(login.database().isEmpty() ? "USER" : "SUPERUSER");
         if (login.from().equals(Login.SOCKET)) {
             return "local " + who + " METHOD";
         }
         String mask = Network.parse(login.from()).map(single -> "/" + single.bits()).orElse("");
         return "host " + who + " " + login.from() + mask + " METHOD";
-    }
-
-    private static String quoted(String name) {
-        return name.matches("\\w+") && !name.matches("all|replication") ? name : '"' + name + '"';
     }
 }

@@ -5,7 +5,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
@@ -17,16 +16,12 @@ import java.util.regex.PatternSyntaxException;
  */
 record HbaLine(String type, Set<String> databases, Set<String> users, String address, String method) {
 
-    private static final Pattern FIELD = Pattern.compile("(?:\"[^\"]*\"|[^\\s\"#])+");
     private static final Set<String> OVER_TCP = Set.of("host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc");
     private static final Set<String> WORDS = Set.of("\"all\"", "\"replication\"");
 
     /** Empty for a comment, an {@code include} and whatever PostgreSQL would refuse. */
     static Optional<HbaLine> parse(String line) {
-        if (line.strip().startsWith("#")) {
-            return Optional.empty();
-        }
-        List<String> fields = new ArrayList<>(FIELD.matcher(line.replaceAll(",\\s+", ",")).results().map(MatchResult::group).toList());
+        List<String> fields = new ArrayList<>(HbaFields.of(line));
         boolean local = !fields.isEmpty() && fields.get(0).equals("local");
         if (!local && (fields.isEmpty() || !OVER_TCP.contains(fields.get(0)))) {
             return Optional.empty();
@@ -37,19 +32,15 @@ record HbaLine(String type, Set<String> databases, Set<String> users, String add
             fields.set(3, fields.get(3) + " " + fields.remove(4)); // an address and its mask
         }
         return fields.size() < 5 ? Optional.empty() : Optional.of(new HbaLine(fields.get(0), names(fields.get(1)), names(fields.get(2)),
-            unquoted(fields.get(3)), unquoted(fields.get(4))));
+            HbaFields.unquoted(fields.get(3)), HbaFields.unquoted(fields.get(4))));
     }
 
     private static Set<String> names(String field) {
         Set<String> names = new LinkedHashSet<>();
-        for (String name : field.split(",", 0)) {
-            names.add(WORDS.contains(name) ? name : unquoted(name));
+        for (String name : HbaFields.names(field)) {
+            names.add(WORDS.contains(name) ? name : HbaFields.unquoted(name));
         }
         return names;
-    }
-
-    private static String unquoted(String field) {
-        return field.replace("\"", "");
     }
 
     /** Whether this line, standing first, decides all connections that the other one is for. */

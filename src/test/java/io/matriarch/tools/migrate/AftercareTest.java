@@ -109,4 +109,11 @@ class AftercareTest {
         assertInOrder(text, "postgresql.callbacks.on_role_change runs patroni_aws", "keep the package");
         assertFalse(text.contains("s3cret"), text);
     }
+
+    @Test
+    void namesThatAreKeywordsOfARuleAreQuoted() throws Exception {
+        world.run();
+        String file = DEBIAN.replace("username: postgres", "username: all") + "  database: replication\n";
+        assertInOrder(leftToDo(file), "'host \"replication\" \"all\" a md5'");
+    }
 }

@@ -5,6 +5,7 @@ import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.Credentials;
+import io.matriarch.config.HbaFields;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Network;
 import io.matriarch.config.ShellQuoting;
@@ -85,7 +86,7 @@ final class RewindLogin {
         if (failedWith(NO_PASSWORD) || (lacksRule && hasNoProof)) {
             String role = member.postgresql().authentication().rewind().isPresent() ? "rewind" : "superuser";
             steps.add("unless the role has a password, give it one in psql on the primary, with \\password "
-                    + quoted(login.username()));
+                    + HbaFields.quoted(login.username()));
             steps.add("set it as postgresql.authentication." + role + ".password in each member's matriarch.yml");
         }
         if (lacksRule) {
@@ -102,12 +103,9 @@ final class RewindLogin {
     private String rules() {
         return servers.values().stream().map(HostPort::host).distinct()
                 .map(host -> Network.parse(host).map(network -> host + "/" + network.bits()).orElse(host))
-                .map(address -> "'host " + quoted(database) + " " + quoted(login.username()) + " " + address + " md5'")
+                .map(address -> "'host " + HbaFields.quoted(database) + " " + HbaFields.quoted(login.username()) + " "
+                        + address + " md5'")
                 .collect(Collectors.joining(", "));
-    }
-
-    private static String quoted(String name) {
-        return name.matches("[a-z_][a-z0-9_]*") ? name : '"' + name + '"';
     }
 
     private String placeOfRules() {

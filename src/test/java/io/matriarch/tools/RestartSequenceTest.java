@@ -162,6 +162,17 @@ class RestartSequenceTest {
     }
 
     @Test
+    void aServerThatHasFailedToStartIsTriedBeforeAnyIsStopped() {
+        changesLimit(50);
+        world.states.put("c", "start failed");
+        staysDown("c", "restarting after failure already in progress", FATAL);
+        assertEquals(0, world.run("", "restart", "batman", "--plan"));
+        assertTrue(world.out().contains("PostgreSQL has failed on c. If it does not start there"), world.out());
+        assertEquals(1, restart());
+        assertEquals(List.of("c"), restarted());
+    }
+
+    @Test
     void aFailedStartSkipsTheRest() {
         staysDown("b", "restart failed", FATAL);
         assertEquals(1, restart());

@@ -2,6 +2,7 @@ package io.matriarch.rest;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
+import io.matriarch.cluster.PostgresState;
 import io.matriarch.config.Internal;
 import java.util.Comparator;
 import java.util.List;
@@ -15,15 +16,28 @@ public final class RestartSequence {
     /** Limits that a standby cannot have lower than its primary. */
     private static final Set<String> LIMITS = Set.of("max_connections", "max_prepared_transactions",
             "max_locks_per_transaction", "max_worker_processes", "max_wal_senders");
+    private static final Set<String> FAILED = Set.of(PostgresState.CRASHED.wire(), PostgresState.START_FAILED.wire(),
+            PostgresState.RESTART_FAILED.wire());
 
     private RestartSequence() {
     }
 
-    /** Puts the leader last, so that a replica shows whether the settings work, unless it has to lower a limit. */
+    /**
+     * Puts the leader last, so that a replica shows whether the settings work, unless it has to lower a limit. Replicas
+     * that have failed come first in any case, because they show it without the stop of a running server.
+     */
     public static List<Member> of(ClusterView view, List<Member> members) {
         int placeOfLeader = loweredLimits(view).isEmpty() ? 1 : -1;
-        return members.stream()
-                .sorted(Comparator.comparingInt(member -> view.isLockedBy(member.name()) ? placeOfLeader : 0)).toList();
+        Comparator<Member> failedFirst = Comparator.comparing(member -> !isFailedReplica(view, member));
+        return members.stream().sorted(failedFirst.thenComparingInt(
+                member -> view.isLockedBy(member.name()) ? placeOfLeader : 0)).toList();
+    }
+
+    /** Whether its server is down although nobody has stopped it. Between two attempts, an agent reports it stopped. */
+    static boolean isFailedReplica(ClusterView view, Member member) {
+        String state = member.record().state();
+        boolean isBetweenAttempts = state.equals(PostgresState.STOPPED.wire()) && !view.isPaused();
+        return !view.isLockedBy(member.name()) && (FAILED.contains(state) || isBetweenAttempts);
     }
 
     /** The limits that the primary has to lower first. The leader of a standby cluster is a standby like the others. */

@@ -110,6 +110,13 @@ class YamlLimitsTest {
         assertSays(complaint, assertThrows(ConfigException.class, () -> asFile(text)));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"tags:\n\u00a0\u00a0nofailover: true", "tags:\n  nofailover:\u00a0true"})
+    void aPastedSpaceIsAlsoNamedIfTheTextIsValidYaml(String text) {
+        assertSays("line 2 has the character U+00A0", assertThrows(ConfigException.class,
+                () -> ConfigLoader.load(Optional.empty(), Map.of("PATRONI_CONFIGURATION", text))));
+    }
+
     @Test
     void theLimitsThemselvesAreAllowed() throws ConfigException {
         String text = "a: &a " + nested(49, "1") + "\nb: &b []\nc: [" + "*b, ".repeat(50) + "]";

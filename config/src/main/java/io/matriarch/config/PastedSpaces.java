@@ -2,6 +2,7 @@ package io.matriarch.config;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,17 +17,28 @@ public final class PastedSpaces {
     private PastedSpaces() {
     }
 
+    record Space(int line, int character) {
+
+        String text() {
+            return "line %d has the character U+%04X (%s), which must be a plain space".formatted(line, character,
+                    Character.getName(character).toLowerCase(Locale.ROOT));
+        }
+    }
+
     /** Returns what to add to the syntax error of this text; empty if it has no such character. */
     public static String hint(String text) {
+        return find(text).map(space -> "; " + space.text()).orElse("");
+    }
+
+    /** Returns the first one. The text can be valid YAML with it, but then has another meaning. */
+    static Optional<Space> find(String text) {
         List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             Matcher found = MISPLACED.matcher(lines.get(i));
             if (found.lookingAt()) {
-                int character = found.group(1).codePointAt(0);
-                return "; line %d has the character U+%04X (%s), which must be a plain space".formatted(i + 1,
-                        character, Character.getName(character).toLowerCase(Locale.ROOT));
+                return Optional.of(new Space(i + 1, found.group(1).codePointAt(0)));
             }
         }
-        return "";
+        return Optional.empty();
     }
 }

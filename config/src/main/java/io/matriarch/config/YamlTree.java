@@ -140,6 +140,7 @@ final class YamlTree {
                 return Optional.of(new Setting.Block(Map.of(), origins.apply(1)));
             }
             if (new Conversion(origins).of(root) instanceof Setting.Block block) {
+                PastedSpaces.find(text).ifPresent(space -> findings.hint(origins.apply(space.line()), space.text()));
                 return Optional.of(block);
             }
             findings.problem("invalid config file " + source + ": it must hold a mapping (lines of 'key: value')"

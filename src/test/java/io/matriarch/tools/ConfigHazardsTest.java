@@ -86,6 +86,14 @@ class ConfigHazardsTest {
         assertFalse(hba("local all boss peer;host replication stream 10.0.0.0/8 md5").contains("LOCK OUT"));
     }
 
+    @Test
+    void theRuleForARewindIsNamedWithoutTheMembers() {
+        world.apiDown = true;
+        assertFalse(hba(SHOP).contains("REWIND_USER"));
+        assertHas("host postgres REWIND_USER 10.0.0.1/32 METHOD",
+                warnings("-s", "postgresql={use_pg_rewind: true, pg_hba: " + list(SHOP + ";# other") + "}"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"host all all all md5", "host all all 0.0.0.0/0 reject;" + OPEN,
         "hostssl all all all md5;hostssl replication all all md5",

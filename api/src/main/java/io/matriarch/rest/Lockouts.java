@@ -1,6 +1,7 @@
 package io.matriarch.rest;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.Member;
 import io.matriarch.config.HbaFields;
 import io.matriarch.config.Network;
@@ -76,11 +77,15 @@ final class Lockouts {
                 return;
             }
         }
-        require(server, entries, new Login(database, user, source(host.orElse(LOOPBACK)), server.mayUseSsl()));
+        require(server, entries, new Login(database, user, source(host.orElse(LOOPBACK)), server.mayUseSsl()),
+                "SUPERUSER");
     }
 
     private void requireOthers(ProposedServer server, List<HbaEntry> entries) {
         Optional<String> rewinder = server.fact(Prerequisites.REWIND_USER);
+        boolean loginsAreUnknown = server.fact(Prerequisites.SUPERUSER).isEmpty();
+        boolean rewinds = rewinder.isPresent()
+                || (loginsAreUnknown && DynamicConfig.isOn(server.after().get("use_pg_rewind")));
         for (Member other : view.members().values()) {
             Optional<String> address = ClusterDocument.server(other);
             if (other.name().equals(server.name()) || address.isEmpty()) {
@@ -88,9 +93,11 @@ final class Lockouts {
             }
             String from = source(address.get().replaceAll("^\\[|]?:\\d+$", ""));
             require(server, entries,
-                    new Login(Optional.empty(), server.fact(Prerequisites.REPLICATION_USER), from, server.mayUseSsl()));
-            if (rewinder.isPresent()) {
-                require(server, entries, new Login(Optional.of(server.database()), rewinder, from, server.mayUseSsl()));
+                    new Login(Optional.empty(), server.fact(Prerequisites.REPLICATION_USER), from, server.mayUseSsl()),
+                    "USER");
+            if (rewinds) {
+                require(server, entries, new Login(Optional.of(server.database()), rewinder, from, server.mayUseSsl()),
+                        "REWIND_USER");
             }
         }
     }
@@ -100,9 +107,10 @@ final class Lockouts {
         return host.matches("localhost|127\\.[0-9.]+") ? LOOPBACK : host.equals("::") ? "::1" : host;
     }
 
-    private void require(ProposedServer server, List<HbaEntry> entries, Login login) {
+    /** @param anyUser stands in the printed line for a user whose name is unknown */
+    private void require(ProposedServer server, List<HbaEntry> entries, Login login, String anyUser) {
         if (!mayAdmit(entries, login)) {
-            missing.computeIfAbsent(server.hbaKey(), key -> new TreeSet<>()).add(line(login));
+            missing.computeIfAbsent(server.hbaKey(), key -> new TreeSet<>()).add(line(login, anyUser));
         }
     }
 
@@ -116,9 +124,9 @@ final class Lockouts {
         return false;
     }
 
-    private static String line(Login login) {
+    private static String line(Login login, String anyUser) {
         String who = login.database().map(HbaFields::quoted).orElse("replication") + " "
-                + login.user().map(HbaFields::quoted).orElse(login.database().isEmpty() ? "USER" : "SUPERUSER");
+                + login.user().map(HbaFields::quoted).orElse(anyUser);
         if (login.from().equals(Login.SOCKET)) {
             return "local " + who + " METHOD";
         }

@@ -133,6 +133,15 @@ class BackupChecksTest {
     }
 
     @Test
+    void theRepositoryIsNotBlamedForARefusedLogin() {
+        patient.publish("a", "", Map.of(), BackupSamples.problem(Fault.UNREACHABLE));
+        patient.plant("a", "server.failures", List.of(FactsDocument.write(
+                Failure.ofLogin("password authentication failed", MeshChecks.INVALID_PASSWORD).orElseThrow())));
+        assertEquals(List.of("critical password-rejected", "warning backup-repository"), found());
+        assertEquals("Backups fail while PostgreSQL refuses the agent's login.", patient.examine().get(1).meaning());
+    }
+
+    @Test
     void theUsersOwnToolIsStillChecked() {
         patient.plant("a", "backups.age", null);
         patient.publish("a", "", Map.of(), BackupSamples.problem(Fault.OWN_ARCHIVE_COMMAND));

@@ -71,6 +71,13 @@ final class BackupChecks {
     }
 
     private static void repository(ClusterFacts cluster, BackupSettings settings, MemberName name, Fault fault, Findings found) {
+        boolean isLockedOut = cluster.failure(name, Failure.LOGIN).isPresent();
+        if (fault == Fault.UNREACHABLE && isLockedOut && !RetainedWal.isDueToRepository(cluster, name)) {
+            found.add(Check.BACKUP_REPOSITORY, Severity.WARNING, name,
+                    "Backups fail while PostgreSQL refuses the agent's login.",
+                    Remedy.run("Correct the login first. To see the error of the backups", LIST));
+            return;
+        }
         boolean leads = cluster.leader().equals(Optional.of(name));
         String meaning = switch (fault) {
             case NOT_INSTALLED -> "pgBackRest cannot be run on this member.";

@@ -29,6 +29,13 @@ class FailureTest {
     }
 
     @Test
+    void aParameterThatPostgresRejectsIsNamed() {
+        patient.plant("b", "server.settings." + ServerFacts.LEFT_OUT, "work_mem");
+        assertEquals(List.of("warning config-ignored b"), patient.summary());
+        patient.assertSays("PostgreSQL rejects the name or value of work_mem");
+    }
+
+    @Test
     void aFailedRewindIsQuoted() {
         patient.stopAndExamine("b");
         patient.plant("b", "server.running", false);

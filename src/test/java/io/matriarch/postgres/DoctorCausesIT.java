@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,17 @@ class DoctorCausesIT extends TwoMembers {
         Files.move(away, needed);
         a.mustRun(new Operation.StartPrimary(START));
         assertEquals(Optional.empty(), facts(a).failure(Failure.START));
+    }
+
+    @Test
+    void aRejectedParameterIsNamedUntilItIsCorrected() throws Exception {
+        a.mustRun(new Operation.Bootstrap());
+        Map<String, String> wrong = Map.of("work_mem", "64XB", "secret text", "1");
+        assertTrue(a.postgres.applySettings(Map.of("postgresql", Map.of("parameters", wrong))));
+        assertEquals("work_mem", facts(a).settings().get(ServerFacts.LEFT_OUT));
+        Map<String, String> corrected = Map.of("work_mem", "64MB");
+        assertTrue(a.postgres.applySettings(Map.of("postgresql", Map.of("parameters", corrected))));
+        assertFalse(facts(a).settings().containsKey(ServerFacts.LEFT_OUT));
     }
 
     @Test

@@ -201,8 +201,8 @@ public enum Check {
      */
     SLOTS_LOGICAL,
     /**
-     * Warning: The agent would report a problem in its file at startup, or the dynamic configuration has ignored
-     * settings.
+     * Warning: The agent would report a problem in its file at startup, the dynamic configuration has ignored
+     * settings, or PostgreSQL rejects a parameter.
      */
     CONFIG_IGNORED,
     /**

@@ -39,6 +39,7 @@ final class ServerChecks {
         cluster.servers((name, server) -> {
             connections(cluster, name, server, found);
             renewed(cluster, name, server, found);
+            leftOut(name, server, found);
             WaitChecks.look(name, server, found);
             server.databases().forEach(database -> recorded(name, server, database, found));
             if (server.remoteClients() > 0 && server.number("tcp_keepalives_idle").filter(idle -> idle > LATE).isPresent()) {
@@ -53,6 +54,15 @@ final class ServerChecks {
         unknownVersions(cluster, found);
         cluster.each(MemberFacts::disks,
                 (name, disks) -> disks.unknownMagic().ifPresent(magic -> unknownWalFormat(name, magic, found)));
+    }
+
+    private static void leftOut(MemberName name, ServerFacts server, Findings found) {
+        String names = server.settings().get(ServerFacts.LEFT_OUT);
+        if (names != null) {
+            found.add(Check.CONFIG_IGNORED, Severity.WARNING, name, "PostgreSQL rejects the name or value of " + names
+                    + ", so the agent leaves that out of its configuration.",
+                    Remedy.run("Correct or remove it in the member's file, or with", "matriarch edit-config"));
+        }
     }
 
     private static void rejectedFiles(MemberName name, ServerFacts server, Findings found) {

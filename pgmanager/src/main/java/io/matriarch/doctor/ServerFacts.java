@@ -47,6 +47,8 @@ public record ServerFacts(boolean running, String silence, long version, String 
     public static final String REWINDS_AS_SUPERUSER = "rewinds_as_superuser";
     /** The key of {@code settings} with the WAL segment of a recovery that accepts no connections yet. */
     public static final String RECOVERING_SEGMENT = "recovering_segment";
+    /** The key of {@code settings} with the names of the configured parameters that PostgreSQL has rejected. */
+    public static final String LEFT_OUT = "left_out_parameters";
 
     /** Creates the facts of a server without logged errors. */
     public ServerFacts(boolean running, String silence, long version, String programs, boolean replica,

@@ -53,6 +53,7 @@ public final class ConfigurationFiles {
     private final RestoreGate gate;
     private volatile String baseName = "postgresql";
     private volatile boolean writtenForReplica;
+    private volatile List<String> leftOut = List.of();
 
     /** @param accepted leaves out the parameters that the server would not take */
     public ConfigurationFiles(DataDirectory dataDirectory, Path configDir,
@@ -73,6 +74,11 @@ public final class ConfigurationFiles {
         this.accepted = accepted;
         this.configDir = configDir;
         this.gate = new RestoreGate(dataDirectory);
+    }
+
+    /** Returns the names of the parameters that the server rejected when the main file was last composed. */
+    List<String> leftOut() {
+        return leftOut;
     }
 
     /** Returns the gate that the {@code restore_command} in these files goes through. */
@@ -418,6 +424,8 @@ public final class ConfigurationFiles {
         Optional<String> names = settings.standbyNames().map(set -> wanted.remove(Parameters.STANDBY_NAMES));
         wanted.putAll(ofReplica);
         Map<String, String> all = new TreeMap<>(accepted.apply(wanted));
+        leftOut = wanted.keySet().stream().filter(name -> KnownParameters.isName(name) && !all.containsKey(name))
+                .toList();
         Map<String, String> recovery = new LinkedHashMap<>();
         ofReplica.keySet().stream().filter(all::containsKey).forEach(name -> recovery.put(name, all.remove(name)));
         recovery.computeIfPresent("restore_command", (name, command) -> command.isBlank() ? command : gate.wrap(command));

@@ -77,9 +77,14 @@ public final class KnownParameters {
         return result;
     }
 
+    /** Whether a text has the form of a parameter's name. Any other may be a misplaced secret. */
+    static boolean isName(String text) {
+        return NAME.matcher(text).matches();
+    }
+
     private void judge(SortedMap<String, String> unknown) {
         SortedMap<String, String> left = new TreeMap<>(unknown);
-        left.keySet().stream().filter(name -> !NAME.matcher(name).matches()).toList()
+        left.keySet().stream().filter(name -> !isName(name)).toList()
                 .forEach(name -> settle(left, name, "no such parameter", Optional.empty()));
         left.keySet().stream().filter(name -> left.get(name).indexOf('\0') >= 0).toList()
                 .forEach(name -> settle(left, name, "no value of PostgreSQL can hold the character NUL", Optional.empty()));

@@ -108,6 +108,10 @@ public final class PostgresFactFinder {
         if (settings.get().authentication().rewind().isEmpty()) {
             facts = facts.withSettings(Map.of(ServerFacts.REWINDS_AS_SUPERUSER, "on"));
         }
+        List<String> leftOut = files.leftOut();
+        if (!leftOut.isEmpty()) {
+            facts = facts.withSettings(Map.of(ServerFacts.LEFT_OUT, String.join(", ", leftOut)));
+        }
         return facts.running() ? trial.addTo(HbaLook.addTo(facts, settings.get())) : facts;
     }
 

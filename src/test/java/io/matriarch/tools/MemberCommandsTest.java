@@ -50,7 +50,8 @@ class MemberCommandsTest {
         assertEquals(0, world.run("\ny\n14.2\n", "restart", "batman", "b"));
         assertEquals("When should the restart take place (e.g. 2026-11-20T07:02)  [now]: Are you sure you want to restart members b? [y/N]: "
                 + "Restart if the PostgreSQL version is less than provided (e.g. 9.5.2)  []: Success: restart on member b\n", afterTable());
-        assertEquals(List.of("POST http://b:8008/patroni restart {postgres_version=14.2}"), requests());
+        assertEquals(List.of("GET http://b:8008/patroni patroni {}",
+                "POST http://b:8008/patroni restart {postgres_version=14.2}"), requests());
     }
 
     @Test
@@ -68,13 +69,14 @@ class MemberCommandsTest {
     void restartOfThoseThatWaitForOne() {
         world.published.put("c", Map.of("pending_restart", true));
         assertEquals(0, world.run("", "restart", "batman", "--pending", "--force"));
-        assertEquals(List.of("POST http://c:8008/patroni restart {restart_pending=true}"), requests());
+        assertEquals(List.of("GET http://c:8008/patroni patroni {}",
+                "POST http://c:8008/patroni restart {restart_pending=true}"), requests());
     }
 
     @Test
     void oneOfThemIsEnough() {
         assertEquals(0, world.run("", "restart", "batman", "--any", "--force"));
-        assertEquals(1, requests().size());
+        assertEquals(1, requests().stream().filter(request -> request.startsWith("POST")).count());
     }
 
     @Test

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 class RestartSequenceTest {
 
     private static final String FATAL = "FATAL:  could not map anonymous shared memory: Cannot allocate memory";
+    private static final Reply STARTING = new Reply(503, "{\"state\": \"starting\"}");
 
     private final FakeWorld world = new FakeWorld();
 
@@ -48,18 +49,27 @@ class RestartSequenceTest {
                 "{\"facts\": {\"server\": {\"running\": false, \"silence\": \"" + error + "\"}}}"));
     }
 
+    /** The member runs until its restart, and is then starting. */
     private void stillStarts(String member) {
         world.replies.put(member + "/restart", new Reply(503, Operation.Restart.STILL_STARTING));
-        world.replies.put(member + "/patroni", new Reply(503, "{\"state\": \"starting\"}"));
+        at(" restart ", 1, () -> world.replies.put(member + "/patroni", STARTING));
     }
 
-    private void atSecondLook(Runnable change) {
-        AtomicInteger looks = new AtomicInteger();
+    /** Makes a change before the answer to a request, counted from the first restart. */
+    private void at(String request, int number, Runnable change) {
+        AtomicInteger seen = new AtomicInteger();
+        Runnable earlier = world.onRequest;
         world.onRequest = () -> {
-            if (world.requests.get(world.requests.size() - 1).contains(" patroni ") && looks.incrementAndGet() == 2) {
+            earlier.run();
+            boolean counts = !restarted().isEmpty() && world.requests.get(world.requests.size() - 1).contains(request);
+            if (counts && seen.incrementAndGet() == number) {
                 change.run();
             }
         };
+    }
+
+    private void atSecondLook(Runnable change) {
+        at(" patroni ", 2, change);
     }
 
     @Test
@@ -87,7 +97,9 @@ class RestartSequenceTest {
     void aSlowStartIsAwaitedOnlyWhileItMakesProgress() {
         stillStarts("b");
         AtomicInteger looks = new AtomicInteger();
+        Runnable earlier = world.onRequest;
         world.onRequest = () -> {
+            earlier.run();
             if (world.requests.get(world.requests.size() - 1).contains(" doctor ")) {
                 world.replies.put("b/doctor", new Reply(200, """
                         {"facts": {"server": {"running": true, "settings": {"recovering_segment": "%024X"}}}}"""
@@ -110,7 +122,7 @@ class RestartSequenceTest {
 
     @Test
     void aServerThatWasStartingAlreadyIsRestartedAfterwards() {
-        world.states.put("b", "starting");
+        world.replies.put("b/patroni", STARTING); // since the command read the store
         stillStarts("b");
         atSecondLook(() -> world.replies.keySet().removeIf(key -> key.startsWith("b/")));
         assertEquals(0, restart(), world::err);
@@ -120,7 +132,7 @@ class RestartSequenceTest {
     @Test
     void theOutcomeOnAnUnreachableMemberIsUnknown() {
         world.replies.put("b/restart", new Reply(503, "restart failed"));
-        world.onRequest = () -> world.apiFailure = Optional.of(new IOException("connection refused"));
+        at(" restart ", 1, () -> world.apiFailure = Optional.of(new IOException("connection refused")));
         assertEquals(1, restart());
         assertEquals("Skipped: restart for member a (it is unknown whether PostgreSQL starts on b)", world.lastLine());
     }
@@ -167,7 +179,18 @@ class RestartSequenceTest {
         world.states.put("c", "start failed");
         staysDown("c", "restarting after failure already in progress", FATAL);
         assertEquals(0, world.run("", "restart", "batman", "--plan"));
-        assertTrue(world.out().contains("PostgreSQL has failed on c. If it does not start there"), world.out());
+        assertTrue(world.out().contains("PostgreSQL is not up on c. If it does not start there"), world.out());
+        assertEquals(1, restart());
+        assertEquals(List.of("c"), restarted());
+    }
+
+    @Test
+    void anAttemptOfTheAgentThatFailsLateSkipsTheRest() {
+        changesLimit(50);
+        world.states.put("c", "starting");
+        world.replies.put("c/patroni", STARTING);
+        world.replies.put("c/restart", new Reply(503, "restarting after failure already in progress"));
+        atSecondLook(() -> staysDown("c", "", FATAL));
         assertEquals(1, restart());
         assertEquals(List.of("c"), restarted());
     }

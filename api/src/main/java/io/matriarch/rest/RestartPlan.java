@@ -98,9 +98,10 @@ public final class RestartPlan {
                 .filter(member -> RestartSequence.isFailedReplica(ground.view(), member)).isPresent()).toList();
         boolean triesFailedFirst = !failed.isEmpty() && failed.contains(restarted.get(0)) && order.at().isEmpty();
         if (triesFailedFirst) {
-            remarks.add("PostgreSQL has failed on " + Plan.names(failed) + ". If it does not start there, the same"
+            remarks.add("PostgreSQL is not up on " + Plan.names(failed) + ". If it does not start there, the same"
                     + " settings may keep the others down too, and 'matriarch restart' skips them.");
-        } else if (leader.isPresent() && !replicas.isEmpty() && before == 0 && !lowered.isEmpty() && order.at().isEmpty()) {
+        } else if (leader.isPresent() && !replicas.isEmpty() && before == 0 && !lowered.isEmpty()
+                && order.at().isEmpty()) {
             remarks.add(leader.get() + " restarts first, because replicas cannot lower " + String.join(", ", lowered)
                     + " before it.");
         } else if (leader.isPresent() && !replicas.isEmpty() && (before < replicas.size() || order.at().isPresent())) {

@@ -17,7 +17,7 @@ public final class RestartSequence {
     private static final Set<String> LIMITS = Set.of("max_connections", "max_prepared_transactions",
             "max_locks_per_transaction", "max_worker_processes", "max_wal_senders");
     private static final Set<String> FAILED = Set.of(PostgresState.CRASHED.wire(), PostgresState.START_FAILED.wire(),
-            PostgresState.RESTART_FAILED.wire());
+            PostgresState.RESTART_FAILED.wire(), PostgresState.STARTING.wire());
 
     private RestartSequence() {
     }
@@ -33,7 +33,7 @@ public final class RestartSequence {
                 member -> view.isLockedBy(member.name()) ? placeOfLeader : 0)).toList();
     }
 
-    /** Whether its server is down although nobody has stopped it. Between two attempts, an agent reports it stopped. */
+    /** Whether its server is down although nobody has stopped it. An agent that retries shows each of these states. */
     static boolean isFailedReplica(ClusterView view, Member member) {
         String state = member.record().state();
         boolean isBetweenAttempts = state.equals(PostgresState.STOPPED.wire()) && !view.isPaused();

@@ -33,6 +33,7 @@ record FailedStart(OrderOutcome outcome, String detail) {
     private static final String RUNNING = PostgresState.RUNNING.wire();
     private static final Set<String> WITHOUT_SERVER = Set.of(PostgresState.STOPPED.wire(), PostgresState.CRASHED.wire(),
             PostgresState.START_FAILED.wire(), PostgresState.RESTART_FAILED.wire());
+    private static final String STARTING = PostgresState.STARTING.wire();
     private static final FailedStart NO_STATE = unknown("the member does not tell its state");
 
     static FailedStart unknown(String why) {
@@ -54,6 +55,9 @@ record FailedStart(OrderOutcome outcome, String detail) {
         }
         if (state.isEmpty()) {
             return wasStopped ? Optional.of(NO_STATE) : Optional.empty();
+        }
+        if (!wasStopped && state.get().equals(STARTING)) { // the agent's own attempt, which may fail after a replay
+            return await(session, member);
         }
         return inState(session, member, state.get(), wasStopped);
     }
@@ -124,6 +128,15 @@ record FailedStart(OrderOutcome outcome, String detail) {
             return state(session, member).filter(WITHOUT_SERVER::contains).isPresent();
         } catch (IOException e) {
             session.terminal().warning("the state of member " + member.name() + " is unknown: " + e.getMessage());
+            return false;
+        }
+    }
+
+    /** Whether the member says now that its server is starting, so that it will refuse a restart. */
+    static boolean isStarting(CtlSession session, Member member) {
+        try {
+            return state(session, member).equals(Optional.of(STARTING));
+        } catch (IOException reportedByTheRestart) {
             return false;
         }
     }

@@ -262,9 +262,10 @@ final class RestartCommand extends PatroniCommand implements Callable<Integer> {
         if (force && body.containsKey("schedule") && member.record().extra().containsKey("scheduled_restart")) {
             order.report(member, order.send(member, "DELETE", "restart", Map.of()), "flush scheduled restart", true);
         }
+        boolean awaitsStart = !session.isPatronictl() && !body.containsKey("schedule");
+        boolean wasStarting = awaitsStart && FailedStart.isStarting(session, member);
         MemberApi.Reply reply = sendWhenIdle(session, order, member, body);
         Optional<FailedStart> failed = failedStart(session, member, reply);
-        boolean wasStarting = member.record().state().equals(PostgresState.STARTING.wire());
         if (failed.isEmpty() && wasStarting && isStarting(session, reply)) {
             // That start was an earlier one, for which the member has refused the request.
             reply = sendWhenIdle(session, order, member, body);

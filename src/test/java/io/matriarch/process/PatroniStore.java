@@ -2,6 +2,8 @@ package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.matriarch.cluster.Jackson;
 import io.matriarch.config.HostPort;
 import io.matriarch.contract.FreeAddresses;
 import io.matriarch.etcd.RealEtcd;
@@ -103,8 +105,11 @@ final class PatroniStore implements AutoCloseable {
     }
 
     /** Does what the rollback advises for a store without the key {@code config}. */
-    void pauseInV2() throws Exception {
-        sendToV2("PUT", "/demo/config?value=" + URLEncoder.encode("{\"pause\":true}", StandardCharsets.UTF_8));
+    void pauseInV2(Path dataDirectory) throws Exception {
+        String saved = Files.readString(dataDirectory.resolve("patroni.dynamic.json"));
+        ObjectNode config = (ObjectNode) Jackson.plain().readTree(saved);
+        String paused = config.put("pause", true).toString();
+        sendToV2("PUT", "/demo/config?value=" + URLEncoder.encode(paused, StandardCharsets.UTF_8));
     }
 
     private void sendToV2(String method, String path) throws Exception {

@@ -117,11 +117,11 @@ class RestMigrationIT {
         List<String> patroni = needsRemedy ? installed() : patroni4();
         try (PatroniStore store = new PatroniStore(PatroniStore.Kind.ETCD_2, storeDir);
              PatroniSite site = new PatroniSite(dir, store, Replication.SYNC, patroni)) {
-            site.start();
+            LocalAgent primary = site.start();
             site.migrate("run", false);
             store.emptyV2();
             if (needsRemedy) {
-                store.pauseInV2();
+                store.pauseInV2(primary.site().dataDir());
             }
             rollBack(site, false);
         }

@@ -246,6 +246,7 @@ final class RollbackOutlook {
     /** No replica is promoted: without that key, Patroni takes the pause from {@code patroni.dynamic.json}. */
     private static Check emptied(OldStore.Reading.Absent config) {
         return Check.notice(STORE, "has no key " + config.path() + ". Patroni 3.0 then accepts no configuration, and"
-                + " the rollback stops with the cluster paused. Write {\"pause\":true} to that key with etcd's v2 API");
+                + " the rollback may stop with the cluster paused. With etcd's v2 API, write patroni.dynamic.json of"
+                + " the primary's data directory to that key, with \"pause\": true");
     }
 }

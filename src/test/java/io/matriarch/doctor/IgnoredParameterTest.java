@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A member's file sets a parameter that only the dynamic configuration may set. */
 class IgnoredParameterTest {
@@ -26,9 +28,10 @@ class IgnoredParameterTest {
         assertEquals(List.of(), patient.summary());
     }
 
-    @Test
-    void aValueThatIsNotAllowedIsNotProposed() {
-        plant("", "100");
+    @ParameterizedTest
+    @CsvSource({"'', 100", "50, 100", "512MB, 1GB", "replica, logical", "off, on"})
+    void aLowerValueOrOneThatIsNotAllowedIsNotProposed(String local, String cluster) {
+        plant(local, cluster);
         assertEquals("matriarch reload main", patient.commands());
     }
 }

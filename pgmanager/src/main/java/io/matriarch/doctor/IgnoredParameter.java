@@ -1,6 +1,8 @@
 package io.matriarch.doctor;
 
 import io.matriarch.config.Internal;
+import io.matriarch.config.UnitText;
+import java.util.OptionalLong;
 
 /**
  * A parameter in a member's own configuration that only the dynamic configuration may set. The values are numbers,
@@ -26,12 +28,22 @@ public record IgnoredParameter(String place, String name, String local, String c
     }
 
     Remedy remedy(String scope) {
-        if (local.isEmpty()) {
+        if (!isRaise()) {
             return Remedy.run("Remove it from the file, then", "matriarch reload " + Words.shell(scope));
         }
         return Remedy.run("Remove it from the file and reload, or set it for all members"
                 + (name.equals("wal_keep_size") ? "" : ", which then need a restart"),
                 "matriarch edit-config " + Words.shell(scope) + " -p " + name + "=" + local);
+    }
+
+    /** A lower value is not proposed: it can keep a server from starting, as {@code wal_level} with a logical slot. */
+    private boolean isRaise() {
+        OptionalLong wanted = UnitText.parse(local, "MB");
+        OptionalLong present = UnitText.parse(cluster, "MB");
+        if (wanted.isPresent() && present.isPresent()) {
+            return wanted.getAsLong() > present.getAsLong();
+        }
+        return local.equals("on") || local.equals("logical");
     }
 
     private String value() {

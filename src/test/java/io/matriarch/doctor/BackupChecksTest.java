@@ -138,7 +138,7 @@ class BackupChecksTest {
         patient.plant("a", "server.failures", List.of(FactsDocument.write(
                 Failure.ofLogin("password authentication failed", MeshChecks.INVALID_PASSWORD).orElseThrow())));
         assertEquals(List.of("critical password-rejected", "warning backup-repository"), found());
-        assertEquals("Backups fail while PostgreSQL refuses the agent's login.", patient.examine().get(1).meaning());
+        assertTrue(patient.examine().get(1).meaning().startsWith("Backups fail while PostgreSQL refuses its agent."));
     }
 
     @Test

@@ -114,6 +114,14 @@ class ExplainOwnHostTest {
     }
 
     @Test
+    void theAdapterIsNotTakenForAnExternalEtcd() {
+        etcd = Optional.of(new EtcdConfig("etcd3", List.of(new HostPort("a", 2379))));
+        world.majority = false;
+        world.replies.put("a/doctor", new MemberApi.Reply(200, "{\"facts\": {\"peer\": {}}}"));
+        assertPrints("doctor", List.of("Raft"), "etcd members");
+    }
+
+    @Test
     void anExternalEtcdHasNoRaftGroupToCheck() {
         etcd = Optional.of(new EtcdConfig("etcd3", List.of(new HostPort("store", 2379))));
         List<String> check = List.of("a majority of the etcd members");

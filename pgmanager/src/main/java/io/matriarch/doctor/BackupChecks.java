@@ -72,10 +72,11 @@ final class BackupChecks {
 
     private static void repository(ClusterFacts cluster, BackupSettings settings, MemberName name, Fault fault, Findings found) {
         boolean isLockedOut = cluster.failure(name, Failure.LOGIN).isPresent();
-        if (fault == Fault.UNREACHABLE && isLockedOut && !RetainedWal.isDueToRepository(cluster, name)) {
+        if (fault == Fault.UNREACHABLE && isLockedOut) {
             found.add(Check.BACKUP_REPOSITORY, Severity.WARNING, name,
-                    "Backups fail while PostgreSQL refuses the agent's login.",
-                    Remedy.run("Correct the login first. To see the error of the backups", LIST));
+                    "Backups fail while PostgreSQL refuses its agent. It is unknown whether the repository is"
+                            + " reachable; if not, WAL is retained." + timeLeft(cluster, name),
+                    Remedy.run("Let the agent log in first. To see the error of the backups", LIST));
             return;
         }
         boolean leads = cluster.leader().equals(Optional.of(name));

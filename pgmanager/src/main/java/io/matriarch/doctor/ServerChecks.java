@@ -61,7 +61,8 @@ final class ServerChecks {
         if (names != null) {
             found.add(Check.CONFIG_IGNORED, Severity.WARNING, name, "PostgreSQL rejects the name or value of " + names
                     + ", so the agent leaves that out of its configuration.",
-                    Remedy.run("Correct or remove it in the member's file, or with", "matriarch edit-config"));
+                    Remedy.run("Correct or remove it in the member's file and reload, or with",
+                            "matriarch edit-config"));
         }
     }
 

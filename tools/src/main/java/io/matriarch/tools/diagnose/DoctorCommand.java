@@ -6,6 +6,7 @@ import io.matriarch.doctor.AcceptedFindings;
 import io.matriarch.doctor.BackupStatus;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
+import io.matriarch.doctor.MemberFacts;
 import io.matriarch.doctor.Remedy;
 import io.matriarch.doctor.RestoreStatus;
 import io.matriarch.doctor.Severity;
@@ -27,6 +28,7 @@ import io.matriarch.tools.roll.RollStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +110,7 @@ final class DoctorCommand implements Callable<Integer> {
             }
         }
         if (!known.current() && !status.isEmpty()) {
-            findings.addAll(withoutMajority());
+            findings.addAll(withoutMajority(facts.values()));
             return first ? examined(session, false)
                     : new DiagnosisText(session.cluster(), new Diagnosis(findings, 0, Map.of()), List.of());
         }
@@ -125,7 +127,7 @@ final class DoctorCommand implements Callable<Integer> {
             }
         } else {
             unexamined.put("the store", "no majority of the "
-                    + (OwnHost.usesEtcd(root.config()) ? "etcd members" : "Raft voters")
+                    + (OwnHost.usesEtcd(root.config()) ? "store's servers" : "Raft voters")
                     + " responds, so the list of members may be out of date");
         }
         findings.sort(Comparator.comparing(Finding::severity));
@@ -136,8 +138,10 @@ final class DoctorCommand implements Callable<Integer> {
                 AcceptedFindings.of(view.config().document()));
     }
 
-    private List<Finding> withoutMajority() {
-        if (OwnHost.usesEtcd(root.config())) {
+    private List<Finding> withoutMajority(Collection<String> answers) {
+        boolean isAdapter = answers.stream()
+                .anyMatch(answer -> ServerAnswer.facts(answer).flatMap(MemberFacts::peer).isPresent());
+        if (OwnHost.usesEtcd(root.config()) && !isAdapter) {
             return List.of(new Finding(Check.QUORUM_MARGIN, Severity.CRITICAL, Optional.empty(),
                     "No majority of etcd responds, and without one no member can take over.",
                     "Check that " + Remedy.HEALTHY_ETCD));

@@ -82,6 +82,16 @@ class LooksTest {
     }
 
     @Test
+    void debianAlsoStartsAClusterWithoutStartConf() throws Exception {
+        file("etc/systemd/system/multi-user.target.wants/postgresql.service", "");
+        file("etc/postgresql/15/main/postgresql.conf", "port = '5433'\n");
+        file("etc/postgresql/15/remarked/postgresql.conf", "port = '5433'\n");
+        file("etc/postgresql/15/remarked/start.conf", "auto # as before\n");
+        assertEquals(List.of("postgresql@15-main", "postgresql@15-remarked"), new HostLook(home)
+                .look(config("listen: 127.0.0.1:8008"), Optional.empty()).rivals().stream().sorted().toList());
+    }
+
+    @Test
     void theUnitsOfRpmsAreReadWithTheirDropInsAndPorts() throws Exception {
         String enabled = "etc/systemd/system/multi-user.target.wants/";
         for (int version = 14; version <= 18; version++) {

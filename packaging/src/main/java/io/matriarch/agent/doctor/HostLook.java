@@ -24,6 +24,7 @@ final class HostLook {
     private static final Pattern HUGE_PAGES = Pattern.compile("(?m)^HugePages_Total: +(\\d+)$");
     private static final Pattern DATA_DIRECTORY = Pattern.compile("(?m)^\\s*data_directory\\s*=?\\s*'([^']+)'");
     private static final Pattern PORT = Pattern.compile("(?m)^\\s*port\\s*=?\\s*'?(\\d+)");
+    private static final Pattern AUTO = Pattern.compile("(?m)^\\s*auto\\s*(#.*)?$");
     private static final Pattern REMOVES_IPC = Pattern.compile("(?mi)^\\s*RemoveIPC\\s*=\\s*(\\w+)");
     private static final int KIB = 1024;
     /** Users from here on are people's, and systemd cleans up after them. */
@@ -78,7 +79,8 @@ final class HostLook {
                 try (DirectoryStream<Path> clusters = Files.newDirectoryStream(version, Files::isDirectory)) {
                     for (Path cluster : clusters) {
                         String settings = text(cluster.resolve("postgresql.conf"));
-                        boolean starts = text(cluster.resolve("start.conf")).lines().map(String::strip).anyMatch("auto"::equals);
+                        Path start = cluster.resolve("start.conf");
+                        boolean starts = Files.notExists(start) || AUTO.matcher(text(start)).find();
                         boolean same = last(DATA_DIRECTORY, settings).map(Path::of).filter(data -> isSame(data, own)).isPresent()
                                 || last(PORT, settings).filter(Integer.toString(config.postgresql().listenPort())::equals).isPresent();
                         if (starts && same) {

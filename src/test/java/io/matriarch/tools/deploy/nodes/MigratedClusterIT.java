@@ -102,6 +102,7 @@ class MigratedClusterIT {
         assertEquals(config, cluster.config);
         assertEquals(Optional.of("10.0.0.4,127.0.0.1:5433"), cluster.loaded.get("d").get("postgresql.listen"));
         assertEquals(cluster.otherFiles.get("a"), cluster.otherFiles.get("d"));
+        assertTrue(cluster.scripts.stream().anyMatch(script -> script.contains("/etc/postgresql/15/main/start.conf")));
     }
 
     @Test

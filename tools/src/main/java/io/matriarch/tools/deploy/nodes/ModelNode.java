@@ -116,7 +116,10 @@ final class ModelNode {
                 Stream.of("/*.base.conf", "/pg_ident.conf", "/conf.d/*.conf").map(name -> directory + name)).toList();
     }
 
-    /** Returns a script that creates the missing directories in which the agent writes, other than for the data. */
+    /**
+     * Returns a script that creates the missing directories in which the agent writes, other than for the data, and
+     * keeps Debian from starting the server.
+     */
     String prepare() {
         List<Path> directories = new ArrayList<>();
         separateConfigDirectory().ifPresent(own ->
@@ -130,7 +133,17 @@ final class ModelNode {
         }
         return directories.stream().map(directory -> ShellWord.of(directory.toString()))
                 .map(word -> "test -d " + word + " || install -d -o postgres -g postgres " + word + "\n")
-                .collect(Collectors.joining());
+                .collect(Collectors.joining()) + noStartAtBoot();
+    }
+
+    /** Without {@code start.conf}, Debian would start a former primary at boot, ahead of the agent. */
+    private String noStartAtBoot() {
+        Optional<Path> directory = separateConfigDirectory().filter(own -> own.startsWith("/etc/postgresql"));
+        if (directory.isEmpty()) {
+            return "";
+        }
+        String file = ShellWord.of(directory.get().resolve("start.conf").toString());
+        return "test -e " + file + " || echo manual | install -m 644 -o postgres -g postgres /dev/stdin " + file + "\n";
     }
 
     /** Reads the primary, or without ssh this machine. Returns empty if that is no database node. */

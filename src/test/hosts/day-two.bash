@@ -138,6 +138,17 @@ examine() {
     cat "$work/diagnosis"
 }
 
+examine_except() { # the checks that may have findings, separated by |
+    local known="$1|raft-fsync|raft-shared-disk" # these depend on this machine's disk
+    has_no_other_finding() {
+        on node1 'matriarch doctor' >"$work/diagnosis" || true
+        grep -q ' checks on ' "$work/diagnosis" &&
+            ! grep -E '^(HINT|WARNING|CRITICAL)' "$work/diagnosis" | grep -vE "$known"
+    }
+    check "the doctor finds nothing but $1" soon has_no_other_finding
+    cat "$work/diagnosis"
+}
+
 boot() { # the packages are installed once, on a machine of which the others are copies
     local machine
     power_on model

@@ -92,7 +92,10 @@ power_on() { # machine; a new one starts as a copy of the machine "model" if the
     fi
 }
 
-is_up() { on "$1" 'systemctl is-system-running | grep -E "running|degraded" && ip -brief address show host0 | grep -F 10.0.0.'; }
+is_up() {
+    on "$1" "systemctl is-system-running | grep -E 'running|degraded' &&
+        ip -brief address show host0 | grep -F ${address[$1]}/"
+}
 
 power_off() { # machine; at once, as when somebody pulls the plug
     kill -KILL "$(leader "$1")"

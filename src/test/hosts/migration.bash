@@ -111,7 +111,7 @@ migrate() {
     check 'the plan changes nothing' [ "$(on node2 "$files")" = "$before" ]
     before=$(postmasters)
     task 'the migration' 3 types node1 "matriarch migrate run $from_patroni"
-    cat "$work/node1/said"
+    tee "$work/node1/migration" <"$work/node1/said"
     check 'every server kept running' [ "$(postmasters)" = "$before" ]
     check 'three agents run' soon says 'node1 node2 node3' members
     check 'Patroni is masked' refuses masked on node2 'systemctl is-enabled patroni'

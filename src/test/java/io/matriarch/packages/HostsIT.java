@@ -35,6 +35,18 @@ class HostsIT {
 
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void aMigratedClusterRepairsItselfWithoutPatroniAndEtcd(TestHosts hosts) throws Exception {
+        hosts.run("without-patroni");
+    }
+
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void aClusterMovesToAnotherNetworkAsTheManualSays(TestHosts hosts) throws Exception {
+        hosts.run("new-addresses");
+    }
+
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void twoClustersShareTheirHosts(TestHosts hosts) throws Exception {
         hosts.run("two-clusters");
     }

@@ -196,6 +196,24 @@ class RestartSequenceTest {
     }
 
     @Test
+    void aTimeoutAlsoEndsTheWaitForAnAttemptOfTheAgent() {
+        world.replies.put("b/patroni", STARTING);
+        world.replies.put("b/restart", new Reply(503, "restarting after failure already in progress"));
+        assertEquals(1, world.run("", "restart", "batman", "--force", "--timeout", "5"));
+        assertTrue(world.out().contains("it has not started within --timeout"), world.out());
+        assertEquals(List.of("b"), restarted());
+    }
+
+    @Test
+    void aReplicaThatPrecedesALoweredLimitNeedsAnotherRestart() {
+        changesLimit(50);
+        world.states.put("c", "starting");
+        assertEquals(0, restart());
+        assertEquals(List.of("c", "a", "b"), restarted());
+        assertEquals("Restart c again to lower max_connections.", world.lastLine());
+    }
+
+    @Test
     void aFailedStartSkipsTheRest() {
         staysDown("b", "restart failed", FATAL);
         assertEquals(1, restart());

@@ -2,11 +2,13 @@ package io.matriarch.rest;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
+import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.config.Internal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The order in which members are restarted. Pure. */
@@ -31,6 +33,16 @@ public final class RestartSequence {
         Comparator<Member> failedFirst = Comparator.comparing(member -> !isFailedReplica(view, member));
         return members.stream().sorted(failedFirst.thenComparingInt(
                 member -> view.isLockedBy(member.name()) ? placeOfLeader : 0)).toList();
+    }
+
+    /** Names the replicas that precede a leader which lowers a limit, because they cannot lower it yet. */
+    public static Optional<String> leftToDo(ClusterView view, List<Member> ordered) {
+        List<MemberName> early = ordered.stream().map(Member::name).takeWhile(name -> !view.isLockedBy(name)).toList();
+        List<String> lowered = loweredLimits(view);
+        if (early.isEmpty() || early.size() == ordered.size() || lowered.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("Restart " + Plan.names(early) + " again to lower " + String.join(", ", lowered) + ".");
     }
 
     /** Whether its server is down although nobody has stopped it. An agent that retries shows each of these states. */

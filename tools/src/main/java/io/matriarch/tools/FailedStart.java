@@ -56,9 +56,6 @@ record FailedStart(OrderOutcome outcome, String detail) {
         if (state.isEmpty()) {
             return wasStopped ? Optional.of(NO_STATE) : Optional.empty();
         }
-        if (!wasStopped && state.get().equals(STARTING)) { // the agent's own attempt, which may fail after a replay
-            return await(session, member);
-        }
         return inState(session, member, state.get(), wasStopped);
     }
 

@@ -121,6 +121,9 @@ final class RestartCommand extends PatroniCommand implements Callable<Integer> {
                     session.terminal().line(skipped(member, halt.get()));
                 }
             }
+            if (halt.isEmpty() && !session.isPatronictl() && at.isEmpty()) {
+                RestartSequence.leftToDo(view, members).ifPresent(session.terminal()::line);
+            }
             return 0;
         }
     }
@@ -227,12 +230,14 @@ final class RestartCommand extends PatroniCommand implements Callable<Integer> {
         if (session.isPatronictl() || reply.status() != UNAVAILABLE || !outcome(reply).isFailure()) {
             return Optional.empty();
         }
-        if (isStarting(session, reply)) {
+        boolean ran = member.record().state().equals(PostgresState.RUNNING.wire());
+        boolean wasStopped = ran && reply.text().equals(RESTART_FAILED);
+        // The agent's own attempt refuses the request too, and may fail only after a replay.
+        if (isStarting(session, reply) || (!wasStopped && FailedStart.isStarting(session, member))) {
             return timeout.isPresent() ? Optional.of(FailedStart.unknown("it has not started within --timeout"))
                     : FailedStart.await(session, member);
         }
-        boolean ran = member.record().state().equals(PostgresState.RUNNING.wire());
-        return FailedStart.on(session, member, ran && reply.text().equals(RESTART_FAILED));
+        return FailedStart.on(session, member, wasStopped);
     }
 
     private static boolean isStarting(CtlSession session, MemberApi.Reply reply) {

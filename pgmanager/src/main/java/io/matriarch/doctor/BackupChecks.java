@@ -72,7 +72,7 @@ final class BackupChecks {
 
     private static void repository(ClusterFacts cluster, BackupSettings settings, MemberName name, Fault fault, Findings found) {
         boolean isLockedOut = cluster.failure(name, Failure.LOGIN).isPresent();
-        if (fault == Fault.UNREACHABLE && isLockedOut) {
+        if (fault == Fault.UNREACHABLE && isLockedOut && !RetainedWal.isDueToRepository(cluster, name)) {
             found.add(Check.BACKUP_REPOSITORY, Severity.WARNING, name,
                     "Backups fail while PostgreSQL refuses its agent. It is unknown whether the repository is"
                             + " reachable; if not, WAL is retained." + timeLeft(cluster, name),

@@ -199,9 +199,14 @@ class RestartSequenceTest {
     void aTimeoutAlsoEndsTheWaitForAnAttemptOfTheAgent() {
         world.replies.put("b/patroni", STARTING);
         world.replies.put("b/restart", new Reply(503, "restarting after failure already in progress"));
-        assertEquals(1, world.run("", "restart", "batman", "--force", "--timeout", "5"));
+        assertEquals(1, world.run("", "restart", "batman", "--force", "--timeout", "1"));
         assertTrue(world.out().contains("it has not started within --timeout"), world.out());
         assertEquals(List.of("b"), restarted());
+
+        world.requests.clear();
+        at(" patroni ", 3, () -> world.replies.remove("b/patroni"));
+        world.run("", "restart", "batman", "--force", "--timeout", "10min");
+        assertEquals(List.of("b", "c", "a"), restarted(), "it has started in time");
     }
 
     @Test
@@ -210,7 +215,7 @@ class RestartSequenceTest {
         world.states.put("c", "starting");
         assertEquals(0, restart());
         assertEquals(List.of("c", "a", "b"), restarted());
-        assertEquals("Restart c again to lower max_connections.", world.lastLine());
+        assertEquals("Once the primary has lowered max_connections, restart c again.", world.lastLine());
     }
 
     @Test

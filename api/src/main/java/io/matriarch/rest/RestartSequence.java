@@ -42,7 +42,8 @@ public final class RestartSequence {
         if (early.isEmpty() || early.size() == ordered.size() || lowered.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of("Restart " + Plan.names(early) + " again to lower " + String.join(", ", lowered) + ".");
+        return Optional.of("Once the primary has lowered " + String.join(", ", lowered) + ", restart "
+                + Plan.names(early) + " again.");
     }
 
     /** Whether its server is down although nobody has stopped it. An agent that retries shows each of these states. */

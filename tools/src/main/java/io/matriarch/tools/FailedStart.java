@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * A restart after which PostgreSQL is not known to run, and how a command finds that out.
@@ -34,6 +35,7 @@ record FailedStart(OrderOutcome outcome, String detail) {
     private static final Set<String> WITHOUT_SERVER = Set.of(PostgresState.STOPPED.wire(), PostgresState.CRASHED.wire(),
             PostgresState.START_FAILED.wire(), PostgresState.RESTART_FAILED.wire());
     private static final String STARTING = PostgresState.STARTING.wire();
+    static final FailedStart TOO_SLOW = unknown("it has not started within --timeout");
     private static final FailedStart NO_STATE = unknown("the member does not tell its state");
 
     static FailedStart unknown(String why) {
@@ -59,11 +61,14 @@ record FailedStart(OrderOutcome outcome, String detail) {
         return inState(session, member, state.get(), wasStopped);
     }
 
-    /** Waits for a server that is still starting, while its recovery advances. Empty if it runs then. */
-    static Optional<FailedStart> await(CtlSession session, Member member) {
+    /**
+     * Waits for a server that is still starting. Empty if it runs then.
+     *
+     * @param total the longest wait; without it, the wait lasts while the recovery advances
+     */
+    static Optional<FailedStart> await(CtlSession session, Member member, Optional<Duration> total) {
         AtomicReference<Optional<String>> state = new AtomicReference<>(Optional.empty());
-        Duration limit = session.timeout().orElse(WITHOUT_PROGRESS);
-        Optional<String> stuck = Waiting.of(session.terminal()).whileProgressing(limit, () -> {
+        Supplier<Optional<String>> obstacle = () -> {
             try {
                 state.set(state(session, member));
                 return state.get().filter(now -> !now.equals(RUNNING) && !WITHOUT_SERVER.contains(now))
@@ -71,9 +76,18 @@ record FailedStart(OrderOutcome outcome, String detail) {
             } catch (IOException e) {
                 return Optional.of(member.name() + " cannot be asked");
             }
-        });
-        if (stuck.isPresent()) {
-            return Optional.of(unknown("no progress for " + limit.toSeconds() + " s (" + stuck.get() + ")"));
+        };
+        Waiting waiting = Waiting.of(session.terminal());
+        if (total.isPresent()) {
+            if (waiting.atMost(total.get(), obstacle).isPresent()) {
+                return Optional.of(TOO_SLOW);
+            }
+        } else {
+            Duration limit = session.timeout().orElse(WITHOUT_PROGRESS);
+            Optional<String> stuck = waiting.whileProgressing(limit, obstacle);
+            if (stuck.isPresent()) {
+                return Optional.of(unknown("no progress for " + limit.toSeconds() + " s (" + stuck.get() + ")"));
+            }
         }
         return state.get().isEmpty() ? Optional.of(NO_STATE) : inState(session, member, state.get().get(), true);
     }

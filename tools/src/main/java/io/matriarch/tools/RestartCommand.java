@@ -3,6 +3,7 @@ package io.matriarch.tools;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.config.UnitText;
 import io.matriarch.rest.Plan;
 import io.matriarch.rest.PlanGround;
 import io.matriarch.rest.RestartPlan;
@@ -17,6 +18,7 @@ import io.matriarch.tools.cli.PlanOption;
 import io.matriarch.tools.cli.Terminal;
 import io.matriarch.tools.cli.Waiting;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
@@ -226,18 +228,26 @@ final class RestartCommand extends PatroniCommand implements Callable<Integer> {
     }
 
     /** Returns empty unless the restart may have left the member without a running server. */
-    private Optional<FailedStart> failedStart(CtlSession session, Member member, MemberApi.Reply reply) {
+    private Optional<FailedStart> failedStart(CtlSession session, Member member, MemberApi.Reply reply,
+                                              boolean wasStarting) {
         if (session.isPatronictl() || reply.status() != UNAVAILABLE || !outcome(reply).isFailure()) {
             return Optional.empty();
         }
         boolean ran = member.record().state().equals(PostgresState.RUNNING.wire());
         boolean wasStopped = ran && reply.text().equals(RESTART_FAILED);
-        // The agent's own attempt refuses the request too, and may fail only after a replay.
+        if (isStarting(session, reply) && timeout.isPresent() && !wasStarting) { // the member has waited that long
+            return Optional.of(FailedStart.TOO_SLOW);
+        }
+        // The agent's own attempt refuses the request at once, and may fail only after a replay.
         if (isStarting(session, reply) || (!wasStopped && FailedStart.isStarting(session, member))) {
-            return timeout.isPresent() ? Optional.of(FailedStart.unknown("it has not started within --timeout"))
-                    : FailedStart.await(session, member);
+            return FailedStart.await(session, member, timeout.map(RestartCommand::seconds));
         }
         return FailedStart.on(session, member, wasStopped);
+    }
+
+    /** The member has refused any other text already. */
+    private static Duration seconds(String text) {
+        return Duration.ofSeconds(UnitText.parse(text, "s").orElse(0));
     }
 
     private static boolean isStarting(CtlSession session, MemberApi.Reply reply) {
@@ -270,11 +280,11 @@ final class RestartCommand extends PatroniCommand implements Callable<Integer> {
         boolean awaitsStart = !session.isPatronictl() && !body.containsKey("schedule");
         boolean wasStarting = awaitsStart && FailedStart.isStarting(session, member);
         MemberApi.Reply reply = sendWhenIdle(session, order, member, body);
-        Optional<FailedStart> failed = failedStart(session, member, reply);
+        Optional<FailedStart> failed = failedStart(session, member, reply, wasStarting);
         if (failed.isEmpty() && wasStarting && isStarting(session, reply)) {
             // That start was an earlier one, for which the member has refused the request.
             reply = sendWhenIdle(session, order, member, body);
-            failed = failedStart(session, member, reply);
+            failed = failedStart(session, member, reply, false);
         }
         if (failed.isPresent()) {
             order.record(member, failed.get().outcome(), reply.text() + ": " + failed.get().detail());

@@ -125,7 +125,7 @@ class HandOverIT extends TwoMembers {
                 TestMember.await("the shutdown", () -> !"1".equals(a.quietly("SELECT 1")));
                 Thread.sleep(pause * 1000L);
                 assertFalse(stop.isDone(), "the consumer was not awaited");
-                confirmAll(stream);
+                confirmAll(consumer, stream);
             }
             stop.join();
             assertSuccessorHasShutdownCheckpoint();
@@ -167,7 +167,7 @@ class HandOverIT extends TwoMembers {
             TestMember.signal("STOP", checkpointer);
             long confirmed = System.nanoTime();
             try {
-                confirmAll(stream);
+                confirmAll(consumer, stream);
                 TestMember.await("the end of the standby's walsender", () -> !sender.isAlive());
             } finally {
                 TestMember.signal("CONT", checkpointer);
@@ -180,7 +180,7 @@ class HandOverIT extends TwoMembers {
     }
 
     /** Answers each keepalive with its position, until the walsender ends. */
-    private static void confirmAll(CopyDual stream) throws SQLException {
+    private static void confirmAll(Connection consumer, CopyDual stream) throws SQLException {
         try {
             for (byte[] message = stream.readFromCopy(); message != null; message = stream.readFromCopy()) {
                 if (message[0] == 'k') {
@@ -193,6 +193,8 @@ class HandOverIT extends TwoMembers {
         } catch (SQLException e) {
             assertTrue(e.getSQLState().startsWith("08"), e::toString); // it exits without ending the stream
         }
+        // A reply after its exit resets the connection, and close() could then not send its last message.
+        consumer.abort(Runnable::run);
     }
 
     @Test

@@ -28,7 +28,11 @@ class KeysPageTest {
     void everyKeyOfTheFile() throws Exception {
         String reference = Files.readString(Path.of("packaging/docs/configuration.md"));
         Set<String> patroni = new TreeSet<>();
-        for (String known : ConfigLoader.knownKeys(Optional.of(Path.of("config/samples/matriarch.yml")), Map.of())) {
+        Set<String> all = ConfigLoader.knownKeys(Optional.of(Path.of("config/samples/matriarch.yml")), Map.of());
+        for (String known : all) {
+            if (known.endsWith("_file") && all.contains(known.replaceFirst("_file$", ""))) {
+                continue; // one section describes the files of all secrets
+            }
             String key = known.replace("bootstrap.dcs.", "").replaceFirst(USER, "postgresql.authentication.USER");
             if (OWN.matcher(key).matches()) {
                 Pattern name = Pattern.compile("[`.]" + key.substring(key.lastIndexOf('.') + 1) + "[`.]");

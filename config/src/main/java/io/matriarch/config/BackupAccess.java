@@ -47,7 +47,8 @@ public record BackupAccess(Optional<Secret> passphrase, boolean emptyPassphrase,
             Section section = backup.child(kind, "BACKUP_" + kind.toUpperCase(Locale.ROOT) + "_");
             keys.forEach((key, option) -> line(section, key).ifPresent(value -> credentials.put("repo1-" + kind + "-" + option, value)));
         }
-        boolean empty = !backup.has("passphrase") && backup.block().filter(block -> block.entries().containsKey("passphrase")).isPresent();
+        boolean empty = !backup.hasSecret("passphrase") && backup.block().map(Setting.Block::entries)
+                .filter(keys -> keys.containsKey("passphrase") || keys.containsKey("passphrase_file")).isPresent();
         if (empty) {
             backup.findings().warn(backup.origin("passphrase"), EMPTY_PASSPHRASE);
         }
@@ -68,9 +69,12 @@ public record BackupAccess(Optional<Secret> passphrase, boolean emptyPassphrase,
             section.findings().bad(section.origin(key), section.full(key), Redaction.MASK, "a string");
             return Optional.empty();
         }
-        Optional<Secret> secret = section.secret(key);
+        boolean isPath = key.endsWith(SecretFiles.SUFFIX) || key.equals("known_hosts"); // pgBackRest reads these files
+        Optional<Secret> secret = isPath ? section.literalSecret(key) : section.secret(key);
         if (secret.filter(found -> !found.reveal().matches("\\P{Cntrl}+") || !found.reveal().equals(found.reveal().strip())).isPresent()) {
-            section.findings().bad(section.origin(key), section.full(key), Redaction.MASK, "one line that does not begin or end with a space");
+            String given = isPath ? key : section.secretKey(key);
+            section.findings().bad(section.origin(given), section.full(given), Redaction.MASK,
+                    "one line that does not begin or end with a space");
         }
         return secret;
     }

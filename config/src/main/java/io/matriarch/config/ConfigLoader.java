@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Reads a configuration as Patroni does: a YAML file or a directory of them, with variables of the environment over it.
@@ -77,15 +78,20 @@ public final class ConfigLoader {
      */
     public static LoadedClient loadClient(Optional<Path> fileOrDirectory, Map<String, String> environment) throws ConfigException {
         ConfigLoader loader = open(fileOrDirectory, environment);
+        SecretFiles files = loader.reading.secretFiles();
         Optional<String> scope = loader.top.text("scope");
         String namespace = loader.namespace();
         Section restapi = loader.top.child("restapi", "RESTAPI_");
         Optional<HostPort> address = restapi.address("connect_address", AddressRule.REACHABLE)
             .or(() -> restapi.address("listen", AddressRule.LISTEN).filter(a -> !a.isWildcard()));
-        Optional<Credentials> login = RestApiReader.authentication(restapi);
-        CtlConfig ctl = RestApiReader.ctl(loader.top.child("ctl", "CTL_"), restapi);
+        Optional<Credentials> ofServer = files.ifReadable(() -> RestApiReader.authentication(restapi));
+        CtlConfig ctl = files.ifReadable(() -> RestApiReader.ctl(loader.top.child("ctl", "CTL_"), restapi));
+        Optional<Credentials> login = ctl.authentication().or(() -> ofServer).filter(c -> c.password().isPresent());
+        Optional<String> unread = Stream.of("ctl.authentication", "restapi.authentication", "restapi")
+            .flatMap(section -> files.unread(section + ".password_file").stream()).findFirst();
         ClientConfig config = new ClientConfig(scope, namespace, address,
-            new CtlConfig(ctl.authentication().or(() -> login), ctl.insecure(), ctl.tls(), ctl.strictMembers()), loader.raft(namespace), loader.etcd());
+            new CtlConfig(login, ctl.insecure(), ctl.tls(), ctl.strictMembers(), unread.filter(why -> login.isEmpty())),
+            files.ifReadable(() -> loader.raft(namespace)), loader.etcd());
         loader.throwIfBad();
         return new LoadedClient(config, loader.reading.findings().warnings(), loader.reading.settings());
     }
@@ -129,8 +135,25 @@ public final class ConfigLoader {
 
     private static AgentConfig withAnyStore(ConfigLoader loader) throws ConfigException {
         loader.needsStore = false;
-        AgentConfig config = loader.agent();
-        loader.reading.findings().throwIfBad();
+        return loader.copy();
+    }
+
+    /**
+     * Reads a copy of an agent's configuration, which may be that of another host. A secret whose file cannot be read
+     * here is absent.
+     *
+     * @throws ConfigException as {@link #load}
+     */
+    public static AgentConfig loadCopy(Optional<Path> file, Map<String, String> environment) throws ConfigException {
+        ConfigLoader loader = open(file, environment);
+        loader.refuseEmpty();
+        return loader.copy();
+    }
+
+    private AgentConfig copy() throws ConfigException {
+        AgentConfig config = reading.secretFiles().ifReadable(this::agent);
+        reading.warnOfUnknown(root);
+        reading.findings().throwIfBad();
         return config;
     }
 
@@ -156,7 +179,8 @@ public final class ConfigLoader {
         String whole = environment.getOrDefault(WHOLE, "");
         boolean wholeCounts = fileOrDirectory.isEmpty() && !whole.isEmpty();
         String source = wholeCounts ? "environment " + WHOLE : fileOrDirectory.map(Path::toString).orElse("environment");
-        Reading reading = new Reading(source, wholeCounts ? Map.of() : environment, findings);
+        Reading reading = new Reading(source, wholeCounts ? Map.of() : environment, findings,
+            new SecretFiles(findings, environment));
         Optional<Setting.Block> root = wholeCounts ? reading.yaml().readText(whole, source)
             : fileOrDirectory.flatMap(reading.yaml()::read);
         findings.throwIfBad();

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /** Reads user names with their passwords. */
 final class LoginReader {
 
-    private static final List<String> LIBPQ_OPTIONS = List.of("sslmode", "sslcert", "sslkey", "sslpassword", "sslrootcert",
+    private static final List<String> LIBPQ_OPTIONS = List.of("sslmode", "sslcert", "sslkey", "sslrootcert",
         "sslcrl", "sslcrldir", "gssencmode", "channel_binding", "sslnegotiation");
 
     private static final Pattern NOT_IN_A_LINE = Pattern.compile("[\\n\\r\\x00]");
@@ -22,7 +22,7 @@ final class LoginReader {
     static Optional<Credentials> web(Section section) {
         Optional<String> username = section.text("username");
         Optional<Secret> password = section.secret("password");
-        if (username.isPresent() != password.isPresent()) {
+        if (username.isPresent() != section.hasSecret("password")) {
             section.missing(username.isPresent() ? "password" : "username", "username and password together, or neither");
         }
         return username.map(name -> new Credentials(name, password, Map.of()));
@@ -32,10 +32,10 @@ final class LoginReader {
     static Optional<Credentials> withAlternate(Optional<Credentials> login, Section section) {
         Optional<Secret> next = section.secret("next_password");
         Optional<Secret> previous = section.secret("previous_password");
-        refuse(section, "next_password", next.map(Secret::reveal), NOT_IN_A_LINE);
-        refuse(section, "previous_password", previous.map(Secret::reveal), NOT_IN_A_LINE);
-        if (next.isPresent() && previous.isPresent()) {
-            section.bad("next_password", "either this key or previous_password, not both");
+        refuseSecret(section, "next_password", next.map(Secret::reveal), NOT_IN_A_LINE);
+        refuseSecret(section, "previous_password", previous.map(Secret::reveal), NOT_IN_A_LINE);
+        if (section.hasSecret("next_password") && section.hasSecret("previous_password")) {
+            section.bad(section.secretKey("next_password"), "either this key or previous_password, not both");
         }
         return login.map(found -> new Credentials(found.username(), found.password(), found.options(), next.or(() -> previous)));
     }
@@ -46,10 +46,15 @@ final class LoginReader {
         Optional<Secret> password = section.secret("password");
         Map<String, String> options = new LinkedHashMap<>();
         LIBPQ_OPTIONS.forEach(key -> section.text(key).ifPresent(value -> options.put(key, value)));
+        section.secret("sslpassword").ifPresent(value -> options.put("sslpassword", value.reveal()));
         refuse(section, "username", username, NOT_IN_A_LINE);
-        refuse(section, "password", password.map(Secret::reveal), NOT_IN_A_LINE);
-        refuse(section, "sslpassword", Optional.ofNullable(options.get("sslpassword")), NOT_IN_A_SERVICE);
+        refuseSecret(section, "password", password.map(Secret::reveal), NOT_IN_A_LINE);
+        refuseSecret(section, "sslpassword", Optional.ofNullable(options.get("sslpassword")), NOT_IN_A_SERVICE);
         return username.map(name -> new Credentials(name, password, options));
+    }
+
+    private static void refuseSecret(Section section, String key, Optional<String> value, Pattern forbidden) {
+        refuse(section, section.secretKey(key), value, forbidden);
     }
 
     private static void refuse(Section section, String key, Optional<String> value, Pattern forbidden) {

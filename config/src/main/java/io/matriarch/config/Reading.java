@@ -27,6 +27,7 @@ final class Reading {
     private final Map<String, String> environment;
     private final Findings findings;
     private final YamlTree yaml;
+    private final SecretFiles secretFiles;
     private final List<EffectiveSetting> settings = new ArrayList<>();
     private final Set<String> knownKeys = new LinkedHashSet<>();
     private final Set<String> freeKeys = new LinkedHashSet<>();
@@ -34,6 +35,11 @@ final class Reading {
 
     /** @param source what a missing key is missing from, for messages */
     Reading(String source, Map<String, String> environment, Findings findings) {
+        this(source, environment, findings, new SecretFiles(findings, environment));
+    }
+
+    Reading(String source, Map<String, String> environment, Findings findings, SecretFiles secretFiles) {
+        this.secretFiles = secretFiles;
         this.source = source;
         this.environment = environment;
         this.findings = findings;
@@ -52,12 +58,27 @@ final class Reading {
         return yaml;
     }
 
+    SecretFiles secretFiles() {
+        return secretFiles;
+    }
+
     List<EffectiveSetting> settings() {
         return List.copyOf(settings);
     }
 
     void show(List<String> path, Object value, Origin origin) {
         settings.add(new EffectiveSetting(path, Redaction.value(path.get(path.size() - 1), value), origin));
+    }
+
+    /** As {@link #show}, for the path of a secret's file, which the name of its key would mask. */
+    void showPath(List<String> path, Setting.Scalar file) {
+        settings.add(new EffectiveSetting(path, file.text(), file.origin()));
+    }
+
+    /** Returns the precedence of the source that sets a variable: the lowest number wins. Empty if it is unset. */
+    Optional<Integer> rank(String name) {
+        return prefixes(name).stream().filter(prefix -> !environment.getOrDefault(prefix + name, "").isEmpty())
+                .findFirst().map(PREFIXES::indexOf);
     }
 
     boolean knows(String path) {

@@ -76,9 +76,11 @@ final class RestApiReader {
     static CtlConfig ctl(Section section, Section restapi) {
         Optional<Credentials> login = LoginReader.web(section.child("authentication", "CTL_"));
         ClientTls own = TlsReader.client(section, "cacert");
-        ClientTls server = TlsReader.client(restapi.quietly(), "cafile");
+        ClientTls server = restapi.secretFiles().ifReadable(() -> TlsReader.client(restapi.quietly(), "cafile"));
+        Optional<KeyFiles> certificate = own.own().or(() -> usable(server)
+                .filter(files -> files.password().isPresent() || !restapi.hasSecret("keyfile_password")));
         Optional<Path> authority = own.authority().or(server::authority);
-        return new CtlConfig(login, section.flag("insecure", false), new ClientTls(own.own().or(() -> usable(server)), authority),
+        return new CtlConfig(login, section.flag("insecure", false), new ClientTls(certificate, authority),
             own.own().isPresent());
     }
 

@@ -187,7 +187,49 @@ final class Section {
         return found.orElse("");
     }
 
+    /** A secret, given as the value of {@code key} or in the file that {@code key_file} names. */
     Optional<Secret> secret(String key) {
+        String fileKey = key + SecretFiles.SUFFIX;
+        if (has(key) && has(fileKey) && rank(key) == rank(fileKey)) {
+            reading.findings().problem(origin(fileKey) + ": " + full(fileKey) + ": " + key + " is set too ("
+                    + origin(key) + "); remove one of them");
+            return Optional.empty();
+        }
+        if (secretKey(key).equals(key)) {
+            return literalSecret(key);
+        }
+        return scalar(fileKey, "a path").flatMap(file -> secretIn(below(fileKey), file, true));
+    }
+
+    /** Returns {@code key} or {@code key_file}, whichever gives the secret. */
+    String secretKey(String key) {
+        String fileKey = key + SecretFiles.SUFFIX;
+        return has(fileKey) && (!has(key) || rank(fileKey) < rank(key)) ? fileKey : key;
+    }
+
+    /** Whether the secret is configured, even if its file cannot be read. */
+    boolean hasSecret(String key) {
+        return has(secretKey(key));
+    }
+
+    SecretFiles secretFiles() {
+        return reading.secretFiles();
+    }
+
+    private int rank(String key) {
+        return variables.flatMap(v -> reading.rank(v + key.toUpperCase(Locale.ROOT))).orElse(Integer.MAX_VALUE);
+    }
+
+    private Optional<Secret> secretIn(List<String> key, Setting.Scalar file, boolean isOneLine) {
+        Optional<Secret> secret = reading.secretFiles().read(String.join(".", key), file, isOneLine);
+        if (secret.isPresent() && !quiet) {
+            reading.showPath(key, file);
+        }
+        return secret;
+    }
+
+    /** A value that is never shown, and has no sibling {@code key_file}. */
+    Optional<Secret> literalSecret(String key) {
         Optional<Setting.Scalar> found = scalar(key, "a string");
         found.ifPresent(s -> {
             show(key, Redaction.MASK, s.origin());
@@ -338,7 +380,7 @@ final class Section {
         return values;
     }
 
-    /** A mapping from free keys to strings that are never shown. */
+    /** A mapping from free keys to strings that are never shown. {@code key_file} maps further keys to files. */
     Map<String, Secret> secretMap(String key, BiPredicate<String, String> isValid, String allowed) {
         reading.knowFree(full(key));
         Map<String, Secret> values = new LinkedHashMap<>();
@@ -354,6 +396,18 @@ final class Section {
             });
         } else if (found.isPresent()) {
             reading.findings().bad(found.get().origin(), full(key), Redaction.MASK, "a mapping (keys with single values)");
+        }
+        String fileKey = key + SecretFiles.SUFFIX;
+        reading.knowFree(full(fileKey));
+        Section files = child(fileKey);
+        for (String name : files.block.map(map -> map.entries().keySet()).orElse(Set.of())) {
+            Optional<Secret> secret = files.scalar(name, "a path").flatMap(f -> secretIn(files.below(name), f, false));
+            if (values.containsKey(name)) {
+                files.bad(name, "a name that " + full(key) + " does not have too");
+            } else if (secret.isPresent() && !isValid.test(name, secret.get().reveal())) {
+                files.bad(name, allowed);
+            }
+            secret.ifPresent(value -> values.put(name, value));
         }
         return values;
     }

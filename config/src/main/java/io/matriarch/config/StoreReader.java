@@ -84,7 +84,7 @@ final class StoreReader {
     private static Optional<Secret> rootPassword(Section section) {
         Optional<Secret> password = section.secret("root_password");
         if (password.filter(p -> p.reveal().isBlank()).isPresent()) {
-            section.bad("root_password", "a password, or omit the key");
+            section.bad(section.secretKey("root_password"), "a password, or omit the key");
         }
         return password;
     }
@@ -127,7 +127,7 @@ final class StoreReader {
             }
         }
         boolean fixed = section.flag("use_proxies", false) || section.has("proxy");
-        if (username.isPresent() != password.isPresent()) {
+        if (username.isPresent() != (password.isPresent() || section.hasSecret("password"))) {
             section.missing(username.isPresent() ? "password" : "username", "both username and password, or neither");
         }
         ClientTls tls = TlsReader.etcd(section);

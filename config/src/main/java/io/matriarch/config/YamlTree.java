@@ -181,7 +181,7 @@ final class YamlTree {
         return quotes ? place + ": a value that begins with *, & or ! must be quoted" : place + ": " + problem;
     }
 
-    /** Patch semantics: mappings merge, null removes, everything else replaces. */
+    /** Patch semantics: mappings merge, null removes, everything else replaces, a secret also its file. */
     static Setting.Block patched(Setting.Block base, Setting.Block patch) {
         Map<String, Setting> entries = new LinkedHashMap<>(base.entries());
         patch.entries().forEach((key, value) -> {
@@ -190,6 +190,8 @@ final class YamlTree {
             } else if (value instanceof Setting.Block inner && entries.get(key) instanceof Setting.Block old) {
                 entries.put(key, patched(old, inner));
             } else {
+                SecretFiles.rivalOf(key).filter(rival -> !patch.entries().containsKey(rival))
+                        .ifPresent(entries::remove);
                 entries.put(key, value);
             }
         });

@@ -199,6 +199,17 @@ paths:
           description: The check passed.
         '503':
           description: The check failed.
+  /member-readiness:
+    get:
+      tags: [Health]
+      summary: Passes once this member has caught up and the live members reach it
+      responses:
+        '200':
+          description: The member is ready.
+          content: {application/json: {schema: {$ref: '#/components/schemas/MemberReadiness'}}}
+        '503':
+          description: The member is not ready.
+          content: {application/json: {schema: {$ref: '#/components/schemas/MemberReadiness'}}}
   /patroni:
     get:
       tags: [State]
@@ -578,6 +589,30 @@ paths:
           description: The member does not vote. The message says why.
           content: {text/html: {schema: {type: string}}}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+  /reach:
+    get:
+      tags: [Internal]
+      x-internal: true
+      summary: Call a member, and report whether it answered
+      parameters:
+        - name: member
+          in: query
+          required: true
+          description: The name of a member.
+          schema: {type: string}
+        - name: raft
+          in: query
+          description: The address of its Raft peer, which must then accept a connection too.
+          schema: {type: string}
+      responses:
+        '200':
+          description: The result of the call.
+          content:
+            application/json:
+              schema: {type: object, required: [reached], properties: {reached: {type: boolean}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/Unavailable'}
   /reconnect:
@@ -1170,6 +1205,12 @@ components:
         epoch: {type: integer}
         timeline: {type: integer}
         lsn: {type: integer}
+    MemberReadiness:
+      type: object
+      required: [ready]
+      properties:
+        ready: {type: boolean}
+        reason: {type: string, description: Why the member is not ready.}
     ReconnectRequest:
       type: object
       required: [leader]

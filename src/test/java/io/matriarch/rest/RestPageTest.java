@@ -22,7 +22,7 @@ class RestPageTest {
 
     /** Routes that Patroni does not have. */
     private static final Set<String> OWN = Set.of("GET /doctor", "GET /events", "GET /site", "POST /site", "GET /route",
-            "GET /console", "POST /console", "POST /reconnect", "POST /cut");
+            "GET /console", "POST /console", "POST /reconnect", "POST /cut", "GET /reach", "GET /member-readiness");
 
     private final CompatibilityPage page = new CompatibilityPage();
 
@@ -32,6 +32,7 @@ class RestPageTest {
         List<String> names = new ArrayList<>();
         new Endpoints(config, new FakePorts(Situations.primary()).ports()).names().forEach(n -> names.add(n.replace(" ", " /")));
         ProbeRules.PATHS.forEach(p -> names.add("GET " + p));
+        names.add("GET /member-readiness");
         return names;
     }
 

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -75,6 +76,7 @@ final class Endpoints {
                 Map.entry("GET config", r -> information.config()),
                 Map.entry("GET doctor", this::doctor),
                 Map.entry("GET events", new EventsEndpoint(new ClusterEvents(ports.journal(), ports.dcs(), ports.name()))::events),
+                Map.entry("GET reach", this::reach),
                 Map.entry("GET site", r -> site.status()),
                 Map.entry("POST site", site::order),
                 Map.entry("GET console", console::get),
@@ -134,6 +136,18 @@ final class Endpoints {
         return Reply.json(200, probes.beside(document, ports.ticker().now()));
     }
 
+    private Reply reach(Request request) throws Refusal {
+        return ports.readiness().orElseThrow(() -> Refusal.text(503, "This server calls no members."))
+                .callBack(request.query(), ports.board().read());
+    }
+
+    private Reply memberReadiness(Optional<NodeStatus> status, Tick now) {
+        Optional<String> obstacle = ports.readiness().isEmpty() ? Optional.of("this server belongs to no agent")
+                : ports.readiness().get().obstacle(status, now);
+        return obstacle.isEmpty() ? Reply.json(ProbeRules.UP, Map.of("ready", true))
+                : Reply.json(ProbeRules.DOWN, new TreeMap<>(Map.of("ready", false, "reason", obstacle.get())));
+    }
+
     /** Method and first segment of every endpoint but health checks. */
     Set<String> names() {
         return Stream.concat(slow.keySet().stream(), Stream.of("GET " + RoutePolls.NAME)).collect(Collectors.toSet());
@@ -171,6 +185,7 @@ final class Endpoints {
             case "patroni" -> Reply.jsonText(200, document.of(status, ports.control().scheduledRestart(), now));
             case "liveness" -> Reply.statusOnly(ProbeRules.liveness(status, started, now));
             case "readiness" -> Reply.statusOnly(ProbeRules.readiness(request.query(), status, now));
+            case "member-readiness" -> memberReadiness(status, now);
             default -> {
                 int code = ProbeRules.health(request.path(), request.query(), status, now);
                 yield get ? Reply.jsonText(code, document.of(status, ports.control().scheduledRestart(), now)) : Reply.statusOnly(code);

@@ -16,7 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ProbeLog {
 
     /** Asked for by members, people and supervisors. */
-    private static final Set<String> NO_ROLE = Set.of("", "patroni", "health", "liveness", "readiness");
+    private static final Set<String> NO_ROLE = Set.of("", "patroni", "health", "liveness", "readiness",
+            "member-readiness");
     private static final Duration RECENT = Duration.ofMinutes(10);
     private static final int MOST = 64;
 

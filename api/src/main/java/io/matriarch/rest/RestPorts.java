@@ -33,11 +33,23 @@ import java.util.function.Supplier;
  * @param console what is shown below {@code /console}; empty for a server without one
  * @param hba     who gets into PostgreSQL how; empty while that is not known. One thread, may take seconds
  * @param otherSite logs in to the servers of another cluster; any thread, takes seconds
+ * @param readiness answers {@code /member-readiness}; empty for a server that is never ready
  */
 public record RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dcs dcs, AgentControl control,
                         PeerProbe peers, String scope, String name, String version, Function<RestApiConfig, List<Measurement>> measurements,
                         Optional<String> program, Supplier<Map<String, Object>> facts, EventJournal journal, Optional<Console> console,
-                        Supplier<Optional<HbaRules>> hba, Function<StandbyCluster, List<Sighting>> otherSite) {
+                        Supplier<Optional<HbaRules>> hba, Function<StandbyCluster, List<Sighting>> otherSite,
+                        Optional<MemberReadiness> readiness) {
+    /** Never ready. */
+    public RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dcs dcs, AgentControl control,
+                     PeerProbe peers, String scope, String name, String version,
+                     Function<RestApiConfig, List<Measurement>> measurements, Optional<String> program,
+                     Supplier<Map<String, Object>> facts, EventJournal journal, Optional<Console> console,
+                     Supplier<Optional<HbaRules>> hba, Function<StandbyCluster, List<Sighting>> otherSite) {
+        this(board, ticker, wall, dcs, control, peers, scope, name, version, measurements, program, facts, journal,
+                console, hba, otherSite, Optional.empty());
+    }
+
     /** Without a way to another cluster. */
     public RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dcs dcs, AgentControl control, PeerProbe peers, String scope, String name,
                      String version, Function<RestApiConfig, List<Measurement>> measurements, Optional<String> program,
@@ -61,6 +73,6 @@ public record RestPorts(StatusBoard board, Ticker ticker, InstantSource wall, Dc
     /** The same with a console. */
     public RestPorts with(Console shown) {
         return new RestPorts(board, ticker, wall, dcs, control, peers, scope, name, version, measurements, program, facts, journal, Optional.of(shown), hba,
-                otherSite);
+                otherSite, readiness);
     }
 }

@@ -43,6 +43,7 @@ import io.matriarch.postgres.UnledStart;
 import io.matriarch.postgres.Volumes;
 import io.matriarch.removal.DataEvents;
 import io.matriarch.rest.Measurement;
+import io.matriarch.rest.MemberReadiness;
 import io.matriarch.rest.RestPorts;
 import io.matriarch.rest.RestServer;
 import io.matriarch.rest.StartingListener;
@@ -92,6 +93,7 @@ final class Agent {
     private final MemberDoctor doctor;
     private final LiveConsole console;
     private final MemberCalls consoleCalls;
+    private final MemberCalls readinessCalls;
     private final Routing routing;
     private final BackupKeeper backups;
     private final Optional<EventFile> eventFile;
@@ -181,11 +183,13 @@ final class Agent {
             }
             return remarks;
         });
+        readinessCalls = new MemberCalls(ticker, memberTls, identity);
         RestPorts ports = new RestPorts(board, ticker, InstantSource.system(), dcs,
                 loop.control(), peers, config.scope(), config.name(), Version.SURFACE,
                 figures.andThen(own -> Stream.of(own, routing.measurements(), assessment(),
                         host.measurements(Instant.now())).flatMap(List::stream).toList()), Optional.of(Version.PRODUCT),
-                doctor::document, events, Optional.empty(), () -> postgres.server().flatMap(LocalPostgres::hbaRules), doctor::logIn);
+                doctor::document, events, Optional.empty(), () -> postgres.server().flatMap(LocalPostgres::hbaRules), doctor::logIn,
+                Optional.of(new MemberReadiness(new ReadinessMeans(store, routing, readinessCalls))));
         consoleCalls = new MemberCalls(ticker, memberTls, identity);
         consoleCalls.logInWith(login(config));
         console = new LiveConsole(ports, new LiveConsole.Sources(doctor::findings, () -> GroupPeers.of(store.group()),
@@ -433,6 +437,7 @@ final class Agent {
         eventFile.ifPresent(EventFile::append); // before the store, whose closing may outlast the process
         console.close();
         doctor.close();
+        readinessCalls.close();
         peers.close();
         memberTls.close();
         postgres.close();

@@ -32,6 +32,7 @@ final class Routing implements AutoCloseable {
     private final Supplier<SSLSocketFactory> tls;
     private final Supplier<Optional<String>> group;
     private volatile Optional<Running> running = Optional.empty();
+    private volatile boolean expected = true;
     private boolean configured;
     private boolean retired;
 
@@ -51,6 +52,7 @@ final class Routing implements AutoCloseable {
      */
     synchronized void configure(Optional<RouterConfig> wanted) throws IOException {
         configured = true;
+        expected = wanted.isPresent();
         if (retired) {
             return;
         }
@@ -94,6 +96,16 @@ final class Routing implements AutoCloseable {
             config.replicas().filter(address -> !RouterConfig.isLoopback(address)).ifPresent(address -> router.put("replicas", reachable.apply(address)));
             return Map.<String, Object>of("router", router);
         }).orElse(Map.of());
+    }
+
+    /** Returns why clients of the primary would wait; empty also without a router. Takes no lock. */
+    Optional<String> obstacle() {
+        Optional<Running> now = running;
+        if (now.isEmpty()) {
+            return expected ? Optional.of("it has not started") : Optional.empty();
+        }
+        Routes.Choice primary = now.get().router.routes().primary();
+        return primary.targets().isEmpty() ? Optional.of(primary.whyNone()) : Optional.empty();
     }
 
     List<Measurement> measurements() {

@@ -23,17 +23,26 @@ RUN groupadd --system --gid 999 postgres \
     && export DEBIAN_FRONTEND=noninteractive && servers=$(for major in $POSTGRESQL; do echo "postgresql-$major"; done) && apt-get update \
     && if [ -n "$servers" ]; then apt-get install -y --no-install-recommends ca-certificates postgresql-common \
         && /usr/share/postgresql-common/pgdg/apt.postgresql.org.sh -y; fi \
-    && apt-get install -y --no-install-recommends ca-certificates curl pgbackrest ${servers:-postgresql} \
+    && apt-get install -y --no-install-recommends ca-certificates curl libnss-extrausers pgbackrest \
+        ${servers:-postgresql} \
     && rm -rf /var/lib/apt/lists/*
 ADD packaging/target/packages/matriarch-*.tar.gz /opt/
 COPY packaging/container/matriarch.yml /etc/matriarch/
+COPY packaging/container/container-user /opt/
 # All persistent data is on one volume, even with a matriarch.yml that uses the paths of the Debian package.
+# Any UID may run the image: it can create its directories, read the configuration, which has no secret, and gets the
+# name postgres from container-user.
 RUN cd /opt && ln -s matriarch-* matriarch && record-classes --quiet \
-    && install -d -o postgres -g postgres -m 0700 /var/lib/matriarch && install -d -o postgres -g postgres /run/postgresql \
+    && install -d -o postgres -g postgres -m 1777 /var/lib/matriarch /run/postgresql \
     && ln -s /var/lib/matriarch /var/lib/postgresql/matriarch \
-    && chown -R postgres:postgres /etc/matriarch && chmod 600 /etc/matriarch/*
+    && chown -R postgres:postgres /etc/matriarch && chmod 755 /etc/matriarch \
+    && chmod 644 /etc/matriarch/* /etc/pgbackrest.conf container-user && mv container-user matriarch/ \
+    && rm -rf /var/lib/extrausers && ln -s /tmp/.extrausers /var/lib/extrausers \
+    && sed -i -E 's/^(passwd|group): */&extrausers /' /etc/nsswitch.conf
 
-USER postgres
+ENV HOME=/var/lib/postgresql PSQL_HISTORY=/tmp/.psql_history
+# A number, because Kubernetes cannot verify runAsNonRoot for a name.
+USER 999
 VOLUME /var/lib/matriarch
 EXPOSE 2380 5432 8008
 # An engine may replace an unhealthy container, so this checks only the agent: a replica that is being cloned is healthy. Port 8008

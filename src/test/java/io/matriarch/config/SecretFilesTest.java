@@ -158,6 +158,20 @@ class SecretFilesTest {
                 loaded.config().postgresql().backup().credentials());
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            restapi: {authentication: {password_file: /p}, server_tokens: minimal} | false
+            postgresql: {pg_hba_secrets_file: {a: /p}, parameters: {password_encryption: md5}} | false
+            restapi: {authentication: {password: x}} | true
+            backup: {s3: {key: x}} | true
+            postgresql: {environment: {A: x}} | true
+            postgresql: {pg_hba: [host all all all ldap ldapbindpasswd=x]} | true
+            etcd3: {url: "http://u:x@h"} | true
+            """)
+    void aConfigurationThatOnlyNamesFilesHoldsNoSecret(String yaml, boolean holdsSecret) throws Exception {
+        assertEquals(holdsSecret, ConfigDocument.of(Map.of("m.yml", yaml)).holdsSecret());
+    }
+
     @Test
     void aCommandDoesWithoutPasswordsThatItCannotRead() throws Exception {
         Optional<Path> config = config(superuser("password_file: /none"),

@@ -117,6 +117,44 @@ public final class ConfigDocument {
         return values;
     }
 
+    /** Returns the paths of the files with secrets, by the full names of their keys. */
+    public Map<String, String> secretFiles() {
+        Map<String, String> files = scalars();
+        files.keySet().removeIf(key -> !SecretFiles.namesFile(key));
+        return files;
+    }
+
+    /** Returns where the file of a secret is for a process outside the agent's systemd unit. */
+    public static String pathInUnit(String file, String unit) {
+        return file.replaceFirst("^\\$\\{?CREDENTIALS_DIRECTORY}?/", "/run/credentials/" + unit + ".service/");
+    }
+
+    /** Returns whether the document itself may contain a secret. */
+    public boolean holdsSecret() {
+        return scalars().entrySet().stream().filter(entry -> !SecretFiles.namesFile(entry.getKey())).anyMatch(entry ->
+                Redaction.isSecretKey(entry.getKey().replaceAll("password_encryption|server_tokens", ""))
+                || entry.getKey().matches(".*\\.(s3|azure)\\.key|postgresql\\.environment\\..*|.*-key")
+                || !Redaction.command(entry.getValue()).equals(entry.getValue()));
+    }
+
+    private Map<String, String> scalars() {
+        Map<String, String> found = new TreeMap<>();
+        root.entries().forEach((key, value) -> collect(key, value, found));
+        return found;
+    }
+
+    private static void collect(String key, Setting value, Map<String, String> found) {
+        if (value instanceof Setting.Block block) {
+            block.entries().forEach((name, inner) -> collect(key + "." + name, inner, found));
+        } else if (value instanceof Setting.Items items) {
+            for (int i = 0; i < items.values().size(); i++) {
+                collect(key + "." + i, items.values().get(i), found);
+            }
+        } else if (value instanceof Setting.Scalar scalar && scalar.value() != null) {
+            found.put(key, scalar.text());
+        }
+    }
+
     private static Object plain(Setting value) {
         if (value instanceof Setting.Block block) {
             return new ConfigDocument(block).values();

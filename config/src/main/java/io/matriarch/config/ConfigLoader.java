@@ -55,7 +55,17 @@ public final class ConfigLoader {
      * @throws ConfigException as {@link #load}
      */
     public static LoadedWitness loadWitness(Optional<Path> fileOrDirectory, Map<String, String> environment) throws ConfigException {
-        ConfigLoader loader = open(fileOrDirectory, environment);
+        return witness(open(fileOrDirectory, environment));
+    }
+
+    /** As {@link #loadCopy}, for the section {@code raft} of an agent or a witness. */
+    public static RaftConfig loadRaftOfCopy(Path file) throws ConfigException {
+        ConfigLoader loader = open(Optional.of(file), Map.of());
+        loader.reading.secretFiles().needNone();
+        return witness(loader).config().raft();
+    }
+
+    private static LoadedWitness witness(ConfigLoader loader) throws ConfigException {
         loader.refuseEmpty();
         String namespace = loader.namespace();
         Optional<RaftConfig> raft = loader.raft(namespace);
@@ -151,7 +161,8 @@ public final class ConfigLoader {
     }
 
     private AgentConfig copy() throws ConfigException {
-        AgentConfig config = reading.secretFiles().ifReadable(this::agent);
+        reading.secretFiles().needNone();
+        AgentConfig config = agent();
         reading.warnOfUnknown(root);
         reading.findings().throwIfBad();
         return config;

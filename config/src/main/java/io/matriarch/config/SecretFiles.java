@@ -47,6 +47,12 @@ final class SecretFiles {
         return Optional.of(name.group(2) == null ? key + SUFFIX : name.group(1));
     }
 
+    /** Returns whether the key with this full name, such as {@code backup.s3.key_file}, names a secret's file. */
+    static boolean namesFile(String key) {
+        return key.matches(".*(password|passphrase|\\.s3\\.(key|secret)|\\.azure\\.key)_file"
+                + "|postgresql\\.(pg_hba_secrets|environment)_file\\..*");
+    }
+
     /** Runs a reader that can do without its secrets: one whose file cannot be used is absent, and no problem. */
     <T> T ifReadable(Supplier<T> reader) {
         boolean before = isNeeded;
@@ -56,6 +62,11 @@ final class SecretFiles {
         } finally {
             isNeeded = before;
         }
+    }
+
+    /** As {@link #ifReadable}, for the rest of the pass. */
+    void needNone() {
+        isNeeded = false;
     }
 
     /** Returns why {@link #ifReadable} did without the secret, given the full name of its file's key. */

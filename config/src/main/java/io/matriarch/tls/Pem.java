@@ -138,7 +138,8 @@ final class Pem {
         }
         return switch (block.name()) {
             case "ENCRYPTED PRIVATE KEY" -> generate(decrypted(block.bytes(), password.orElseThrow(() -> new TlsException(
-                    file + ": the key is encrypted and there is no keyfile_password"))));
+                    file + ": the key is encrypted and there is no keyfile_password"
+                            + " (or no keyfile_password_file that this user can read)"))));
             case "RSA PRIVATE KEY" -> generate(wrapped(RSA, block.bytes()));
             case "EC PRIVATE KEY" -> generate(wrapped(der(SEQUENCE, joined(EC, curve(block.bytes()))), block.bytes()));
             default -> generate(block.bytes());

@@ -1,5 +1,7 @@
 package io.matriarch.agent;
 
+import io.matriarch.config.ConfigDocument;
+import io.matriarch.config.ConfigException;
 import io.matriarch.config.EtcdAdapterConfig;
 import io.matriarch.config.KeyFiles;
 import io.matriarch.config.PeerTls;
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -45,7 +48,7 @@ final class FileModes {
 
     /** Warns only. */
     static void look(Optional<Path> configuration, RestApiConfig rest) {
-        configuration.filter(Files::isRegularFile).filter(FileModes::isOpen).ifPresent(file -> LOG.warn(
+        configuration.filter(FileModes::exposesSecrets).ifPresent(file -> LOG.warn(
                 "every user on this host can read {} and the passwords in it; protect it with: chmod 600 {}", file, file));
         rest.tls().map(tls -> tls.own().key()).filter(FileModes::isOpen).ifPresent(file -> LOG.warn(
                 "restapi.keyfile: every user on this host can read {}; protect it with: chmod 600 {}", file, file));
@@ -53,8 +56,22 @@ final class FileModes {
 
     /** Files with secrets that everybody on this host can read. */
     static List<String> readable(Optional<Path> configuration, RestApiConfig rest) {
-        return Stream.concat(configuration.filter(Files::isRegularFile).stream(), rest.tls().map(tls -> tls.own().key()).stream())
+        return Stream.concat(configuration.filter(FileModes::exposesSecrets).stream(),
+                        rest.tls().map(tls -> tls.own().key()).stream())
                 .filter(file -> isOpen(file) && isReached(file)).map(Path::toString).toList();
+    }
+
+    /** A configuration whose secrets are all in other files or in variables may be readable, but not writable. */
+    private static boolean exposesSecrets(Path file) {
+        if (!Files.isRegularFile(file) || !isOpen(file)) {
+            return false;
+        }
+        try {
+            return Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_WRITE)
+                    || ConfigDocument.of(Map.of(file.toString(), Files.readString(file))).holdsSecret();
+        } catch (IOException | ConfigException unknown) {
+            return true;
+        }
     }
 
     /** Whether everybody gets through the directories above it. */

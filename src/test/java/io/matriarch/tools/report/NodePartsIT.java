@@ -48,6 +48,16 @@ class NodePartsIT {
     }
 
     @Test
+    void secretsFromFilesAreMasked() throws IOException {
+        write("etc/matriarch-b/conf.d/a.yml",
+                "backup: {passphrase_file: %1$s/a, s3: {key_file: %1$s/none}}".formatted(dir));
+        write("a", "planted-a\r\n");
+        write("b", "planted b");
+        write("variables", "PATRONI_RESTAPI_PASSWORD_FILE=" + dir + "/b");
+        assertEquals("last ***\n", collect().get("n/agent.log"));
+    }
+
+    @Test
     void aWitnessHasAnotherFileAndUnit() throws IOException {
         Files.delete(dir.resolve("etc/matriarch-b/matriarch.yml"));
         write("etc/matriarch-b/witness.yml", "raft: {}");

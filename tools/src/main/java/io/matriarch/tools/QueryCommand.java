@@ -88,7 +88,10 @@ final class QueryCommand extends ClusterCommand implements Runnable {
 
     private MemberSql asSuperuser() {
         try {
-            PostgresqlConfig postgres = ConfigLoader.load(root.file(), root.context().environment()).config().postgresql();
+            PostgresqlConfig postgres = ConfigLoader.loadCopy(root.file(), root.context().environment()).postgresql();
+            if (postgres.authentication().superuser().password().isEmpty()) { // fails if its file is unreadable
+                postgres = ConfigLoader.load(root.file(), root.context().environment()).config().postgresql();
+            }
             return MemberSql.of(root.context().environment(), postgres.authentication().superuser(), database.orElse(postgres.tools().database()));
         } catch (ConfigException e) {
             throw new CtlError("--superuser needs the configuration file of an agent: " + e.problems().get(0)

@@ -13,6 +13,7 @@ import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.deploy.Deployment;
 import io.matriarch.tools.deploy.FakeDeployment;
 import io.matriarch.tools.deploy.Procedure;
+import io.matriarch.tools.deploy.hosts.YamlEdit;
 import io.matriarch.tools.setup.Passwords;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,6 +86,19 @@ class PasswordRotationTest {
         assertTrue(assertThrows(CtlError.class, () -> cluster.run(false, rotation("new"))).getMessage().contains("If the passwords were changed manually"));
         assertEquals(0, cluster.changes);
         assertEquals(cluster.files.get("a"), Files.readString(directory.resolve("a/matriarch.yml")));
+    }
+
+    @Test
+    void refusesPasswordsFromFilesThatThisMachineLacks() throws IOException {
+        FakeDeployment cluster = cluster();
+        for (String node : List.of("a", "b", "c")) {
+            String text = new YamlEdit(cluster.files.get(node)).remove(REST + ".password")
+                    .set(REST + ".password_file", "/only/on/the/node").text();
+            cluster.files.put(node, text);
+            Files.writeString(directory.resolve(node).resolve("matriarch.yml"), text);
+        }
+        assertTrue(refusal(cluster).startsWith(REST + ".password_file is set"), refusal(cluster));
+        assertEquals(0, cluster.changes);
     }
 
     private static String refusal(FakeDeployment cluster) {

@@ -128,7 +128,12 @@ public final class HttpMemberApi implements MemberApi {
                     + Base64.getEncoder().encodeToString((login.username() + ":"
                     + login.password().map(p -> p.reveal()).orElse("")).getBytes(StandardCharsets.UTF_8))));
             MemberIdentity member = expected.get();
-            return member.isKnown() ? deliverTo(member, apiUrl, request, connect) : deliver(request.build(), connect);
+            HttpResponse<String> response =
+                    member.isKnown() ? deliverTo(member, apiUrl, request, connect) : deliver(request.build(), connect);
+            if (response.statusCode() == 401 && config.unreadPassword().isPresent()) {
+                throw new IOException(apiUrl + " needs a password: " + config.unreadPassword().get());
+            }
+            return response;
         } catch (SSLHandshakeException e) {
             if (ExpiredCertificates.caused(e)) {
                 throw new IOException("the certificate of " + apiUrl + " has expired by this host's clock. Renew it;"

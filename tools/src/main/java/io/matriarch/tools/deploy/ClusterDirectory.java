@@ -108,7 +108,7 @@ public final class ClusterDirectory {
                 boolean witness = !Files.exists(entry.resolve("matriarch.yml"));
                 Path file = entry.resolve(witness ? "witness.yml" : "matriarch.yml");
                 if (Files.exists(file)) {
-                    RaftConfig raft = ConfigLoader.loadWitness(Optional.of(file), Map.of()).config().raft();
+                    RaftConfig raft = ConfigLoader.loadRaftOfCopy(file);
                     HostPort self = raft.selfAddr().orElseThrow();
                     List<String> hosts = Stream.concat(Stream.of(self.host()), names(entry.resolve("raft.crt"), List.of(self.host())).stream()).toList();
                     nodes.add(new ClusterNode(new Node(entry.getFileName().toString(), hosts), self,
@@ -132,7 +132,7 @@ public final class ClusterDirectory {
 
     public AgentConfig config(ClusterNode node) {
         try {
-            return ConfigLoader.load(Optional.of(file(node)), Map.of()).config();
+            return ConfigLoader.loadCopy(Optional.of(file(node)), Map.of());
         } catch (ConfigException e) {
             throw new CtlError(e.getMessage());
         }

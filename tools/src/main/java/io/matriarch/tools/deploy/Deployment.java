@@ -2,10 +2,12 @@ package io.matriarch.tools.deploy;
 
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
+import io.matriarch.config.ConfigDocument;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Internal;
 import io.matriarch.config.PostgresqlConfig;
+import io.matriarch.config.Secret;
 import io.matriarch.doctor.ApplyDelay;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.tools.cli.CtlError;
@@ -44,7 +46,7 @@ public record Deployment(ClusterDirectory directory, Hosts hosts, ClusterControl
     /** Runs SQL as the superuser of the node's file in the directory: from here, or on the node itself. */
     public String sql(ClusterNode node, String database, String sql) {
         PostgresqlConfig server = directory.config(node).postgresql();
-        Credentials login = server.authentication().superuser();
+        Credentials login = withPasswordOnNode(node, server.authentication().superuser());
         Supplier<Optional<String>> fromHere =
                 () -> Optional.of(cluster.sql(server.connectAddress(), login, database, sql));
         Supplier<Optional<String>> onNode = () -> hosts.query(node,
@@ -62,6 +64,19 @@ public record Deployment(ClusterDirectory directory, Hosts hosts, ClusterControl
             }
         }
         throw new CtlError(String.join("; ", errors));
+    }
+
+    /** The directory has no copy of a {@code password_file}, and this machine may have none or another cluster's. */
+    private Credentials withPasswordOnNode(ClusterNode node, Credentials login) {
+        Optional<String> file = HostConfiguration.ofCopy(directory, node)
+                .get("postgresql.authentication.superuser.password_file");
+        if (file.isEmpty()) {
+            return login;
+        }
+        String word = ShellWord.of(ConfigDocument.pathInUnit(file.get(), node.unit()));
+        Optional<String> password = hosts.query(node, "test ! -r " + word + " || cat " + word).orElse("").lines()
+                .findFirst();
+        return password.isEmpty() ? login : login.withOnly(new Secret(password.get()));
     }
 
     /** Returns the node's configuration file, or the directory's copy if the operator runs that node's commands. */

@@ -2,6 +2,7 @@ package io.matriarch.tools.deploy;
 
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.AtomicFile;
+import io.matriarch.config.ConfigDocument;
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.Credentials;
@@ -159,7 +160,7 @@ public final class SetupFiles {
         }
         for (String text : List.copyOf(texts.values())) {
             try {
-                var config = ConfigLoader.load(Optional.empty(), Map.of("PATRONI_CONFIGURATION", text)).config();
+                var config = ConfigLoader.loadCopy(Optional.empty(), Map.of("PATRONI_CONFIGURATION", text));
                 texts.put(directory.resolve(MountOrder.NAME), new MountOrder(config.raft().orElseThrow().dataDir(),
                         List.of(config.postgresql().dataDir()), plan.placement().instance()).text());
             } catch (ConfigException e) {
@@ -184,6 +185,11 @@ public final class SetupFiles {
     private Optional<Passwords> passwords(Optional<Path> adopted) throws IOException {
         try (Stream<Path> found = Files.list(directory)) {
             for (Path file : found.map(d -> d.resolve(CONFIGURATION)).filter(Files::exists).sorted().toList()) {
+                var inFiles = ConfigDocument.of(Map.of(file.toString(), Files.readString(file))).secretFiles().keySet();
+                if (!inFiles.isEmpty()) {
+                    throw new CtlError(file + " has " + String.join(", ", inFiles) + ", which setup cannot keep, so"
+                            + " nothing was written. Edit the files yourself, or use matriarch node");
+                }
                 AgentConfig config = ConfigLoader.load(Optional.of(file), Map.of()).config();
                 Credentials superuser = config.postgresql().authentication().superuser();
                 if (superuser.alternate().isPresent()) {

@@ -7,6 +7,7 @@ import io.matriarch.platform.Instance;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -42,6 +43,7 @@ final class NodeParts {
     private final UnaryOperator<String> shell;
     private final Duration limit;
     private final Map<String, String> variables = new TreeMap<>();
+    private final List<String> secretFiles = new ArrayList<>();
     private Map<String, Object> settings = Map.of();
 
     NodeParts(Report report, String node, UnaryOperator<String> shell, Duration limit) {
@@ -54,7 +56,8 @@ final class NodeParts {
     void collect(Path configFile) {
         Optional<Path> read = readConfiguration(configFile);
         Optional<String> unit = read.flatMap(NodeParts::unitOf);
-        boolean knowsSecrets = read.isPresent() && (unit.isEmpty() || readEnvironment(unit.get()));
+        boolean knowsSecrets = read.isPresent() && (unit.isEmpty() || readEnvironment(unit.get()))
+                && readSecretFiles(unit);
         if (!knowsSecrets) {
             report.miss(node + "/logs", "left out, because the secrets to mask in them are unknown");
             return;
@@ -111,6 +114,7 @@ final class NodeParts {
                 merged = merged.with(one);
             }
             settings = merged.values();
+            secretFiles.addAll(merged.secretFiles().values());
             return Optional.of(Path.of(fields[0]));
         } catch (ConfigException e) {
             report.miss(node + "/config", e.getMessage());
@@ -133,6 +137,27 @@ final class NodeParts {
         Pattern.compile("(?m)^ *(\\w+) *= *([\"']?)(.*)\\2 *$").matcher(output.orElse("")).results()
                 .forEach(match -> variables.put(match.group(1), match.group(3)));
         report.masking().learn(variables);
+        return output.isPresent();
+    }
+
+    /** Learns the contents of the files that keys such as {@code password_file} name. They are not added either. */
+    private boolean readSecretFiles(Optional<String> unit) {
+        variables.forEach((name, value) -> {
+            if (name.matches("(PATRONI|MATRIARCH)_.*(PASSWORD|PASSPHRASE|SECRET|(S3|AZURE)_KEY)_FILE")) {
+                secretFiles.add(value);
+            }
+        });
+        if (secretFiles.isEmpty()) {
+            return true;
+        }
+        StringBuilder script = new StringBuilder();
+        for (String file : secretFiles) {
+            String path = unit.map(name -> ConfigDocument.pathInUnit(file, name)).orElse(file);
+            script.append("f=").append(ShellQuoting.always(path))
+                    .append("; if test -f \"$f\"; then head -c 65536 <\"$f\"; echo; fi\n");
+        }
+        Optional<String> output = run("secret files", script.toString());
+        output.ifPresent(secrets -> report.masking().learn(Map.of("password", secrets)));
         return output.isPresent();
     }
 

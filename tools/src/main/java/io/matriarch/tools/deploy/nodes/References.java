@@ -14,9 +14,12 @@ final class References {
     private static final Pattern COMMAND_KEY =
             Pattern.compile(".*command|postgresql\\.(callbacks\\..*|pre_promote|before_stop)");
     private static final Pattern PATH_KEY = Pattern.compile(".*(file|cacert|ssl(cert|key|rootcert|crl)|custom_conf"
-            + "|known.hosts?|gcs-key|ca-path)|(postgresql\\.)?environment\\..*");
+            + "|known.hosts?|gcs-key|ca-path)|(postgresql\\.)?environment\\..*|postgresql\\.\\w+_file\\..*");
     /** Settings that are used only for a new cluster, or whose files the agent or the server writes. */
     private static final Pattern IGNORED_KEY = Pattern.compile("(bootstrap|log|tags)\\..*|.*(hba|ident|pid)_file");
+    /** The agent reads these at every start. */
+    private static final Pattern BOOTSTRAP_SECRET =
+            Pattern.compile("bootstrap\\..*(password|passphrase|secret|\\.key)_file");
     private static final Pattern TOKEN = Pattern.compile("[;&|(\\n]|>+&?|(?:\"[^\"]*\"|'[^']*'|[^\\s;&|()<>])++");
     private static final Pattern BEFORE_PROGRAM =
             Pattern.compile("(?s)\\w+=.*|-.*|\\d+[smh]?|[!{]|if|then|else|do|exec|env|nice|timeout");
@@ -44,7 +47,8 @@ final class References {
     void addSettings(String prefix, Map<?, ?> section) {
         section.forEach((name, value) -> {
             String key = prefix + name;
-            if (IGNORED_KEY.matcher(key).matches()) {
+            boolean mayBeSecret = value instanceof Map || BOOTSTRAP_SECRET.matcher(key).matches();
+            if (IGNORED_KEY.matcher(key).matches() && !mayBeSecret) {
                 return;
             }
             if (value instanceof Map<?, ?> inner) {

@@ -34,6 +34,7 @@ record PasswordEdits(Map<String, Secret> fresh) {
 
     /** Returns the user of each section that has a password. */
     static Map<String, String> logins(YamlEdit written) {
+        refuseFiles(written);
         YamlEdit file = withRestSection(written);
         for (String section : OLD_SECTIONS) {
             if (file.has(section + CURRENT)) {
@@ -49,6 +50,20 @@ record PasswordEdits(Map<String, Secret> fresh) {
             }
         }
         return logins;
+    }
+
+    /** Another program owns such a file, and would put the old password back. */
+    private static void refuseFiles(YamlEdit file) {
+        for (List<String> sections : List.of(SECTIONS, OLD_SECTIONS, List.of("restapi", "ctl.authentication"))) {
+            for (String section : sections) {
+                for (String key : List.of(CURRENT, NEXT, PREVIOUS)) {
+                    if (file.has(section + key + "_file")) {
+                        throw new CtlError(section + key + "_file is set, and this command does not write password"
+                                + " files. Rotate the passwords manually: see \"Rotate passwords\" in security.md");
+                    }
+                }
+            }
+        }
     }
 
     /** Moves {@code restapi.username} and {@code restapi.password} to the section that can hold two passwords. */

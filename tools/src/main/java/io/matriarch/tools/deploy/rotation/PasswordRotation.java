@@ -40,6 +40,11 @@ public final class PasswordRotation {
                 "/proc/$(systemctl show --property MainPID --value %2$s)/environ"; then
               echo 'a password is set in conf.d or in the environment of the agent; move it to %3$s' >&2; exit 1
             fi
+            if grep -qsE '^[^#]*\\b(next_|previous_)?password_file *:' %1$s/conf.d/*.y*ml ||
+                grep -qszE '^(PATRONI|MATRIARCH)_(SUPERUSER|REPLICATION|REWIND|RESTAPI|CTL)_PASSWORD_FILE=' \\
+                "/proc/$(systemctl show --property MainPID --value %2$s)/environ"; then
+              echo 'a password comes from a password_file; rotate the passwords manually (security.md)' >&2; exit 1
+            fi
             if command -v patroni >/dev/null; then echo patroni; fi
             """;
 

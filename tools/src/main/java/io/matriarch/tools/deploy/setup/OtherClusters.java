@@ -34,7 +34,7 @@ final class OtherClusters {
                     continue;
                 }
                 try {
-                    AgentConfig config = ConfigLoader.load(Optional.of(other), Map.of()).config();
+                    AgentConfig config = ConfigLoader.loadCopy(Optional.of(other), Map.of());
                     shared(own, config).forEach(what -> findings.add(what + " is also used by " + other
                             + "; change it in one of the files"));
                 } catch (ConfigException e) {

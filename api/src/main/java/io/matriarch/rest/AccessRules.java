@@ -4,14 +4,16 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Member;
 import io.matriarch.config.ClientCheck;
 import io.matriarch.config.Credentials;
+import io.matriarch.config.HostAddresses;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Network;
 import io.matriarch.config.RestApiConfig;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -28,6 +30,8 @@ import org.slf4j.LoggerFactory;
 final class AccessRules {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessRules.class);
+    /** Long, because a name in the allowlist that fails is skipped until the next reload. */
+    private static final Duration LOOKUP = Duration.ofSeconds(30);
     private static final String SCHEME = "Basic ";
 
     private final boolean open;
@@ -115,7 +119,7 @@ final class AccessRules {
         if (request.isAmongMembers() && !listed) {
             return true;
         }
-        Optional<InetAddress> client = resolve(request.clientAddress()).stream().findFirst();
+        Optional<InetAddress> client = resolve(request.clientAddress(), LOOKUP).stream().findFirst();
         if (client.isEmpty()) {
             return false;
         }
@@ -126,7 +130,8 @@ final class AccessRules {
     private List<InetAddress> memberAddresses() {
         List<InetAddress> addresses = new ArrayList<>();
         for (Member member : view.get().map(v -> List.copyOf(v.members().values())).orElse(List.of())) {
-            member.record().apiUrl().flatMap(AccessRules::host).ifPresent(h -> addresses.addAll(resolve(h)));
+            member.record().apiUrl().flatMap(AccessRules::host).ifPresent(h -> addresses.addAll(resolve(h,
+                    HostAddresses.FIRST_LOOKUP)));
         }
         return addresses;
     }
@@ -144,7 +149,7 @@ final class AccessRules {
         for (String entry : entries) {
             int slash = entry.indexOf('/');
             String host = slash < 0 ? entry : entry.substring(0, slash);
-            List<InetAddress> addresses = resolve(host.trim());
+            List<InetAddress> addresses = resolve(host.trim(), LOOKUP);
             Optional<Integer> bits = slash < 0 ? Optional.of(-1) : bits(entry.substring(slash + 1).trim());
             if (addresses.isEmpty() || bits.isEmpty()
                     || bits.get() > addresses.get(0).getAddress().length * Byte.SIZE) {
@@ -161,13 +166,13 @@ final class AccessRules {
         return text.matches("\\d{1,3}") ? Optional.of(Integer.parseInt(text)) : Optional.empty();
     }
 
-    private static List<InetAddress> resolve(String host) {
+    private static List<InetAddress> resolve(String host, Duration patience) {
         if (host.isEmpty()) {
             return List.of();
         }
         try {
-            return List.of(InetAddress.getAllByName(host));
-        } catch (UnknownHostException e) {
+            return HostAddresses.SYSTEM.all(host, patience);
+        } catch (IOException e) {
             LOG.debug("no address for host name {}", host);
             return List.of();
         }

@@ -32,7 +32,7 @@ public final class MemberPolls implements AutoCloseable {
     private static final Duration RETRY = Duration.ofMillis(250);
     /** A member with too many waiting requests answers early, without news. */
     private static final Duration SHORTEST_POLL = Duration.ofMillis(25);
-    private static final Duration RESOLVED = Duration.ofSeconds(10);
+    private static final Duration RESOLVED = Duration.ofSeconds(1);
     private static final Duration UNNAMED = Duration.ofMinutes(1);
     private static final int MOST_MEMBERS = 64;
 
@@ -208,9 +208,7 @@ public final class MemberPolls implements AutoCloseable {
 
         private Optional<String> take(RouteReport report) {
             boolean moved = !last.map(known -> known.server().connUrl()).equals(Optional.of(report.server().connUrl()));
-            // a name server may be slow: it is asked again only after an answer without news
-            boolean calm = last.filter(known -> known.tag().equals(report.tag())).isPresent();
-            if (moved || found.targets().isEmpty() || (calm && foundAt.plus(RESOLVED).isBefore(ticker.now()))) {
+            if (moved || found.targets().isEmpty() || foundAt.plus(RESOLVED).isBefore(ticker.now())) {
                 Choice again = ServerPath.find(report);
                 found = moved || found.targets().isEmpty() || !again.targets().isEmpty() ? again : found;
                 foundAt = ticker.now();

@@ -1,6 +1,7 @@
 package io.matriarch.router;
 
 import io.matriarch.cluster.RouteReport;
+import io.matriarch.config.HostAddresses;
 import io.matriarch.config.HostPort;
 import io.matriarch.router.Routes.Choice;
 import io.matriarch.router.Routes.Target;
@@ -12,7 +13,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Whether the router may lead clients to the server of a member. {@code pg_hba.conf} sees the router's address in place of the client's, so
@@ -33,7 +33,8 @@ final class ServerPath {
             if (named.isEmpty()) {
                 return Choice.none(name + " does not publish the address of its PostgreSQL");
             }
-            Optional<InetAddress> host = Stream.of(InetAddress.getAllByName(named.get().host()))
+            Optional<InetAddress> host = HostAddresses.SYSTEM.all(named.get().host(), HostAddresses.FIRST_LOOKUP)
+                    .stream()
                     .filter(address -> !address.isLoopbackAddress() && !address.isAnyLocalAddress()).findFirst();
             if (host.isEmpty()) {
                 return Choice.none("postgresql.connect_address of " + name + " is " + named.get() + ", which is loopback here, where pg_hba.conf would take"

@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import ch.qos.logback.classic.LoggerContext;
+import io.matriarch.config.HostAddresses;
 import io.matriarch.tools.MatriarchCommand;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +19,7 @@ public final class Main {
 
     public static void main(String[] arguments) {
         PatroniLog.use();
+        HostAddresses.shortenJavaCache();
         if (arguments.length > 0 && arguments[0].equals(EtcdCommand.VERB)) {
             System.exit(EtcdCommand.run(List.of(arguments).subList(1, arguments.length)));
         }

@@ -1,5 +1,6 @@
 package io.matriarch.loop;
 
+import io.matriarch.config.HostAddresses;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Internal;
 import io.matriarch.ha.Tick;
@@ -7,7 +8,6 @@ import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -67,6 +67,7 @@ public final class PeerConnections implements AutoCloseable {
         String key = (secure ? "https://" : "http://") + address;
         Connection before = take(key);
         if (before != null) {
+            HostAddresses.SYSTEM.keepFresh(address.host());
             try {
                 return over(before, key, request, end);
             } catch (SocketTimeoutException e) {
@@ -98,7 +99,7 @@ public final class PeerConnections implements AutoCloseable {
         Socket plain = new Socket();
         try {
             plain.setTcpNoDelay(true);
-            plain.connect(new InetSocketAddress(address.host(), address.port()),
+            plain.connect(HostAddresses.SYSTEM.socket(address, Duration.ofMillis(millisUntil(end))),
                     (int) Math.min(millisUntil(end), timeout.toMillis()));
             if (!secure) {
                 return new Connection(plain, ticker.now(), ticker.now());

@@ -175,15 +175,15 @@ public final class Connections {
     }
 
     /** Tries the alternate password if the server rejects the first. */
-    private static Connection logIn(Target target, Properties p) throws SQLException {
+    private static Connection logIn(Target target, Properties given) throws SQLException {
         try {
-            return DriverManager.getConnection(address(target), p);
+            return DriverManager.getConnection(address(target), NamedHostSocketFactory.configure(target, given));
         } catch (SQLException e) {
             if (!isWrongPassword(e) || target.login().alternate().isEmpty()) {
                 throw e;
             }
-            p.setProperty("password", target.login().alternate().get().reveal());
-            return DriverManager.getConnection(address(target), p);
+            given.setProperty("password", target.login().alternate().get().reveal());
+            return DriverManager.getConnection(address(target), NamedHostSocketFactory.configure(target, given));
         }
     }
 

@@ -42,7 +42,10 @@ public final class FollowedSource {
         if (upstream.isEmpty()) {
             return now;
         }
-        ConfigurationFiles.Source wanted = new UpstreamServer(upstream.get(), settings, pgpass).source();
+        // Another address would end the stream, so only a new decision to follow changes it.
+        Optional<String> address = Optional.ofNullable(Conninfo.parse(now.conninfo()).get(SourceAddress.KEY))
+                .filter(kept -> !upstream.get().remote());
+        ConfigurationFiles.Source wanted = new UpstreamServer(upstream.get(), settings, pgpass).source(address);
         String name = Conninfo.parse(now.conninfo()).getOrDefault(APPLICATION_NAME, "");
         if (upstream.get().remote() || !PrivateName.isOf(settings.me(), name)) {
             return wanted;

@@ -1,12 +1,13 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.HbaRules;
+import io.matriarch.config.HostAddresses;
 import io.matriarch.config.Network;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -44,7 +45,7 @@ final class HbaReader {
 
     /** Looks up the addresses of a host name. */
     interface Resolver {
-        InetAddress[] resolve(String name) throws UnknownHostException;
+        InetAddress[] resolve(String name) throws IOException;
     }
 
     /** The file as it is; with an error in it the server keeps the rules that it has. */
@@ -56,7 +57,7 @@ final class HbaReader {
     }
 
     HbaReader(Heartbeat heartbeat) {
-        this(heartbeat, InetAddress::getAllByName);
+        this(heartbeat, name -> HostAddresses.SYSTEM.all(name, HostAddresses.FIRST_LOOKUP).toArray(InetAddress[]::new));
     }
 
     HbaReader(Heartbeat heartbeat, Resolver resolver) {
@@ -143,7 +144,7 @@ final class HbaReader {
         }
         try {
             resolved.put(line.address, Stream.of(resolver.resolve(line.address)).map(Network::of).toList());
-        } catch (UnknownHostException e) {
+        } catch (IOException e) {
             LOG.debug("cannot resolve the host name in line {} of pg_hba.conf: {}", line.number, e.getMessage());
         }
         return resolved.getOrDefault(line.address, EVERYWHERE);

@@ -150,7 +150,7 @@ final class Monitor {
             facts.timeline = state.timeline();
             facts.received = position;
             facts.replayed = position;
-            facts.following = following(conninfo);
+            facts.following = SourceAddress.followed(source, closed.streams());
             facts.applicationName = Optional.ofNullable(source.get("application_name"));
             if (source.containsKey("host") && closed.streams()) {
                 facts.receiver = Optional.of(new PostgresStatus.Receiver("streaming", position, position, state.timeline(), source.get("host"), 0, false));
@@ -184,7 +184,8 @@ final class Monitor {
             facts.applyDelay = f.applyDelay();
             facts.outgrown = f.replayPaused() && PausedReplay.isForSettings(control, heartbeat);
             facts.receiver = f.receiver();
-            facts.following = following(f.primaryConninfo());
+            facts.following = SourceAddress.followed(Conninfo.parse(f.primaryConninfo()),
+                    f.receiver().filter(receiver -> receiver.status().equals("streaming")).isPresent());
             facts.applicationName = Optional.ofNullable(Conninfo.parse(f.primaryConninfo()).get("application_name"));
             facts.replicas = f.replicas();
             facts.slots = f.slots();
@@ -205,12 +206,6 @@ final class Monitor {
         PostgresStatus.Receiver receiver = f.receiver().get();
         return Optional.of(new OtherSitePrimary.Stream(f.systemIdentifier(), f.startTime(), receiver.senderHost(),
                 receiver.timeline()));
-    }
-
-    private static Optional<String> following(String conninfo) {
-        Map<String, String> values = Conninfo.parse(conninfo);
-        return values.containsKey("host") ? Optional.of(values.get("host") + ":" + values.getOrDefault("port", "5432"))
-                : Optional.empty();
     }
 
     /** A postmaster lives but gives no answer: it starts, it is frozen, or it does not let the agent in. */

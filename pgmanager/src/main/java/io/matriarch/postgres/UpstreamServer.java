@@ -344,8 +344,13 @@ public final class UpstreamServer {
 
     /** The source for a replica. Writes the password file that it names. */
     ConfigurationFiles.Source source() throws OperationFailedException {
+        return source(upstream.remote() ? Optional.empty() : SourceAddress.of(upstream.host()));
+    }
+
+    ConfigurationFiles.Source source(Optional<String> address) throws OperationFailedException {
         writeSecrets();
         Map<String, String> values = conninfo(authentication().replication());
+        address.ifPresent(numeric -> values.put(SourceAddress.KEY, numeric));
         values.put("passfile", pgpass.file().toString());
         values.put("application_name", upstream.remote() ? PrivateName.abroad(settings.scope(), settings.me()) : upstream.nameFor(settings.me()));
         // The WAL receiver ignores connect_timeout. This limit also ends a stream, which PostgreSQL reopens only

@@ -32,6 +32,7 @@
  * {@link RejoinDecision}, {@link RejoinFacts}, {@link LocalRejoinFacts},
  * {@link CrashRecovery}, {@link Rewind}, {@link CommonWal}, {@link DivergedWal}, {@link ReadyWal}
  * <li>Following (and being cut off from a former leader): {@link FollowedSource}, {@link UpstreamServer}, {@link ReceiverEnd},
+ * {@link SourceAddress},
  * {@link Cut}, {@link ReloadCheck}, {@link CutFile}, {@link CommitRule}
  * <li>The log of the server (in {@code pg_wal}): {@link WalOnDisk}, {@link WalFormat},
  * {@link WalScan}, {@link WalSegments}, {@link NextLog}, {@link DamagedWal}
@@ -57,7 +58,7 @@
  * {@link HookResults}
  * <li>Sessions (and how their passwords and keys stay secret): {@link Connections}, {@link LocalSql}, {@link HbaReader}, {@link LocalAddress},
  * {@link PortCheck}, {@link SessionOptions}, {@link Conninfo}, {@link PgPass}, {@link ServiceFile}, {@link UnixSocket},
- * {@link UnixSocketFactory}, {@link EncryptedKeyFactory}, {@link CatalogRows}
+ * {@link UnixSocketFactory}, {@link NamedHostSocketFactory}, {@link EncryptedKeyFactory}, {@link CatalogRows}
  * <li>Configuration files: {@link ConfigurationFiles}, {@link SettingsFile}, {@link Parameters}, {@link KnownParameters},
  * {@link ServerSettings}, {@link ValueText}, {@link ConfigCache}, {@link SettingsTree}, {@link SettingsWriter},
  * {@link AppliedSettings}, {@link IgnoredParameters},

@@ -1,12 +1,12 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.HostAddresses;
 import io.matriarch.config.HostPort;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +64,7 @@ record BareLink(HostPort address, Executor threads, GroupIdentity identity) impl
         try (Socket socket = new Socket()) {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(millis);
-            socket.connect(new InetSocketAddress(address.host(), address.port()), millis);
+            socket.connect(HostAddresses.SYSTEM.socket(address, Duration.ofMillis(millis)), millis);
             DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
             if (rpc.isSafeForAnyPeer()) {
                 socket.getOutputStream().write(request(FIRST_STREAM, rpc, message));

@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.HostAddresses;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.OwnThread;
 import io.matriarch.raft.PeerTimers.Timer;
@@ -38,6 +39,7 @@ final class ContactWatch implements AutoCloseable {
     private long returnedAt = System.nanoTime() - Duration.ofDays(1).toNanos();
     private long heardAt = System.nanoTime();
     private long electionBeganAt = returnedAt;
+    private long refreshedAt = returnedAt;
     private long term;
 
     ContactWatch(EmbeddedServer server, PathProbes paths, PeerVoters voters) {
@@ -80,6 +82,7 @@ final class ContactWatch implements AutoCloseable {
                 canvass.forget();
                 reconnect(division, back);
             }
+            keepAddressesFresh();
             act(division, timers.next(look(division)));
             return division.getInfo().isLeader() ? watchFollowers(division) : watchLeader(division);
         } catch (RuntimeException e) {
@@ -87,6 +90,14 @@ final class ContactWatch implements AutoCloseable {
                 LOG.warn("Failed to check the contact with the Raft peers; retrying.", e);
             }
             return timers.overdueMillis();
+        }
+    }
+
+    /** Followers do not call each other until an election, when the name server may be gone. */
+    private void keepAddressesFresh() {
+        if (millisSince(refreshedAt) >= LONGEST_PAUSE_MILLIS) {
+            refreshedAt = System.nanoTime();
+            others().forEach(voter -> HostAddresses.SYSTEM.keepFresh(voter.address().host()));
         }
     }
 

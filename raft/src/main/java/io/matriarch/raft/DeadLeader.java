@@ -1,10 +1,10 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.HostAddresses;
 import io.matriarch.config.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
@@ -97,7 +97,7 @@ final class DeadLeader {
 
     private static boolean refuses(HostPort address) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
+            socket.connect(HostAddresses.SYSTEM.socket(address, Duration.ofMillis(CONNECT_MILLIS)), CONNECT_MILLIS);
             return false;
         } catch (ConnectException e) {
             return true;

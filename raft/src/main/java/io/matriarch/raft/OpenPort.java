@@ -1,8 +1,8 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.HostAddresses;
 import io.matriarch.config.HostPort;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 
@@ -15,7 +15,7 @@ public final class OpenPort {
     /** False at once where a machine refuses, and after {@code patience} where none answers. */
     public static boolean isAt(HostPort address, Duration patience) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), (int) patience.toMillis());
+            socket.connect(HostAddresses.SYSTEM.socket(address, HostAddresses.FIRST_LOOKUP), (int) patience.toMillis());
             return true;
         } catch (IOException e) {
             // nobody listens there, or nothing answers in time: both are what a first start finds

@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.HostAddresses;
 import io.matriarch.config.HostPort;
 import io.matriarch.raft.PeerTimers.Timer;
 import java.net.ConnectException;
@@ -105,7 +106,7 @@ final class PathProbes {
             running.remove(peer, series);
             return;
         }
-        List<InetAddress> addresses = PeerNames.HOSTS.known(peer.host());
+        List<InetAddress> addresses = HostAddresses.SYSTEM.known(peer.host());
         if (!addresses.isEmpty()) {
             boolean wasUnreachable = series.isUnreachable();
             int attempt = series.send();

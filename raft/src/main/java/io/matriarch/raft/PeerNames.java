@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.HostAddresses;
 import io.matriarch.config.HostPort;
 import io.matriarch.dcs.Background;
 import java.net.InetAddress;
@@ -25,8 +26,6 @@ import org.slf4j.LoggerFactory;
  * the place of gRPC's own look-up, since Ratis opens channels as well.
  */
 final class PeerNames extends NameResolverProvider {
-
-    static final HostAddresses HOSTS = new HostAddresses(InetAddress::getAllByName, System::nanoTime);
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerNames.class);
     private static final String SCHEME = "dns";
@@ -116,8 +115,8 @@ final class PeerNames extends NameResolverProvider {
         @Override
         public void refresh() {
             if (running.compareAndSet(false, true)) {
-                Background.run(LOG, "resolve a host name", HOSTS.resolve(peer.host()).handle(this::addresses)
-                        .thenAccept(this::tell));
+                Background.run(LOG, "resolve a host name", HostAddresses.SYSTEM.resolve(peer.host())
+                        .handle(this::addresses).thenAccept(this::tell));
             }
         }
 

@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.HostAddresses;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.PeerCheck;
 import io.matriarch.config.PeerTls;
@@ -195,7 +196,7 @@ final class PeerSecurity implements AutoCloseable {
     }
 
     private boolean isPeerAddress(InetAddress address) {
-        return group.get().stream().anyMatch(peer -> PeerNames.HOSTS.known(peer.host()).contains(address));
+        return group.get().stream().anyMatch(peer -> HostAddresses.SYSTEM.known(peer.host()).contains(address));
     }
 
     /** For the calls beside Ratis. */

@@ -20,7 +20,7 @@
  * <li>The Raft leader (and one that is dead or gets nowhere): {@link Leadership}, {@link DeadLeader}, {@link PeerTimers},
  * {@link Followers}, {@link FollowerMarks}, {@link Standing}, {@link RatisTimeouts}, {@link VoteChannels}
  * <li>Silent faults of the network: {@link ContactWatch}, {@link Canvass}, {@link VoterView}, {@link PathProbes},
- * {@link ProbeSeries}, {@link TwinLink}, {@link HostAddresses}
+ * {@link ProbeSeries}, {@link TwinLink}
  * <li>Forming a group: {@link Formation}, {@link FormationDecision}, {@link Charter}, {@link Hello}, {@link Stage},
  * {@link Progress}, {@link PeerVoters}
  * <li>Changing a group (while it runs): {@link Administration}, {@link GroupChange}, {@link ChangeRules}, {@link ChangeReport},

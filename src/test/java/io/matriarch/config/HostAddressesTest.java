@@ -1,4 +1,4 @@
-package io.matriarch.raft;
+package io.matriarch.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -26,17 +26,25 @@ class HostAddressesTest {
     }, () -> now);
 
     @Test
-    void theLastAddressBridgesAnOutageOfTheNameServerForAMinute() throws Exception {
+    void theLastAddressBridgesAnOutageOfTheNameServer() throws Exception {
         assertEquals(FOUND, hosts.resolve("db1").join());
         now = Duration.ofDays(1).toNanos();
         nameServer = new CompletableFuture<>();
         assertEquals(FOUND, hosts.resolve("db1").get(10, TimeUnit.SECONDS));
         nameServer.complete(false);
         assertEquals(FOUND, hosts.resolve("db1").join());
-        now += Duration.ofMinutes(1).toNanos();
-        assertThrows(CompletionException.class, () -> hosts.resolve("db1").join());
         now += Duration.ofDays(1).toNanos();
-        assertEquals(FOUND, hosts.resolve("db1").join(), "the next outage");
+        assertEquals(FOUND, hosts.resolve("db1").join(), "a day later");
+    }
+
+    @Test
+    void aSilentNameServerHoldsNobodyBeyondTheDeadline() throws Exception {
+        nameServer = new CompletableFuture<>();
+        assertThrows(UnknownHostException.class, () -> hosts.all("db1", Duration.ZERO));
+        assertEquals(List.of(InetAddress.getAllByName("::1")), hosts.all("::1", Duration.ZERO));
+        assertEquals(List.of(InetAddress.getAllByName("10.0.0.1")), hosts.known("10.0.0.1"));
+        nameServer.complete(true);
+        assertEquals(FOUND, hosts.all("db1", Duration.ofSeconds(10)));
     }
 
     @Test

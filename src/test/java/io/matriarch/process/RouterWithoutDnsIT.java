@@ -229,12 +229,16 @@ class RouterWithoutDnsIT {
         }
         await("the standby keeps the wrong address", () -> read(settings).contains(right));
         cluster.awaitStreaming(2, PATIENCE);
+        cluster.awaitSynchronous(2, PATIENCE);
+        publish(others(primary)); // as when its pod is deleted
+        primary.terminate();
+        await("no commit after the hand-over", () -> commitsThrough(standby) && !primary.isAlive());
         stopWithoutTraces();
     }
 
     private void stopWithoutTraces() {
+        cluster.agents().forEach(LocalAgent::terminate);
         for (LocalAgent agent : cluster.agents()) {
-            agent.terminate();
             assertTrue(agent.awaitExit(PATIENCE.toMillis()), agent.name());
         }
         for (LocalAgent agent : cluster.agents()) {

@@ -86,7 +86,7 @@ final class ContactWatch implements AutoCloseable {
             act(division, timers.next(look(division)));
             return division.getInfo().isLeader() ? watchFollowers(division) : watchLeader(division);
         } catch (RuntimeException e) {
-            if (division.getInfo().isAlive()) {
+            if (!closed && division.getInfo().isAlive()) {
                 LOG.warn("Failed to check the contact with the Raft peers; retrying.", e);
             }
             return timers.overdueMillis();

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
@@ -121,7 +122,7 @@ final class PeerEndpoint implements GrpcServices.Customizer {
                 return;
             }
             answer = calls.handle(rpc, body);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | RejectedExecutionException e) { // a bad call, or this peer is stopping
             answer = CompletableFuture.failedFuture(e);
         } catch (RuntimeException e) {
             LOG.warn("A call of another process failed: {}", e.toString(), e);

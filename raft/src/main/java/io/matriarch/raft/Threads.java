@@ -63,7 +63,11 @@ final class Threads implements AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("Failed to {}; retrying.", what, e);
+                if (timer.isShutdown()) {
+                    LOG.debug("Did not {}: stopping", what, e);
+                } else {
+                    LOG.error("Failed to {}; retrying.", what, e);
+                }
             }
         }, pauseMillis, pauseMillis, TimeUnit.MILLISECONDS);
     }

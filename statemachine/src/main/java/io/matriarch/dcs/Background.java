@@ -6,6 +6,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -42,12 +43,16 @@ public final class Background {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                tell(log, what, e);
+                if (timer.isShutdown()) {
+                    log.debug("Did not {}: stopping", what, e);
+                } else {
+                    tell(log, what, e);
+                }
             }
         }, pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
         return () -> {
+            timer.shutdown(); // first, so that the interrupted task sees it
             repetition.cancel(true);
-            timer.shutdown();
         };
     }
 
@@ -61,6 +66,8 @@ public final class Background {
     private static void tell(Logger log, String what, Throwable failure) {
         if (failure instanceof CancellationException) {
             log.debug("Did not {}: cancelled", what);
+        } else if (failure instanceof RejectedExecutionException) {
+            log.info("Did not {}: its threads are stopping or busy", what);
         } else {
             log.error("Failed to {}", what, failure);
         }

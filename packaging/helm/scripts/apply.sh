@@ -1,0 +1,48 @@
+# shellcheck shell=bash
+# After an installation or upgrade: applies what is not in the pods' files. It can run any number of times.
+
+is_current() { [[ $(get "$1" patroni) == *"\"$REVISION\""* ]] && passes "$1" member-readiness; }
+
+# A new setting may need the new pods' image, memory or passphrase.
+for ((member = 0; member < MEMBERS; member++)); do
+    echo "Waiting until $NAME-$member is up to date and ready"
+    until is_current "$member"; do sleep 2; done
+done
+
+retry 60 ctl edit-config --force -s "synchronous_mode=$MODE" -s "synchronous_mode_strict=$STRICT" \
+    -s "postgresql.parameters=$PARAMETERS" -s "postgresql.pg_hba=$HBA" -s "backup=$BACKUP"
+
+export PGHOST=$NAME-primary PGUSER=postgres PGDATABASE=postgres PGPASSWORD
+export PGOPTIONS='-c default_transaction_read_only=off'
+
+log_in() {
+    local file
+    for file in /etc/matriarch/*passwords/superuser; do
+        PGPASSWORD=$(<"$file")
+        if sql -c '' 2>/tmp/error; then return; fi
+    done
+    return 1
+}
+
+# psql sends only the hash.
+set_password() { # role, file
+    local password
+    password=$(<"$2")
+    [ -n "$password" ] || die "The password of $1 is empty. Correct the key ${2##*/} of its Secret."
+    printf '%s\n' "$password" "$password" | sql -c "\\password \"$1\"" 2>/tmp/error || die "$(</tmp/error)"
+}
+
+retry 120 log_in || die "$(</tmp/error)"
+sql -v user="$APP_USER" -v database="$APP_DATABASE" <<'SQL'
+SELECT format('CREATE ROLE %I LOGIN', :'user') WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = :'user') \gexec
+SELECT format('CREATE DATABASE %I OWNER %I', :'database', :'user')
+    WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = :'database') \gexec
+SQL
+set_password "$APP_USER" /etc/matriarch/app/password
+if [ -d /etc/matriarch/next-passwords ]; then
+    set_password replicator /etc/matriarch/next-passwords/replication
+    set_password rewinder /etc/matriarch/next-passwords/rewind
+    set_password postgres /etc/matriarch/next-passwords/superuser
+fi
+
+retry 60 ctl roll restart --force

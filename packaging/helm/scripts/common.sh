@@ -1,0 +1,20 @@
+# shellcheck shell=bash
+# Precedes each of the other scripts. They run in the members' image, without access to Kubernetes.
+set -euo pipefail
+umask 077
+printf '%s\n' "$CLIENT_FILE" >/tmp/client.yml
+export PGSSLMODE=verify-full PGSSLROOTCERT=/etc/matriarch/tls/ca.crt PGCONNECT_TIMEOUT=15
+
+die() { echo "$*" >&2; exit 1; }
+ctl() { matriarch -c /tmp/client.yml "$@"; }
+sql() { psql -XAtq -v ON_ERROR_STOP=1 "$@"; }
+get() { curl -s -m 5 --cacert "$PGSSLROOTCERT" "${@:3}" "https://$NAME-$1.$DOMAIN:8008/$2"; } # ordinal, route
+passes() { get "$1" "$2" -f -o /dev/null; }
+
+retry() { # seconds, command
+    local end=$((SECONDS + $1))
+    until "${@:2}"; do
+        ((SECONDS < end)) || return 1
+        sleep 2
+    done
+}

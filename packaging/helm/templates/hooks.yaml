@@ -1,0 +1,50 @@
+{{- define "matriarch.job" }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ include "matriarch.name" .chart }}-{{ .script }}
+  labels: {{- include "matriarch.labels" .chart | nindent 4 }}
+  annotations:
+    helm.sh/hook: {{ .hooks }}
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: {{ .seconds }}
+  ttlSecondsAfterFinished: 86400
+  template:
+    metadata:
+      labels: {{- include "matriarch.labels" .chart | nindent 8 }}
+    spec: {{- include "matriarch.scriptPod" . | nindent 6 }}
+{{- end }}
+
+{{- $name := include "matriarch.name" . }}
+{{- $inUse := include "matriarch.secrets" . | fromYaml }}
+
+{{- include "matriarch.job" (dict "chart" . "script" "prepare" "hooks" "pre-upgrade,pre-rollback" "seconds" 300
+  "secrets" (pick $inUse "passwords" "tls" "raft")
+  "variables" (dict "MOST_MEMBERS" (include "matriarch.mostMembers" .))) }}
+
+{{- $dynamic := include "matriarch.dynamic" . | fromYaml }}
+{{- include "matriarch.job" (dict "chart" . "script" "apply" "hooks" "post-install,post-upgrade,post-rollback"
+  "seconds" 86400
+  "secrets" (set (omit $inUse "passphrase") "next-passwords" .Values.passwords.nextSecret)
+  "variables" (dict "REVISION" (include "matriarch.revision" .)
+    "APP_USER" .Values.app.user "APP_DATABASE" .Values.app.database
+    "MODE" (toJson $dynamic.synchronous_mode) "STRICT" $dynamic.synchronous_mode_strict
+    "PARAMETERS" (toJson $dynamic.postgresql.parameters) "HBA" (toJson $dynamic.postgresql.pg_hba)
+    "BACKUP" (toJson $dynamic.backup))) }}
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  name: {{ $name }}-test
+  labels: {{- include "matriarch.labels" . | nindent 4 }}
+  annotations:
+    helm.sh/hook: test
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  {{- include "matriarch.scriptPod" (dict "chart" . "script" "test" "secrets" (pick $inUse "app" "tls")
+    "variables" (dict "PGUSER" .Values.app.user "PGDATABASE" .Values.app.database)) | nindent 2 }}

@@ -48,6 +48,8 @@ class TidyTest {
             Map.entry("postgres.copy", Set.of("removal", "postgres", "config", "cluster")),
             Map.entry("postgres.backup", Set.of("removal", "postgres.copy", "postgres.archive", "postgres", "lost",
                     "ha", "config", "cluster")),
+            Map.entry("postgres.origin", Set.of("removal", "postgres.backup", "postgres.copy", "postgres", "backup",
+                    "ha", "config", "cluster")),
             Map.entry("postgres.upgrade", Set.of("removal", "postgres.copy", "postgres", "ha", "doctor", "config",
                     "cluster")),
             Map.entry("loop", Set.of("pressure", "identity", "backup", "ha", "postgres", "dcs", "cluster", "config")),
@@ -89,7 +91,7 @@ class TidyTest {
                     "raft", "rest")),
             Map.entry("tools.deploy.setup", Set.of("tools.deploy", "tools.deploy.adoption", "tools.deploy.certificates",
                     "tools.deploy.hosts", "tools.deploy.nodes", "tools.cli", "tools.host", "tools.setup", "cluster",
-                    "config", "platform", "postgres.backup")),
+                    "config", "platform", "postgres.backup", "backup")),
             Map.entry("tools.report", Set.of("tools.cli", "tools.deploy.hosts", "cluster", "config", "platform")),
             Map.entry("tools.diagnose", Set.of("identity", "tools.cli", "tools.roll", "cluster", "config", "dcs",
                     "doctor", "explain", "rest", "tls")),
@@ -108,7 +110,7 @@ class TidyTest {
                     "dcs", "store", "cluster", "config")));
 
     private static final Set<String> POSTGRES_FEATURES =
-            Set.of("postgres.archive", "postgres.copy", "postgres.backup", "postgres.upgrade");
+            Set.of("postgres.archive", "postgres.copy", "postgres.backup", "postgres.origin", "postgres.upgrade");
 
     /** These classes of {@code postgres} are a layer above its features. They are released, so they cannot move. */
     private static final Set<String> POSTGRES_ENTRY_POINTS = Set.of("LocalPostgres", "UnledStart");

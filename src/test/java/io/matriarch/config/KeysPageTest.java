@@ -17,6 +17,7 @@ class KeysPageTest {
 
     private static final Pattern OWN = Pattern.compile(String.join("|",
             "(backup|console|etcd_adapter|guard|other_site|router|site)(\\..*)?",
+            "bootstrap\\.from_backup(\\..*)?",
             "crash_handover_threshold|manage_synchronized_standby_slots|maximum_lag_counts_unconfirmed_wal",
             "strict_guard_deadline|accepted_findings",
             "primary_stall_timeout|synchronous_cross_site|synchronous_private_names",

@@ -72,6 +72,11 @@ final class BackedUpCluster implements AutoCloseable {
         return start(ClusterBuilder.in(directory).size(size).launchThrough(env), backup, local, preparation);
     }
 
+    /** Drives agents that the test starts itself. */
+    static BackedUpCluster unstarted(LocalCluster cluster) {
+        return new BackedUpCluster(cluster);
+    }
+
     /** Starts agents whose files are complete, to drive them through the command line. */
     static BackedUpCluster withoutBackups(LocalCluster cluster) {
         return asConfigured(cluster, cluster.agents().size() - 1);

@@ -36,7 +36,11 @@ public record BackupAccess(Optional<Secret> passphrase, boolean emptyPassphrase,
     }
 
     static BackupAccess read(Section top) {
-        Section backup = top.child(BackupSettings.KEY, "BACKUP_");
+        return read(top.child(BackupSettings.KEY, "BACKUP_"), "BACKUP_");
+    }
+
+    /** @param variables the start of the names of the section's variables */
+    static BackupAccess read(Section backup, String variables) {
         Map<String, Secret> credentials = new TreeMap<>();
         for (String kind : BackupStorage.KINDS) {
             Map<String, String> keys = new TreeMap<>(CREDENTIALS.get(kind));
@@ -44,7 +48,7 @@ public record BackupAccess(Optional<Secret> passphrase, boolean emptyPassphrase,
                 backup.findings().bad(backup.origin(kind), backup.full(kind), Redaction.MASK, "a mapping with " + String.join(", ", keys.keySet()));
                 return NONE;
             }
-            Section section = backup.child(kind, "BACKUP_" + kind.toUpperCase(Locale.ROOT) + "_");
+            Section section = backup.child(kind, variables + kind.toUpperCase(Locale.ROOT) + "_");
             keys.forEach((key, option) -> line(section, key).ifPresent(value -> credentials.put("repo1-" + kind + "-" + option, value)));
         }
         boolean empty = !backup.hasSecret("passphrase") && backup.block().map(Setting.Block::entries)

@@ -14,15 +14,23 @@ import java.util.Optional;
  * @param postBootstrap command run once after the first start
  * @param users         roles to create after the first start
  * @param custom        the command that takes the place of initdb
+ * @param fromBackup    the backups that take the place of initdb
  */
 public record BootstrapConfig(boolean present, Map<String, Object> dcs, String method, List<String> initdbOptions,
                               List<String> pgHba, Optional<String> postBootstrap, List<BootstrapUser> users,
-                              Optional<CustomMethod> custom) {
+                              Optional<CustomMethod> custom, Optional<BackupOrigin> fromBackup) {
 
     public BootstrapConfig {
         initdbOptions = List.copyOf(initdbOptions);
         pgHba = List.copyOf(pgHba);
         users = List.copyOf(users);
+    }
+
+    /** One that starts from no other cluster's backups. */
+    public BootstrapConfig(boolean present, Map<String, Object> dcs, String method, List<String> initdbOptions,
+                           List<String> pgHba, Optional<String> postBootstrap, List<BootstrapUser> users,
+                           Optional<CustomMethod> custom) {
+        this(present, dcs, method, initdbOptions, pgHba, postBootstrap, users, custom, Optional.empty());
     }
 
     /** One that founds with initdb. */

@@ -23,7 +23,7 @@ final class BootstrapReader {
         List<String> initdb = ToolOptions.read(section, "initdb", ToolOptions.INITDB_OWN);
         Optional<String> post = section.text("post_bootstrap").or(() -> section.text("post_init"));
         return new BootstrapConfig(present, dcs, method, initdb, section.lists().lines("pg_hba"), post, users(section.child("users")),
-            custom);
+            custom, BackupOrigin.read(section, custom.isPresent()));
     }
 
     /** A slot that has a name and nothing else is a physical one; a mapping of plain values would lose it. */

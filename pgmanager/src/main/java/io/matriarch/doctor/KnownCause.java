@@ -8,6 +8,8 @@ import java.util.regex.Pattern;
 /** The common errors of PostgreSQL and its programs, in English, with their cures. The first that matches counts. */
 @Internal
 public enum KnownCause {
+    FROM_BACKUP("bootstrap\\.from_backup", "the backups of bootstrap.from_backup",
+            "after a change of the configuration file, restart the agents"),
     MEMORY("could not (map anonymous|create|resize) shared memory|Cannot allocate memory", "too little memory",
             "lower shared_buffers or max_connections, or provide the memory or the huge pages"),
     SEMAPHORES("could not create semaphores", "too few semaphores", "raise kernel.sem, or lower max_connections"),
@@ -76,7 +78,8 @@ public enum KnownCause {
             case MEMORY, NO_RULE, BAD_RULE, SENDERS ->
                     Optional.of(Remedy.run("matriarch edit-config " + Words.shell(cluster)));
             case WAL_REMOVED -> Optional.of(Remedy.run("matriarch doctor"));
-            case SEMAPHORES, READ_ONLY, CERTIFICATE, OPEN_KEY, OPEN_DATA, LIBRARY, PORT -> Optional.empty();
+            case FROM_BACKUP, SEMAPHORES, READ_ONLY, CERTIFICATE, OPEN_KEY, OPEN_DATA, LIBRARY, PORT ->
+                    Optional.empty();
         };
     }
 }

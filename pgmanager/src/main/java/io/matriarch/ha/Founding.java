@@ -5,6 +5,7 @@ import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.PostgresState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,8 +26,12 @@ final class Founding {
 
     /** A bootstrap that has ended. */
     static Optional<Decision> afterBootstrap(Facts f) {
+        Optional<Decision> restoring = whileRestoring(f);
+        if (restoring.isPresent()) {
+            return restoring;
+        }
         // An exit would forget the count of such clones, and the kept claim stops other members from making more.
-        if (f.failed(Operation.Bootstrap.class) && !CloneAttempts.isOutlastedBootstrap(f)) {
+        if (f.failed(Operation.Bootstrap.class) && !CloneAttempts.isOutlastedBootstrap(f) && !isRepeatable(f)) {
             return Optional.of(f.decide(Rule.BOOTSTRAP_FAILED,
                     "removing initialize key after failed attempt to bootstrap the cluster", Facts.CALM,
                     new Effect.WithdrawInitialize(), new Effect.Exit(1, "Failed to bootstrap cluster")));
@@ -53,6 +58,33 @@ final class Founding {
             m.graceUntil = Optional.of(f.now().plus(f.settings().leaderLease()));
         });
         return Optional.of(founded.withMemory(memory));
+    }
+
+    /** The agent stays, so that it can tell why it has failed. */
+    private static boolean isRepeatable(Facts f) {
+        return f.ended().flatMap(LongTaskStatus::outcome).orElseThrow().kind()
+                == LongTaskStatus.Outcome.Kind.NOT_RESTORED;
+    }
+
+    /**
+     * A restore takes long, and its data may have the system identifier of a cluster that the store has lost. So it
+     * yields to any member with data, and renews a claim that has expired with its session.
+     */
+    private static Optional<Decision> whileRestoring(Facts f) {
+        boolean restores = f.running().filter(task -> task.operation() instanceof Operation.Bootstrap).isPresent()
+                && f.postgres().state() == PostgresState.CUSTOM_BOOTSTRAP;
+        if (!restores || f.view().isEmpty()) {
+            return Optional.empty();
+        }
+        if (f.otherLeader().isPresent() || isDataElsewhere(f, f.view().get())) {
+            return Optional.of(f.decide(Rule.WAIT_FOR_DATA, "cancelling the bootstrap: another member has data",
+                    Facts.SOON, new Effect.CancelOperation()));
+        }
+        if (f.view().get().initialize().isEmpty()) {
+            return Optional.of(f.decide(Rule.BOOTSTRAP, "claiming the new cluster again", Facts.CALM,
+                    new Effect.ClaimInitialize()));
+        }
+        return Optional.empty();
     }
 
     /** Takes the lock, after making sure that the store knows the cluster. */
@@ -139,6 +171,19 @@ final class Founding {
             return f.decide(Rule.PAUSED_EMPTY, "running with empty data directory", Facts.CALM);
         }
         ClusterView view = f.view().get();
+        boolean hasFailed = f.memory().founder() && f.standbyCluster().isEmpty()
+                && f.memory().backoff().failures() > 0 && view.initialize().filter(String::isEmpty).isPresent();
+        if (hasFailed && (f.otherLeader().isPresent() || isDataElsewhere(f, view))) {
+            return f.decide(Rule.WAIT_FOR_DATA, "giving up the bootstrap: another member has data", Facts.SOON,
+                    f.memory().with(m -> {
+                        m.founder = false;
+                        m.claimed = false;
+                        m.unled = false;
+                    }), new Effect.WithdrawInitialize());
+        }
+        if (hasFailed && !f.memory().backoff().isOver(f.now())) {
+            return f.decide(Rule.WAIT_FOR_FOUNDER, "waiting to repeat the failed bootstrap", Facts.CALM);
+        }
         if (f.otherLeader().isPresent()) {
             return cloneOrWait(f, f.otherLeader().get());
         }

@@ -37,7 +37,9 @@ public record LongTaskStatus(Operation operation, Tick begun, Optional<Outcome> 
             /** A {@link Operation.Follow} has not connected, because the standby may have WAL that the upstream lacks. */
             NOT_CONNECTED,
             /** A clone has copied the data, whether or not its server then started. */
-            CLONED
+            CLONED,
+            /** A bootstrap from backups has failed and left no data, so it can be repeated. */
+            NOT_RESTORED
         }
 
         public Outcome(boolean success, String message) {

@@ -2,6 +2,8 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.PostgresState;
+import io.matriarch.config.BackupOrigin;
+import io.matriarch.config.BackupSettings;
 import io.matriarch.config.BootstrapConfig;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.CustomMethod;
@@ -10,6 +12,7 @@ import io.matriarch.config.Internal;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.config.RoleOptions;
 import io.matriarch.config.Secret;
+import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.PostgresStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,6 +51,18 @@ public final class Founding {
     private final Starter starter;
     private final BootstrapConfig bootstrap;
     private final Tools tools;
+    private final Optional<Origin> origin;
+
+    /** Port: makes the data of a new cluster from the backups of another. */
+    @Internal
+    public interface Origin {
+        /** Leaves a primary's data, shut down and detached from its source, in the staging directory. */
+        void prepare(Work work, BackupOrigin from, ServerSettings settings)
+                throws OperationFailedException, IOException;
+
+        /** Ends the processes of an attempt, and removes its files, which have the source's secrets. */
+        void clear(ServerSettings settings) throws IOException;
+    }
 
     /** Where settings, the local server and passwords are found. */
     record Tools(Supplier<ServerSettings> settings, LocalAddress address, LocalSql sql, PgPass pgpass) {
@@ -55,6 +70,12 @@ public final class Founding {
 
     Founding(DataDirectory dataDirectory, Programs programs, ConfigurationFiles files, Starter starter,
             BootstrapConfig bootstrap, Tools tools) {
+        this(dataDirectory, programs, files, starter, bootstrap, tools, Optional.empty());
+    }
+
+    private Founding(DataDirectory dataDirectory, Programs programs, ConfigurationFiles files, Starter starter,
+            BootstrapConfig bootstrap, Tools tools, Optional<Origin> origin) {
+        this.origin = origin;
         this.dataDirectory = dataDirectory;
         this.programs = programs;
         this.files = files;
@@ -63,13 +84,90 @@ public final class Founding {
         this.tools = tools;
     }
 
+    Founding with(Origin backups) {
+        return new Founding(dataDirectory, programs, files, starter, bootstrap, tools, Optional.of(backups));
+    }
+
+    /** Removes what a killed agent has left of a start from backups, even if the section is gone. */
+    void clearRuins() {
+        try {
+            clearOrigin();
+        } catch (IOException e) {
+            throw new PostgresSetupException("cannot remove the unfinished copy of " + BackupOrigin.KEY + ": " + e);
+        }
+    }
+
+    private void clearOrigin() throws IOException {
+        DataDirectory copy = new DataDirectory(dataDirectory.staging().path());
+        if (Files.exists(copy.sibling(PgBackRestConfig.DIRECTORY))) {
+            if (!new Orphans(copy, programs.binaries()).end(STATEMENT)) {
+                throw new IOException("some processes of " + copy.path() + " cannot be killed");
+            }
+            origin.orElseThrow().clear(settings());
+        }
+    }
+
+    /** Nothing reaches the data directory before it is safe to start, so an attempt may end at any moment. */
+    private void copyBackup(Work work, BackupOrigin from) throws OperationFailedException {
+        work.show(PostgresState.CUSTOM_BOOTSTRAP);
+        work.conclude(LongTaskStatus.Outcome.Kind.NOT_RESTORED);
+        try {
+            refuseFaults(from);
+            clearOrigin();
+            try {
+                origin.orElseThrow().prepare(work, from, settings());
+                work.goOn();
+                dataDirectory.marks().markFounding();
+                dataDirectory.staging().adopt();
+                work.conclude(LongTaskStatus.Outcome.Kind.ORDINARY);
+                dataDirectory.outer().accept();
+            } finally {
+                clearOrigin();
+            }
+        } catch (IOException e) {
+            throw new OperationFailedException("cannot prepare the data of " + BackupOrigin.KEY + ": " + e, e);
+        }
+    }
+
+    private void refuseFaults(BackupOrigin from) throws OperationFailedException {
+        if (!from.problems().isEmpty()) {
+            throw new OperationFailedException(String.join("; ", from.problems()));
+        }
+        String source = from.settings().location();
+        for (Map<String, Object> dynamic : List.of(bootstrap.dcs(), settings().dynamic())) {
+            if (BackupSettings.of(dynamic).filter(own -> isSamePlace(own.location(), source)).isPresent()) {
+                throw new OperationFailedException(BackupOrigin.KEY + ".repository is also this cluster's"
+                        + " backup.repository, to which it would write. Name another in bootstrap.dcs.backup");
+            }
+        }
+    }
+
+    private static boolean isSamePlace(String one, String other) {
+        try {
+            return one.equals(other) || (one.startsWith("/") && Files.isSameFile(Path.of(one), Path.of(other)));
+        } catch (IOException e) {
+            LOG.debug("{} and {} are not one existing directory", one, other, e);
+            return false;
+        }
+    }
+
+    /** The rules of the source are gone, and no initdb has written any. */
+    private void admitAgents() throws IOException {
+        if (settings().hba(PostgresRole.PRIMARY).isEmpty() && files.areWithHba(settings())) {
+            boolean hasPassword = authentication().superuser().password().isPresent();
+            files.restoreHba(settings(), files.replaceHba(lettingIn(hasPassword ? "scram-sha-256" : "trust")));
+        }
+    }
+
     /** On failure after initdb the data directory is moved to a name ending in {@code .failed}. */
     void run(Work work) throws OperationFailedException {
         if (dataDirectory.kind() != PostgresStatus.DataDirectory.EMPTY) {
             throw new OperationFailedException("the data directory " + dataDirectory.path() + " is not empty");
         }
         checkUsers();
-        if (bootstrap.custom().isEmpty()) {
+        if (bootstrap.fromBackup().isPresent()) {
+            copyBackup(work, bootstrap.fromBackup().get());
+        } else if (bootstrap.custom().isEmpty()) {
             work.show(PostgresState.INITDB);
             initdb(work);
         }
@@ -77,6 +175,9 @@ public final class Founding {
             if (bootstrap.custom().isPresent()) {
                 restore(work, bootstrap.custom().get());
             } else {
+                if (bootstrap.fromBackup().isPresent()) {
+                    admitAgents();
+                }
                 appendHba();
                 start(work);
                 furnish(work);

@@ -28,6 +28,7 @@ import io.matriarch.postgres.archive.PredecessorWal;
 import io.matriarch.postgres.backup.LocalBackups;
 import io.matriarch.postgres.backup.LocalRestoreSite;
 import io.matriarch.postgres.backup.RepositoryClone;
+import io.matriarch.postgres.origin.OriginCopy;
 import io.matriarch.postgres.upgrade.LocalUpgradeSite;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class LocalPostgres implements Postgres {
     private final ServerParts core;
     private final AppliedSettings applied;
     private final OperationRunner runner;
+    private final Founding founding;
     private final Cut cut;
     private final BacklogArchiver archiver;
     private final ArchiveAccess archive;
@@ -66,8 +68,9 @@ public final class LocalPostgres implements Postgres {
         restores = new LocalRestoreSite(data, programs, settings, core.exits::tell);
         ReplicaCreation creation = new ReplicaCreation(data, programs, new BaseBackup(data, programs), core.ports,
                 new RepositoryClone(data, programs, restores::stored)::run);
+        founding = core.founding.with(new OriginCopy(data, programs));
         Operations.Parts parts = new Operations.Parts(data, core.files, core.control, core.server, core.sql,
-                core.starter, creation, new Rewind(data, core.control, core.files, programs), core.founding,
+                core.starter, creation, new Rewind(data, core.control, core.files, programs), founding,
                 core.hooks);
         diverged = new DivergedWal(data, core.sql, new OwnThread("keep-wal"));
         operations = new Operations(parts, settings, core.pgpass, core.drain, diverged, programs);
@@ -141,6 +144,7 @@ public final class LocalPostgres implements Postgres {
      */
     public void clearRuins() {
         diverged.resume();
+        founding.clearRuins();
         core.premises.clearRuins(core.server, core.programs, core.settings.get());
     }
 

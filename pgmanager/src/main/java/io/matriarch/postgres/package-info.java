@@ -1,8 +1,8 @@
 /**
  * The local PostgreSQL: the port {@link io.matriarch.postgres.Postgres} and its implementation on real processes.
  *
- * <p>This is the core. The features are in {@code archive}, {@code copy}, {@code backup} and {@code upgrade}. Only the
- * entry points {@code LocalPostgres} and {@code UnledStart} import them.
+ * <p>This is the core. The features are in {@code archive}, {@code copy}, {@code backup}, {@code origin} and
+ * {@code upgrade}. Only the entry points {@code LocalPostgres} and {@code UnledStart} import them.
  *
  * <p>Where things are:
  * <ul>

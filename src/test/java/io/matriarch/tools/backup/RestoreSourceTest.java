@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.matriarch.backup.OriginRoute;
 import io.matriarch.backup.OwnTimelines;
+import io.matriarch.backup.Refusal;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupCatalog.Branch;
 import io.matriarch.cluster.BackupCatalog.Fork;
@@ -33,6 +35,22 @@ class RestoreSourceTest {
     /** Segment 4 and segment 8 are missing. */
     private static final BackupCatalog GAPS = BackupWorld.catalog(List.of(backup("F1", "02:00", 1, 2), backup("I2", "04:00", 1, 6)), List.of(),
             wal(1, 1, 4, "03:00"), wal(1, 5, 8, "05:00"), wal(1, 9, 10, "06:00"));
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"false|latest|I3 on 4", "false|03:10Z|F1 on 2",
+        "false|01:00Z|bootstrap.from_backup.target is before", "false|1/00000000|ends at 0/C000000",
+        "true|latest|has a gap at 0/8000000"})
+    void aNewClusterFindsItsRoute(boolean withGaps, String typed, String expected) {
+        String result;
+        try {
+            OriginRoute route = OriginRoute.of(withGaps ? GAPS : BRANCHED, RestoreTargets.parse(typed, FakeWorld.NOW),
+                    Optional.empty());
+            result = route.backup().label() + " on " + route.timeline();
+        } catch (Refusal e) {
+            result = e.getMessage();
+        }
+        assertTrue(result.contains(expected), result);
+    }
 
     private static Branch branch(int timeline, String began, boolean restored, int... forkSegments) {
         List<Fork> forks = new ArrayList<>();

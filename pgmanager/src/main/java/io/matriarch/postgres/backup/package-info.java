@@ -7,6 +7,7 @@
  * {@link PgBackRestOutput}, {@link InfoReader}, {@link InfoEntry}, {@link WalExpiry}
  * <li>The files of a backup: {@link PgBackRestFiles}, {@link BackupManifest}, {@link StoredFiles}
  * <li>A replica from a backup: {@link RepositoryClone}, {@link WatchedCopy}
+ * <li>Reading the backups of another cluster: {@link ForeignBackups}
  * <li>Restores: {@link LocalRestoreSite}, {@link RestoredCopy}, {@link CopyRecovery}, {@link CopyForks},
  * {@link LostBranch}, {@link RestoreLinks}, {@link CopySpace}
  * <li>The checks of a restore test: {@link Amcheck}, {@link AmcheckRun}

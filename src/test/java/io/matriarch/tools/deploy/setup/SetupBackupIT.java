@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.BackupAccess;
+import io.matriarch.config.BackupOrigin;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.HostPort;
@@ -58,6 +59,30 @@ class SetupBackupIT {
             assertEquals(passphrase, load(text).postgresql().backup().passphrase().orElseThrow().reveal());
             assertEquals("/mnt/my backup", BackupSettings.of(load(text).bootstrap().dcs()).orElseThrow().location());
         }
+    }
+
+    @Test
+    void anotherClustersBackupsAreASourceAndNeverTheRepository() throws Exception {
+        assertEquals(2, setup("", "--from-backup", "/mnt/a"));
+        assertEquals(1, setup("", "--from-backup", "/mnt/a/", "--from-backup-scope", "shop", "--backup", "/mnt/a"));
+        assertTrue(world.err().contains("must not write"), world::err);
+        world.environment.putAll(Map.of("AWS_REGION", "eu-west-1", "AWS_ACCESS_KEY_ID", "writer",
+                "SOURCE_AWS_ACCESS_KEY_ID", "reader", "SOURCE_AWS_SECRET_ACCESS_KEY", "a/b"));
+        assertEquals(0, setup("old $1\n", "--from-backup", "s3://s3.example/b/p", "--from-backup-scope", "shop",
+                "--from-backup-target", "5 minutes ago", "--from-backup-passphrase-file", "-", "--backup", "/mnt/a"),
+                world::err);
+        assertEquals(0, setup("", "--force"), world::err);
+
+        BackupOrigin from = load(file("n2")).bootstrap().fromBackup().orElseThrow();
+        assertEquals(List.of(), from.problems());
+        assertEquals("s3://s3.example/b/p shop", from.settings().location() + " " + from.scope());
+        assertTrue(from.target().endsWith("+00"), from::target);
+        assertEquals("old $1", from.access().passphrase().orElseThrow().reveal());
+        assertEquals("reader", from.access().credentials().get("repo1-s3-key").reveal());
+
+        String stale = file("n2").replaceFirst("passphrase: .*old.*", "passphrase_file: " + directory.resolve("gone"));
+        List<String> problems = load(stale).bootstrap().fromBackup().orElseThrow().problems();
+        assertTrue(problems.toString().contains("bootstrap.from_backup.passphrase_file"), problems::toString);
     }
 
     @Test

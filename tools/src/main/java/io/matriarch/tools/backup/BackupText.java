@@ -1,5 +1,6 @@
 package io.matriarch.tools.backup;
 
+import io.matriarch.backup.TypedTarget;
 import io.matriarch.cluster.AmcheckState;
 import io.matriarch.cluster.AmcheckState.Flaw;
 import io.matriarch.cluster.BackupCatalog;
@@ -14,14 +15,9 @@ import io.matriarch.config.ControlCharacters;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -30,8 +26,6 @@ import java.util.stream.Collectors;
 @Internal
 public final class BackupText {
 
-    private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder().appendPattern("yyyy-MM-dd HH:mm:ss")
-            .appendFraction(ChronoField.NANO_OF_SECOND, 0, 6, true).appendLiteral("+00").toFormatter(Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private BackupText() {
     }
@@ -56,7 +50,7 @@ public final class BackupText {
 
     /** Returns the time in UTC, in a form that {@code restore --to} and PostgreSQL accept. */
     static String time(Instant time) {
-        return TIME.format(time);
+        return TypedTarget.text(time);
     }
 
     static String second(Instant time) {

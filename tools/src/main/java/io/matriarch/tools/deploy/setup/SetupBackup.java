@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 /** The options of {@code setup} for backups, and the sections that they add to each node's file. */
 final class SetupBackup {
 
-    private static final Pattern S3 = Pattern.compile("s3://([\\w.-]+(?::\\d{1,5})?)/([\\w.-]+)(/\\P{Cntrl}*)?");
+    static final Pattern S3 = Pattern.compile("s3://([\\w.-]+(?::\\d{1,5})?)/([\\w.-]+)(/\\P{Cntrl}*)?");
     private static final String REPOSITORY = "bootstrap.dcs.backup.repository";
 
     @Option(names = "--backup", paramLabel = "REPOSITORY", description = {"Keep encrypted backups in a directory that all nodes share, or in s3://ENDPOINT/BUCKET/PATH.",
@@ -102,7 +102,7 @@ final class SetupBackup {
         if (place.isPresent()) {
             repository = place.get().matches("/\\P{Cntrl}*") ? Map.of("path", place.get()) : Map.of("s3", bucket(place.get(), environment));
             keys = repository.containsKey("s3") && credentials.orElse("key").equals("key") ? keys(environment) : Map.of();
-            Optional<String> given = passphraseFile.map(file -> passphrase(terminal, file));
+            Optional<String> given = passphraseFile.map(file -> passphrase(terminal, "--backup-passphrase-file", file));
             if (given.isPresent() && !secrets.getOrDefault("passphrase", given.get()).equals(given.get())) {
                 throw new CtlError(directory + " contains another backup passphrase, so nothing was written. Name a new directory with --dir");
             }
@@ -143,10 +143,10 @@ final class SetupBackup {
         return url.replaceAll("^https://|/$", "");
     }
 
-    private static String passphrase(Terminal terminal, String file) {
+    static String passphrase(Terminal terminal, String option, String file) {
         String text = terminal.content(file).strip();
         if (!text.matches("\\P{Cntrl}+")) {
-            throw new CtlError("--backup-passphrase-file: " + file + " must contain only the passphrase, on one line");
+            throw new CtlError(option + ": " + file + " must contain only the passphrase, on one line");
         }
         return text;
     }
@@ -171,7 +171,7 @@ final class SetupBackup {
         return Map.of("key", variable(environment, "AWS_ACCESS_KEY_ID"), "secret", variable(environment, "AWS_SECRET_ACCESS_KEY"));
     }
 
-    private static String variable(Map<String, String> environment, String... names) {
+    static String variable(Map<String, String> environment, String... names) {
         return Stream.of(names).map(name -> environment.getOrDefault(name, "")).filter(value -> !value.isBlank()).findFirst()
                 .orElseThrow(() -> new CtlError("a repository in S3 needs the environment variable " + names[0] + ". Export it; with sudo, add --preserve-env"));
     }

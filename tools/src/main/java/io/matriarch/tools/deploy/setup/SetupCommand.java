@@ -38,6 +38,9 @@ public final class SetupCommand implements Callable<Integer> {
     private SetupBackup backup;
 
     @Mixin
+    private SetupOrigin origin;
+
+    @Mixin
     private SetupPaths paths;
 
     @Mixin
@@ -105,6 +108,7 @@ public final class SetupCommand implements Callable<Integer> {
         login.validate();
         boolean isNewCluster = adopt.isEmpty() && standbyOf.isEmpty() && !check && !fromCluster.isGiven();
         synchronousMode.validate(isNewCluster);
+        origin.validate(isNewCluster);
         Instance instance = instance(isNewCluster);
         if (directory == null) {
             directory = InstanceFile.usualDirectory(instance);
@@ -124,7 +128,8 @@ public final class SetupCommand implements Callable<Integer> {
         } else if (adopt.isPresent()) {
             new SetupAdoption(root, target, consent, planOnly, skipCheck).run(adopt.get(), plan, machines);
         } else {
-            new SetupNewCluster(root, target, consent, backup, paths, slotLimit, synchronousMode).run(plan, machines);
+            new SetupNewCluster(root, target, consent, backup, origin, paths, slotLimit, synchronousMode)
+                    .run(plan, machines);
         }
         return 0;
     }

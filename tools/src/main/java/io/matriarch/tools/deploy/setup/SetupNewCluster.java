@@ -12,7 +12,8 @@ import java.nio.file.Path;
 
 /** {@code setup} without the option of another mode: the files of a new cluster. */
 record SetupNewCluster(Invocation root, SetupTarget target, VersionConsent consent, SetupBackup backup,
-                       SetupPaths paths, SetupSlotLimit slotLimit, SetupSynchronousMode synchronousMode) {
+                       SetupOrigin origin, SetupPaths paths, SetupSlotLimit slotLimit,
+                       SetupSynchronousMode synchronousMode) {
 
     void run(ClusterPlan plan, SetupMachines machines) {
         Terminal terminal = root.context().terminal();
@@ -24,15 +25,22 @@ record SetupNewCluster(Invocation root, SetupTarget target, VersionConsent conse
         SetupBackup.Sections backups = backup.sections(directory, root.context().environment(), terminal);
         Platform platform = Platform.local();
         YamlEdit earlier = SetupBackup.earlier(directory);
+        String source = origin.lines(earlier, backups.repository(), root.context().environment(), terminal,
+                root.context().clock().instant());
         Path data = paths.dataDirectory(earlier, platform, place);
         SetupSlotLimit.Choice limit = slotLimit.choose(earlier, data, place.instance().command());
         SetupFiles files = target.files(pgbouncer, machines.proxies());
-        boolean kept = files.write(plan, data, limit.value(), file -> synchronousMode.apply(file, earlier));
+        boolean kept = files.write(plan, data, limit.value(),
+                file -> SetupOrigin.addTo(synchronousMode.apply(file, earlier), source));
         terminal.print(steps.written(kept, data));
         synchronousMode.report(terminal, earlier, place.instance().command());
         terminal.print(limit.remark());
         backups.write(directory, plan);
         terminal.print(backups.advice(directory.resolve(plan.nodes().get(0).name()).resolve("matriarch.yml")));
+        if (!source.isEmpty()) {
+            terminal.line("The cluster starts from the backups in bootstrap.from_backup. Every node needs pgBackRest,"
+                    + " the source's PostgreSQL version and extensions, and read access to that repository.");
+        }
         target.deliver(plan, steps, terminal);
         terminal.print(steps.toStart());
         steps.systemAdvice(platform, pgbouncer).forEach(terminal::line);

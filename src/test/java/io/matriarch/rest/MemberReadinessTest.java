@@ -93,6 +93,15 @@ class MemberReadinessTest implements MemberReadiness.Means {
     }
 
     @Test
+    void silenceAloneIsNoConsent() {
+        assertEquals("no other member answers", checkTwice());
+        says(second, me, YES);
+        assertEquals("it gets no answer from the leader, " + first, checkTwice());
+        says(first, me, YES);
+        assertEquals(READY, checkTwice());
+    }
+
+    @Test
     void anOlderMemberAndAnExternalStoreDoNotBlock() {
         peer = Peer.NONE;
         says(first, me, YES);
@@ -120,6 +129,7 @@ class MemberReadinessTest implements MemberReadiness.Means {
 
     @Test
     void onlyALastingFailureOfItsOwnEndsReadiness() {
+        says(first, me, YES);
         assertEquals(READY, checkTwice());
         node.state = PostgresState.START_FAILED;
         assertEquals(READY, check());
@@ -137,6 +147,7 @@ class MemberReadinessTest implements MemberReadiness.Means {
 
     @Test
     void aRemovedPeerEndsReadiness() {
+        says(first, me, YES);
         assertEquals(READY, checkTwice());
         peer = Peer.STOPPED;
         assertEquals("its Raft peer has stopped", check());

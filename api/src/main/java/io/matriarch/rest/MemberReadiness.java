@@ -1,5 +1,7 @@
 package io.matriarch.rest;
 
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.config.Internal;
@@ -96,7 +98,9 @@ public final class MemberReadiness {
         if (askedAt.filter(then -> now.isBefore(then.plus(DEATH_COUNTS))).isEmpty()) {
             words.values().removeIf(word -> word == Word.DEAD);
         }
-        Optional<String> unreached = ReadinessRules.unreached(others.keySet(), words);
+        Optional<MemberName> leader =
+                status.flatMap(NodeStatus::cluster).flatMap(ClusterView::leader).map(LeaderLock::holder);
+        Optional<String> unreached = ReadinessRules.unreached(others.keySet(), leader, words);
         if (unreached.isEmpty()) {
             LOG.info("this member is ready: it has caught up, and the live members reach it");
             ran = Optional.of(now);

@@ -59,7 +59,8 @@ final class ReadinessRules {
     }
 
     /** Returns why the other members do not let this one become ready. */
-    static Optional<String> unreached(Set<MemberName> others, Map<MemberName, Word> words) {
+    static Optional<String> unreached(Set<MemberName> others, Optional<MemberName> leader,
+                                      Map<MemberName, Word> words) {
         String unreached = named(others, words, Word.DOES_NOT_REACH);
         if (!unreached.isEmpty()) {
             return Optional.of("it is not reached at its present address by " + unreached);
@@ -68,8 +69,15 @@ final class ReadinessRules {
         if (!silent.isEmpty()) {
             return Optional.of("it gets no answer from " + silent + ", although other members do");
         }
-        return words.keySet().containsAll(others) ? Optional.empty()
-                : Optional.of("it is asking the other members whether they reach it");
+        if (!words.keySet().containsAll(others)) {
+            return Optional.of("it is asking the other members whether they reach it");
+        }
+        // Overload silences live members too. The key of a dead one expires, which ends these two waits.
+        if (!others.isEmpty() && others.stream().noneMatch(name -> words.get(name).isSettled())) {
+            return Optional.of("no other member answers");
+        }
+        return leader.filter(name -> others.contains(name) && !words.get(name).isSettled())
+                .map(name -> "it gets no answer from the leader, " + name);
     }
 
     /**

@@ -24,6 +24,8 @@ import io.matriarch.cluster.Versioned;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Tick;
 import io.matriarch.harness.SampleUpgrade;
+import io.matriarch.platform.Pod;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -289,6 +292,25 @@ class ExaminationTest {
             assertTrue(found.get().meaning().contains(fault.words()), found.get().meaning());
             assertFalse(found.get().remedy().isBlank());
         }));
+    }
+
+    @Test
+    void noRemedyInAPodNeedsAHost() {
+        Pattern ofHost = Pattern.compile("systemctl|journalctl|timedatectl|sysctl|modprobe|chmod|apt|sudo|ssh|firewall"
+                + "|matriarch (node|rotate|setup|tls)|(configuration|agent's|members') file|the file\\b|Install ");
+        // These need a service manager, which no pod has.
+        Set<Check> impossible = Set.of(Check.POSTGRES_TWICE, Check.AUTO_RESTART, Check.REMOVE_IPC,
+                Check.SERVICE_LIMITED);
+        List<Finding> all = new ArrayList<>();
+        FAULTS.values().forEach(fault -> {
+            Patient patient = new Patient();
+            fault.plant().accept(patient);
+            all.addAll(patient.examine());
+        });
+        all.removeIf(found -> impossible.contains(found.check()));
+        assertTrue(all.stream().map(Finding::remedy).anyMatch(ofHost.asPredicate()));
+        assertEquals(List.of(), Finding.in(Optional.of(new Pod("shop")), all).stream().map(Finding::remedy)
+                .filter(ofHost.asPredicate()).distinct().toList());
     }
 
     @Test

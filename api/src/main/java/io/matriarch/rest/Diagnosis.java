@@ -15,6 +15,8 @@ import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.SitePromotion;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.PeerReports;
+import io.matriarch.platform.Pod;
+import io.matriarch.platform.Pod.Chore;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -74,12 +76,18 @@ public record Diagnosis(List<Finding> findings, int examined, Map<String, String
                 all.promotion());
     }
 
+    /** Returns it with the remedies for the place where the cluster runs. */
+    public Diagnosis in(Optional<Pod> pod) {
+        return new Diagnosis(Finding.in(pod, findings), examined, unexamined, sites, promotion);
+    }
+
     /** Of a cluster whose store does not answer, and with it nobody who could lead. */
     public static Diagnosis withoutStore(String why) {
         return new Diagnosis(List.of(new Finding(Check.QUORUM_MARGIN, Severity.CRITICAL, Optional.empty(),
                 "Too few Raft peers respond, and without a majority no member can lead or take over: " + why + ".",
                 Remedy.run("Check " + Remedy.CAUSES_OF_SILENCE + " and, on each node whose agent is down",
-                        "systemctl start matriarch"))),
+                        "systemctl start matriarch")
+                        .inPod(Chore.LOOK_AT_POD, Remedy.SILENT_POD))),
                 0, Map.of());
     }
 

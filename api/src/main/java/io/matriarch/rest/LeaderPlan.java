@@ -7,6 +7,7 @@ import io.matriarch.cluster.FailoverRequest;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
+import io.matriarch.doctor.Remedy;
 import io.matriarch.doctor.Words;
 import io.matriarch.explain.Assessment;
 import io.matriarch.explain.Messages;
@@ -15,6 +16,8 @@ import io.matriarch.ha.Forecast;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Succession;
 import io.matriarch.ha.VolumeState;
+import io.matriarch.platform.Pod;
+import io.matriarch.platform.Pod.Chore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -127,7 +130,9 @@ public final class LeaderPlan {
         ClusterView view = ground.view();
         String silent = String.join(", ", view.members().keySet().stream().filter(name -> !ground.reports().containsKey(name)).map(MemberName::value).toList());
         if (!silent.isEmpty() && !lossless) {
-            remarks.add("WAL that only " + silent + " has is also lost. To lose nothing, start the agent there: systemctl start matriarch");
+            remarks.add("WAL that only " + silent + " has is also lost. To lose nothing, "
+                    + Remedy.run("start the agent there", "systemctl start matriarch")
+                            .inPod(Chore.LOOK_AT_POD, "bring that pod back").in(Pod.local(), Optional.empty()).text());
         }
         boolean isUnknown = !lossless && !silent.isEmpty() && ground.behind(to) == 0;
         OptionalLong atRisk = isUnknown ? OptionalLong.empty() : OptionalLong.of(lossless ? 0 : ground.behind(to));

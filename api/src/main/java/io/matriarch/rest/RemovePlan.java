@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.doctor.Words;
+import io.matriarch.platform.Pod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,8 @@ public final class RemovePlan {
             ground.leader().filter(running::contains).ifPresent(leader -> steps.add(leader + " loses the leader lock, and stops PostgreSQL immediately"));
             steps.add("the running agents restore the keys from memory: " + Plan.names(running));
             steps.add("one of them takes the leader lock, and the cluster is restored, without its history");
-            remarks.add("To remove the cluster permanently, stop these agents first: systemctl stop matriarch");
+            remarks.add("To remove the cluster permanently, " + (Pod.local().isPresent()
+                    ? "use helm uninstall: see kubernetes.md" : "stop these agents first: systemctl stop matriarch"));
             outcome = new Plan.Outcome(Optional.empty(), Optional.of(LeaderPlan.MOVE), OptionalLong.empty());
         }
         remark.ifPresent(remarks::add);

@@ -2,6 +2,7 @@ package io.matriarch.doctor;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.doctor.AgentFacts.Certificate;
+import io.matriarch.platform.Pod.Chore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -23,10 +24,13 @@ final class AgentChecks {
             agent.open().ifPresent(address -> found.add(Check.REST_OPEN, Severity.CRITICAL, name, "The REST API at " + address
                     + " has no authentication: any client can restart PostgreSQL and change its settings.",
                     Remedy.run("Set restapi.authentication in the configuration file of every member, then",
-                    "matriarch reload " + Words.shell(cluster.cluster()))));
+                    "matriarch reload " + Words.shell(cluster.cluster()))
+                            .inPod(Chore.CHANGE_VALUES, "Set restapi.authentication")));
             agent.readable().forEach(file -> found.add(Check.SECRETS_READABLE, Severity.WARNING, name, file
                     + " contains secrets, and every user on this host can read it.",
-                    Remedy.run("chmod 600 " + Words.shell(file)).on(name)));
+                    Remedy.run("chmod 600 " + Words.shell(file))
+                            .inPod(Chore.CHANGE_VALUES,
+                                    "Keep it in a Secret that is mounted with mode 0440").on(name)));
             guard(cluster.cluster(), name, agent, found);
             if (!agent.strangers().isEmpty()) {
                 found.add(Check.PGPASS_SHARED, Severity.WARNING, name, "Another process also writes " + agent.pgpass() + ", for "
@@ -34,7 +38,9 @@ final class AgentChecks {
                         + ": a former primary may fail to rejoin.", "Give each cluster on this host its own postgresql.pgpass");
             }
             agent.ignored().forEach(remark -> found.add(Check.CONFIG_IGNORED, Severity.WARNING, name, remark + ".",
-                    Remedy.run("Correct the file, then", "matriarch reload " + Words.shell(cluster.cluster()) + " " + Words.shell(name))));
+                    Remedy.run("Correct the file, then",
+                            "matriarch reload " + Words.shell(cluster.cluster()) + " " + Words.shell(name))
+                            .inPod(Chore.CHANGE_VALUES, "Correct that setting")));
             for (IgnoredParameter parameter : agent.ignoredParameters()) {
                 if (!parameter.local().equals(parameter.cluster())) {
                     found.add(Check.CONFIG_IGNORED, Severity.WARNING, name, parameter.meaning(),
@@ -56,16 +62,18 @@ final class AgentChecks {
             found.add(Check.GUARD_OFF, Severity.WARNING, name,
                     "PostgreSQL runs without a guard: if the agent is killed or frozen, PostgreSQL keeps accepting writes after a failover (split brain).",
                     Remedy.run("Remove guard: off from the configuration file, then restart PostgreSQL at a convenient time",
-                    "matriarch restart " + Words.shell(cluster) + " " + Words.shell(name)));
+                    "matriarch restart " + Words.shell(cluster) + " " + Words.shell(name))
+                            .inPod(Chore.CHANGE_VALUES, "Remove guard: off"));
         } else if (!agent.trouble().isEmpty()) {
             found.add(Check.GUARD_OFF, Severity.WARNING, name, "The watchdog is configured but cannot be used: " + agent.trouble() + ".",
-                    Remedy.run("modprobe softdog && chown postgres /dev/watchdog").on(name));
+                    Remedy.run("modprobe softdog && chown postgres /dev/watchdog")
+                            .inPod(Chore.CHANGE_VALUES, "A pod has no watchdog: set watchdog.mode to off").on(name));
         }
         for (SuspensionObstacle obstacle : SuspensionObstacle.values()) {
             if (obstacle.name().equals(agent.unsuspendable())) {
                 found.add(Check.GUARD_SUSPEND, Severity.HINT, name, "This primary cannot be suspended, because "
                         + obstacle.cause + ". A network interruption beyond the guard's deadline kills it.",
-                        obstacle.remedy);
+                        obstacle.fix());
             }
         }
     }

@@ -12,6 +12,7 @@ import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.DynamicCheck;
 import io.matriarch.doctor.BackupStatus.Coverage;
+import io.matriarch.platform.Pod.Chore;
 import io.matriarch.site.SplitBrain;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,10 +93,14 @@ final class BackupChecks {
             case ARCHIVE_MODE -> "archive_mode is not on, so no WAL is archived and no backup can be taken.";
         };
         Remedy remedy = switch (fault) {
-            case NOT_INSTALLED -> Remedy.of("Install pgBackRest, or set backup.program in the member's configuration file").on(name);
+            case NOT_INSTALLED ->
+                    Remedy.of("Install pgBackRest, or set backup.program in the member's configuration file")
+                    .inPod(Chore.CHANGE_IMAGE, "Add pgBackRest").on(name);
             case UNREACHABLE -> Remedy.run("Check " + (settings.isDirectory() ? "the mount, its free space" : "the address, the credentials, the clock")
                     + " and backup.options. To see the error", LIST);
-            case UNREADABLE -> Remedy.run("Check backup.passphrase in the member's configuration file. To see the error", LIST);
+            case UNREADABLE ->
+                    Remedy.run("Check backup.passphrase in the member's configuration file. To see the error", LIST)
+                    .inPod(Chore.CHANGE_SECRET, "Check the passphrase");
             case OTHER_REPOSITORY -> settings.isDirectory()
                     ? Remedy.run("Mount the backup repository. To see what is mounted there", "findmnt -T " + Words.shell(settings.location())).on(name)
                     : Remedy.run("Check that every node reaches the same storage. To see the error", LIST);
@@ -104,7 +109,8 @@ final class BackupChecks {
             case OTHER_TIMELINE -> Remedy.run("Stop the archiving of that server, then begin a later timeline", "matriarch switchover " + Words.shell(cluster.cluster()));
             case OWN_ARCHIVE_COMMAND -> Remedy.run("Remove that setting where it is set: after an adoption, in postgresql.base.conf in each data directory,"
                     + " followed by matriarch reload; otherwise in the members' files or the dynamic configuration. To keep it, remove the section backup",
-                    "matriarch edit-config");
+                    "matriarch edit-config")
+                    .inPod(Chore.CHANGE_VALUES, "Remove that setting, or turn managed backups off");
             case ARCHIVE_MODE -> Remedy.run("Remove archive_mode from the configuration if you have set it, then",
                     "matriarch roll restart " + Words.shell(cluster.cluster()));
         };

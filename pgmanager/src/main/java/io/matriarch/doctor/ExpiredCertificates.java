@@ -2,6 +2,7 @@ package io.matriarch.doctor;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Internal;
+import io.matriarch.platform.Pod.Chore;
 import java.security.cert.CertificateExpiredException;
 import java.util.Optional;
 
@@ -39,7 +40,8 @@ public final class ExpiredCertificates {
 
     static Remedy remedy(String files) {
         return Remedy.run("Renew " + files + "; no restart is needed. With the CAs of setup, run this where the"
-                + " cluster directory is", "matriarch rotate certificates");
+                + " cluster directory is", "matriarch rotate certificates")
+                .inPod(Chore.CHANGE_SECRET, "Renew " + files);
     }
 
     /** Checks whether a member reports that the certificate of its REST API has expired. */

@@ -13,6 +13,7 @@ import io.matriarch.ha.LagLimit;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Succession;
 import io.matriarch.ha.Tick;
+import io.matriarch.platform.Pod.Chore;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -98,7 +99,8 @@ final class FailoverChecks {
 
     private static Remedy remedy(ClusterFacts cluster, Map<MemberName, String> obstacles) {
         if (obstacles.isEmpty()) {
-            return Remedy.run("Start an agent on another node", "systemctl enable --now matriarch");
+            return Remedy.run("Start an agent on another node", "systemctl enable --now matriarch")
+                    .inPod(Chore.CHANGE_MEMBERS, "Add a member");
         }
         Optional<MemberName> silent = obstacles.keySet().stream().filter(name -> !cluster.reports().containsKey(name)).findFirst();
         return silent.map(Remedy::reach).orElse(Remedy.run("matriarch explain"));
@@ -157,7 +159,9 @@ final class FailoverChecks {
             found.add(Check.FAILOVER_SITE, Severity.WARNING, "If the site " + here.get() + " is lost, no member can take over: all candidates ("
                     + Words.names(successors) + ") are there.",
                     Remedy.run("Allow a member at another site to lead: remove the tag nofailover from its configuration file, then",
-                    "matriarch reload " + Words.shell(cluster.cluster())));
+                    "matriarch reload " + Words.shell(cluster.cluster()))
+                            .inPod(Chore.CHANGE_VALUES,
+                                    "Remove the tag nofailover from a member at another site"));
         }
     }
 }

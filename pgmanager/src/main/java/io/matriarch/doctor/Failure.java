@@ -2,6 +2,7 @@ package io.matriarch.doctor;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Internal;
+import io.matriarch.platform.Pod.Chore;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -69,11 +70,18 @@ public record Failure(String activity, String error, String cause, boolean withh
 
     /** Returns the remedy on a member whose agent or server retries by itself. */
     Remedy remedy(String cluster, MemberName member) {
+        Remedy remedy = onHost(cluster, member);
+        Optional<Remedy.OfPod> cure = known().flatMap(KnownCause::cureInPod);
+        return cure.isEmpty() ? remedy : remedy.inPod(cure.get().chore(), "Correct that error: " + cure.get().step());
+    }
+
+    private Remedy onHost(String cluster, MemberName member) {
         String step = "Correct that error" + known().map(known -> ": " + known.cure()).orElse("");
         Optional<Remedy> command = known().flatMap(known -> known.command(cluster, member));
         String logs = activity.equals(STREAMING) ? "PostgreSQL's log or the agent's" : "the agent's log";
         if (withheld && command.isEmpty()) {
-            return Remedy.run(step + ". Its text is in " + logs, "journalctl -u matriarch -n 50").on(member);
+            return Remedy.run(step + ". Its text is in " + logs, "journalctl -u matriarch -n 50").on(member)
+                    .inPod(Chore.READ_LOG);
         }
         if (withheld) {
             step = "The text of the error is in " + logs + ". " + step;

@@ -1,6 +1,7 @@
 package io.matriarch.doctor;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.platform.Pod.Chore;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -32,6 +33,7 @@ final class HookChecks {
         Remedy remedy = failed.output().isEmpty()
                 ? Remedy.run(step + ". Any output is in the agent's log", "journalctl -u matriarch -e")
                 : Remedy.of(step);
+        remedy = remedy.inPod(Chore.READ_LOG, "Correct the command, and do what it left undone");
         found.add(check, affectsClients ? Severity.CRITICAL : Severity.WARNING, name, meaning, remedy.on(name));
     }
 }

@@ -2,6 +2,7 @@ package io.matriarch.doctor;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.ha.Stalls;
+import io.matriarch.platform.Pod.Chore;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -15,6 +16,7 @@ final class HostChecks {
     private static final Pattern DEBIAN = Pattern.compile("postgresql@([^-]+)-(.+)(?<!\\.service)");
     private static final Duration LONGEST_LEASE = Duration.ofSeconds(10);
     private static final long BLOCK = 8 * Words.KIB;
+    private static final String MORE_CPU = "Reduce the load, or raise the pod's CPU request and limit";
 
     private HostChecks() {
     }
@@ -76,12 +78,14 @@ final class HostChecks {
         if (host.worstStall() > host.lease()) {
             found.add(Check.CPU_STARVED, Severity.WARNING, name,
                     starved + "; the leader lease is limited to that, which risks needless failovers.",
-                    relieve + "; or set raft.max_leader_lease: " + host.worstStall() + "ms, and restart the agent");
+                    Remedy.of(relieve + "; or set raft.max_leader_lease: " + host.worstStall()
+                            + "ms, and restart the agent").inPod(Chore.CHANGE_VALUES, MORE_CPU));
             return;
         }
         String usual = " instead of " + Words.time(Duration.ofMillis(host.usualLease()));
         found.add(Check.CPU_STARVED, Severity.HINT, name,
-                starved + (host.lease() > host.usualLease() ? usual : "") + ".", relieve);
+                starved + (host.lease() > host.usualLease() ? usual : "") + ".",
+                Remedy.of(relieve).inPod(Chore.CHANGE_VALUES, MORE_CPU));
     }
 
     private static void network(MemberName name, HostFacts host, Findings found) {
@@ -92,7 +96,9 @@ final class HostChecks {
         if (needed.compareTo(lease) > 0) {
             found.add(Check.STALL_LEASE, Severity.WARNING, name, delays + ", but the leader lease is limited to "
                     + Words.time(lease) + ", which risks needless failovers.",
-                    "Set raft.max_leader_lease: " + needed.toMillis() + "ms on every member, and restart the agents");
+                    Remedy.of("Set raft.max_leader_lease: " + needed.toMillis()
+                            + "ms on every member, and restart the agents")
+                            .inPod(Chore.CHANGE_VALUES, "Shorten that delay, or raise raft.max_leader_lease"));
         } else if (host.lease() > host.usualLease()) {
             found.add(Check.STALL_LEASE, Severity.HINT, name, delays + ", so a failover begins after "
                     + Words.time(lease) + " instead of " + Words.time(Duration.ofMillis(host.usualLease())) + ".",
@@ -124,7 +130,9 @@ final class HostChecks {
         }
         if (buffers >= LARGE && host.hugePages() == 0) {
             found.add(Check.HUGE_PAGES, Severity.HINT, name, "shared_buffers is " + Words.bytes(buffers) + ", and no huge pages are reserved for it.",
-                    Remedy.run("sysctl -w vm.nr_hugepages=" + (buffers / (2 * Words.MIB) + LARGE / Words.GIB * BLOCK / Words.KIB)).on(name));
+                    Remedy.run("sysctl -w vm.nr_hugepages="
+                            + (buffers / (2 * Words.MIB) + LARGE / Words.GIB * BLOCK / Words.KIB))
+                            .inPod(Chore.ON_NODE, "Reserve huge pages, and request them for the pod").on(name));
         }
     }
 }

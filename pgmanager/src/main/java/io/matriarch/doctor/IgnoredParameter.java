@@ -2,6 +2,7 @@ package io.matriarch.doctor;
 
 import io.matriarch.config.Internal;
 import io.matriarch.config.UnitText;
+import io.matriarch.platform.Pod.Chore;
 import java.util.OptionalLong;
 
 /**
@@ -29,11 +30,13 @@ public record IgnoredParameter(String place, String name, String local, String c
 
     Remedy remedy(String scope) {
         if (!isRaise()) {
-            return Remedy.run("Remove it from the file, then", "matriarch reload " + Words.shell(scope));
+            return Remedy.run("Remove it from the file, then", "matriarch reload " + Words.shell(scope))
+                    .inPod(Chore.CHANGE_VALUES, "Remove the local setting");
         }
         return Remedy.run("Remove it from the file and reload, or set it for all members"
                 + (name.equals("wal_keep_size") ? "" : ", which then need a restart"),
-                "matriarch edit-config " + Words.shell(scope) + " -p " + name + "=" + local);
+                "matriarch edit-config " + Words.shell(scope) + " -p " + name + "=" + local)
+                .inPod(Chore.CHANGE_VALUES, "Set it for all members instead");
     }
 
     /** A lower value is not proposed: it can keep a server from starting, as {@code wal_level} with a logical slot. */

@@ -7,6 +7,7 @@ import io.matriarch.config.Internal;
 import io.matriarch.doctor.InstallationFacts.Libraries;
 import io.matriarch.doctor.InstallationFacts.MissingProgram;
 import io.matriarch.doctor.InstallationFacts.Use;
+import io.matriarch.platform.Pod.Chore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +69,8 @@ public final class InstallationChecks {
                     "The leader has libraries that are not installed here: "
                             + String.join(", ", unused.stream().limit(MOST_NAMES).toList()) + more
                             + ". No database is known to use them.",
-                    Remedy.of("Install the same PostgreSQL packages as on the leader").on(name)));
+                    Remedy.of("Install the same PostgreSQL packages as on the leader")
+                            .inPod(Chore.CHANGE_IMAGE, "Use the same packages as the leader").on(name)));
         }
         return found;
     }
@@ -83,7 +85,8 @@ public final class InstallationChecks {
         };
         return new Finding(Check.LIBRARY_MISSING, severity, Optional.of(name),
                 "The library " + use.library() + " is not installed, but " + user + " needs it: " + effect + ".",
-                Remedy.of("Install the package that contains " + use.library() + ".so; no restart is needed").on(name));
+                Remedy.of("Install the package that contains " + use.library() + ".so; no restart is needed")
+                        .inPod(Chore.CHANGE_IMAGE, "Add " + use.library() + ".so").on(name));
     }
 
     private static Finding program(String cluster, ClusterView view, MemberName name, MissingProgram program) {
@@ -93,7 +96,8 @@ public final class InstallationChecks {
                 Optional.of(name), "The command of " + subject + " cannot be started: " + program.why() + "."
                         + (blocksPromotion ? " This member cannot be promoted." : ""),
                 Remedy.run("Install the program. Or remove " + subject + ", with edit-config or in the agent's file,"
-                        + " and reload", "matriarch reload " + Words.shell(cluster)).on(name));
+                        + " and reload", "matriarch reload " + Words.shell(cluster))
+                        .inPod(Chore.CHANGE_IMAGE, "Remove " + subject + ", or add the program").on(name));
     }
 
     private static boolean mayLead(ClusterView view, MemberName name) {

@@ -8,6 +8,7 @@ import io.matriarch.cluster.BackupInventory;
 import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupState;
 import io.matriarch.config.BackupSettings;
+import io.matriarch.platform.Pod.Chore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +45,9 @@ final class InventoryChecks {
             found.add(Check.BACKUP_CONFIG, Severity.WARNING, "The primary's pgBackRest ignores these backup.options: "
                     + String.join(", ", inventory.ignoredOptions()) + ".",
                     Remedy.run("Upgrade pgBackRest, or correct the names in the members' files or with",
-                            "matriarch edit-config"));
+                            "matriarch edit-config")
+                            .inPod(Chore.CHANGE_VALUES,
+                                    "Correct the names, or use an image with a newer pgBackRest"));
         }
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.doctor;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Internal;
+import io.matriarch.platform.Pod.Chore;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -68,6 +69,19 @@ public enum KnownCause {
     /** Returns what to do, as a clause. */
     public String cure() {
         return cure;
+    }
+
+    /** Returns what replaces the cure and its command in a pod, if they do not fit there. */
+    public Optional<Remedy.OfPod> cureInPod() {
+        return Optional.ofNullable(switch (this) {
+            case PASSWORD -> new Remedy.OfPod(Chore.CHANGE_SECRET, "give the member that role's password");
+            case CERTIFICATE -> new Remedy.OfPod(Chore.CHANGE_SECRET, "renew the certificate");
+            case OPEN_KEY -> new Remedy.OfPod(Chore.CHANGE_SECRET, "mount the key with mode 0440");
+            case NO_RULE, BAD_RULE -> new Remedy.OfPod(Chore.CHANGE_VALUES, "correct the rules of pg_hba.conf");
+            case LIBRARY -> new Remedy.OfPod(Chore.CHANGE_IMAGE, "stop preloading that library, or add it");
+            case READ_ONLY -> new Remedy.OfPod(Chore.LOOK_AT_POD, "use a path on a writable volume");
+            case MEMORY, SEMAPHORES, NO_SPACE, OPEN_DATA, PORT, SENDERS, WAL_REMOVED -> null;
+        });
     }
 
     /** Returns the command that goes with the cure, if there is one. */

@@ -2,6 +2,7 @@ package io.matriarch.doctor;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.doctor.MeshFacts.Link;
+import io.matriarch.platform.Pod.Chore;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -105,6 +106,6 @@ final class LoginChecks {
                     "matriarch reload " + Words.shell(cluster.cluster()));
         }
         return Remedy.run(rule + "postgresql.pg_hba, in the members' files if it is set there, or with",
-                "matriarch edit-config");
+                "matriarch edit-config").inPod(Chore.CHANGE_VALUES, rule + "pg_hba");
     }
 }

@@ -4,6 +4,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresState;
 import io.matriarch.doctor.MeshFacts.Link;
 import io.matriarch.ha.PeerReport;
+import io.matriarch.platform.Pod.Chore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,7 +34,8 @@ final class MeshChecks {
                     link.ahead().map(Duration::ofMillis).filter(ahead -> ahead.compareTo(EXACT) > 0).ifPresent(ahead ->
                             found.add(Check.CLOCK_OFFSET, Severity.WARNING, new MemberName(link.member()), "This member's clock is " + Words.time(ahead)
                             + " ahead of the clock of "
-                                    + name + ".", Remedy.run("On both machines", "timedatectl set-ntp true")));
+                                    + name + ".", Remedy.run("On both machines", "timedatectl set-ntp true")
+                                            .inPod(Chore.ON_NODE, "Turn on time synchronization")));
                 }));
         passwords(cluster, found);
     }
@@ -64,7 +66,9 @@ final class MeshChecks {
                     + describe(user) + " (" + String.join(", ", logins) + "), so " + effect,
                     Remedy.run("Set postgresql.authentication." + user + ".password to the role's password in the"
                             + " configuration file of every member, then",
-                            "matriarch reload " + Words.shell(cluster.cluster())));
+                            "matriarch reload " + Words.shell(cluster.cluster()))
+                            .inPod(Chore.CHANGE_SECRET,
+                                    "Give every member the password of the " + user + " role"));
         });
     }
 
@@ -112,7 +116,9 @@ final class MeshChecks {
             found.add(Check.NET_PARTIAL, Severity.CRITICAL, name, "This member cannot reach " + String.join(", ", closed.keySet()).replaceFirst(", ([^,]+)$",
                     " and $1") + " of "
                     + link.member() + ", which is reachable from elsewhere: " + String.join("; ", closed.values()) + ".",
-                    Remedy.run("Repair the link or open the ports in the firewall; to test them", "matriarch setup --check").on(name));
+                    Remedy.run("Repair the link or open the ports in the firewall; to test them",
+                            "matriarch setup --check")
+                            .inPod(Chore.CHECK_NETWORK, "Check the network and DNS between the pods").on(name));
         }
     }
 }

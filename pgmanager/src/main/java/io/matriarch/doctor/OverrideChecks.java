@@ -3,6 +3,7 @@ package io.matriarch.doctor;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Internal;
+import io.matriarch.platform.Pod.Chore;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -46,7 +47,9 @@ public final class OverrideChecks {
                     Remedy.query("Unless that is intended", cluster, member, AdviceSql.RESET_DEFAULT, scope, setting));
             case SettingOverride.LOCAL -> finding(Severity.HINT, member, here + "its local configuration.",
                     Remedy.run("Unless that is intended, change or remove postgresql." + override.place()
-                            + " in the agent's file or conf.d, and reload", "matriarch reload " + target).on(member));
+                            + " in the agent's file or conf.d, and reload", "matriarch reload " + target)
+                            .inPod(Chore.CHANGE_VALUES,
+                                    "Unless that is intended, change postgresql." + override.place()).on(member));
             default -> finding(Severity.HINT, member, here + "a source that this version does not know.",
                     Remedy.run("matriarch doctor").on(member));
         };

@@ -1,6 +1,7 @@
 package io.matriarch.doctor;
 
 import io.matriarch.doctor.PeerFacts.Voter;
+import io.matriarch.platform.Pod.Chore;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +38,8 @@ final class QuorumChecks {
                     + ": any client that reaches it can change the configuration and the leader.",
                     Remedy.run("Admit only the peers with a firewall, or turn TLS on. That restarts all agents together"
                             + " and stops writes through HAProxy for about 30 s. To get the certificates and the steps",
-                            "matriarch tls init --dir certificates"));
+                            "matriarch tls init --dir certificates")
+                            .inPod(Chore.CHANGE_VALUES, "Turn TLS on, or add a NetworkPolicy"));
         }
     }
 
@@ -51,7 +53,9 @@ final class QuorumChecks {
         int voters = peer.voters().size();
         if (voters % 2 == 0) {
             found.add(Check.QUORUM_EVEN, Severity.WARNING, "The Raft group has " + voters + " voters, and tolerates no more failures than a group of "
-                    + (voters - 1) + ".", "Start a witness on another machine, then: matriarch raft add ADDRESS");
+                    + (voters - 1) + ".",
+                    Remedy.of("Start a witness on another machine, then: matriarch raft add ADDRESS")
+                            .inPod(Chore.CHANGE_MEMBERS, "Use an odd number of members"));
         }
     }
 
@@ -65,7 +69,9 @@ final class QuorumChecks {
             found.add(Check.QUORUM_MARGIN, Severity.CRITICAL, "The Raft group cannot tolerate another failure: " + (voters - silent.size()) + " of " + voters
                     + " voters respond, " + needed + " are needed, and " + names + (silent.size() == 1 ? " is" : " are") + " unreachable.",
                     Remedy.run("Repair the network path from the Raft leader to " + silent.get(0).address() + " or, if no agent is running there",
-                            "systemctl start matriarch"));
+                            "systemctl start matriarch")
+                            .inPod(Chore.LOOK_AT_POD,
+                                    "See why " + silent.get(0).address() + " does not answer"));
         }
     }
 
@@ -79,7 +85,9 @@ final class QuorumChecks {
                         + String.join(" ", voters)
                         + "), so it would not find the group after the loss of its disk.",
                         Remedy.run("Set raft.partner_addrs to the other voters in the configuration file of " + name + "; to list them",
-                                "matriarch raft members"));
+                                "matriarch raft members")
+                                .inPod(Chore.CHANGE_MEMBERS,
+                                        "List exactly the voters that matriarch raft members shows"));
             }
         });
     }
@@ -94,7 +102,9 @@ final class QuorumChecks {
                     .collect(Collectors.joining("; "));
             found.add(Check.PEERS_DIFFER, Severity.WARNING, "The members list different Raft peers (" + lists + ").",
                     Remedy.run("List the same addresses in raft.self_addr and raft.partner_addrs of every configuration file; to show the group's addresses",
-                            "matriarch raft members"));
+                            "matriarch raft members")
+                            .inPod(Chore.CHANGE_MEMBERS,
+                                    "List exactly the voters that matriarch raft members shows"));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.matriarch.doctor.ServerFacts.Slot;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.SlotSettings;
 import io.matriarch.ha.StandbyCluster;
+import io.matriarch.platform.Pod.Chore;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -64,7 +65,8 @@ final class ReplicationChecks {
         if (report == null && leads) {
             found.add(Check.REPLICA_DOWN, Severity.CRITICAL, member.name(), "This member holds the leader lock and does not answer"
                     + member.record().apiUrl().map(url -> " at " + url).orElse("") + ". " + RestPortChecks.consequence(cluster, member.name()),
-                    "If it keeps the lock, its agent is running. " + RestPortChecks.CURE);
+                    Remedy.of("If it keeps the lock, its agent is running. " + RestPortChecks.CURE)
+                            .inPod(Chore.CHECK_NETWORK, "If it keeps the lock, check the network and TLS"));
         } else if (report == null) {
             found.add(Check.REPLICA_DOWN, Severity.WARNING, member.name(), "This member does not answer.",
                     Remedy.reach(member.name()));
@@ -88,11 +90,13 @@ final class ReplicationChecks {
     }
 
     private static Remedy reported(MemberName name) {
-        return Remedy.run("Correct that; the agent's log has details", READ_LOG).on(name);
+        return Remedy.run("Correct that; the agent's log has details", READ_LOG)
+                .inPod(Chore.READ_LOG).on(name);
     }
 
     private static Remedy unknown(MemberName name) {
-        return Remedy.run("The cause is unknown. If this lasts, look for it in the agent's log", READ_LOG).on(name);
+        return Remedy.run("The cause is unknown. If this lasts, look for it in the agent's log", READ_LOG)
+                .inPod(Chore.READ_LOG).on(name);
     }
 
     private static void notStreaming(ClusterFacts cluster, MemberName name, Check check, String meaning,
@@ -136,7 +140,9 @@ final class ReplicationChecks {
             if (server.replica() && here < there) {
                 found.add(Check.STANDBY_PARAMS, Severity.CRITICAL, name, setting + " is " + here + " on this replica, but " + there
                         + " on the primary: the replica will stop replaying WAL and fail to start.",
-                        Remedy.run("Remove the setting from the member's configuration file, then", "matriarch edit-config -p " + setting + "=" + there));
+                        Remedy.run("Remove the setting from the member's configuration file, then",
+                                "matriarch edit-config -p " + setting + "=" + there)
+                                .inPod(Chore.CHANGE_VALUES, "Set " + setting + " for all members instead"));
             }
         }
     }

@@ -2,6 +2,7 @@ package io.matriarch.doctor;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.doctor.MeshFacts.Link;
+import io.matriarch.platform.Pod.Chore;
 import java.util.List;
 
 /** An agent that runs, but whose REST API no other member reaches. Load balancers route by that port. */
@@ -18,7 +19,8 @@ final class RestPortChecks {
                 String error = linksTo(cluster, name).get(0).rest();
                 found.add(Check.REST_BLOCKED, Severity.CRITICAL, name, "The agent is running, but no other member"
                         + " reaches its REST API: " + error + ". " + consequence(cluster, name),
-                        Remedy.of(CURE).on(name));
+                        Remedy.of(CURE)
+                                .inPod(Chore.CHECK_NETWORK, "Check the network and TLS between the pods").on(name));
             }
         }
     }

@@ -8,6 +8,7 @@ import io.matriarch.config.SyncPlacement;
 import io.matriarch.doctor.SiteLoss.Answer;
 import io.matriarch.ha.SitePromotion;
 import io.matriarch.ha.StandbyCluster;
+import io.matriarch.platform.Pod.Chore;
 import io.matriarch.site.SplitBrain;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,8 @@ final class SiteChecks {
                         "This member has no site. As a standby it counts as neither local nor remote, and as the"
                                 + " primary it ignores synchronous_cross_site (" + placement.word() + ").",
                         Remedy.run("Set site in its configuration file, then", "matriarch reload "
-                                + Words.shell(cluster.cluster()) + " " + Words.shell(member.name())));
+                                + Words.shell(cluster.cluster()) + " " + Words.shell(member.name()))
+                                .inPod(Chore.CHANGE_VALUES, "Set its site"));
             }
         }
     }
@@ -87,7 +89,9 @@ final class SiteChecks {
                     + foreign + ", and this cluster has " + cluster.view().initialize().orElse("another")
                     + ", so it cannot follow. A major upgrade changes the identifier.", Remedy.run("If"
                     + " standby_cluster names the right hosts, create this site again with --standby-of. See",
-                    "matriarch setup --help"));
+                    "matriarch setup --help")
+                            .inPod(Chore.CHANGE_VALUES,
+                                    "If standby_cluster names the right hosts, create this site again"));
         } else if (end.isPresent()) {
             found.add(Check.SITE_LINK, Severity.CRITICAL, "This cluster was demoted at " + end.get().text() + ", and"
                     + " has received no WAL since. Perhaps no site accepts writes.", Remedy.run("Unless the other site"

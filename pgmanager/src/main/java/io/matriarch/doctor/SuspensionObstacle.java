@@ -1,6 +1,7 @@
 package io.matriarch.doctor;
 
 import io.matriarch.config.Internal;
+import io.matriarch.platform.Pod.Chore;
 
 /** Why the guard would kill a primary instead of suspending it. Facts carry the name. */
 @Internal
@@ -23,5 +24,14 @@ public enum SuspensionObstacle {
     SuspensionObstacle(String cause, String remedy) {
         this.cause = cause;
         this.remedy = remedy;
+    }
+
+    Remedy fix() {
+        return switch (this) {
+            case SCRIPT -> Remedy.of(remedy).inPod(Chore.CHANGE_IMAGE, "Use the compiled guard");
+            case PTRACE -> Remedy.of(remedy).inPod(Chore.ON_NODE,
+                    "Set kernel.yama.ptrace_scope to 1, and permit ptrace in the seccomp profile");
+            case ADOPTED, DEBUGGER, KERNEL -> Remedy.of(remedy);
+        };
     }
 }

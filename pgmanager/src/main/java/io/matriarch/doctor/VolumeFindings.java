@@ -4,6 +4,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Internal;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.VolumeState;
+import io.matriarch.platform.Pod.Chore;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +40,9 @@ public final class VolumeFindings {
                     "The data volume is full: writes that need space fail.", "Free space on the volume or enlarge it: df -h"));
             case HANGING -> Optional.of(new Finding(Check.DATA_UNUSABLE, Severity.CRITICAL, Optional.of(member),
                     "The data volume hangs: a test write has not returned for several seconds.",
-                    "Check the storage, and whether a snapshot tool has left the file system frozen: dmesg | tail"));
+                    Remedy.of("Check the storage, and whether a snapshot tool has left the file system frozen:"
+                            + " dmesg | tail")
+                            .inPod(Chore.ON_NODE, "Check the storage and the kernel's log")));
             case WRITABLE, UNKNOWN -> Optional.empty();
         };
     }

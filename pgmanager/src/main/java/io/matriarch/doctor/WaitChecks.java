@@ -2,6 +2,7 @@ package io.matriarch.doctor;
 
 import io.matriarch.cluster.MemberName;
 import io.matriarch.ha.PromotionTrouble;
+import io.matriarch.platform.Pod.Chore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,11 +52,14 @@ final class WaitChecks {
     private static Remedy remedy(PromotionTrouble trouble, boolean hasError) {
         if (trouble != PromotionTrouble.REFUSED) {
             return Remedy.run("Wait while the replay advances, or end the command that hangs. To see both",
-                    "systemctl status matriarch");
+                    "systemctl status matriarch")
+                    .inPod(Chore.READ_LOG, "Wait while the replay advances, or end the command that hangs");
         }
         return hasError ? Remedy.run("Correct that error; the member then tries again. The agent's log has details",
                         "journalctl -u matriarch -n 50")
-                : Remedy.run("The error is unknown; look for it in the agent's log", "journalctl -u matriarch -n 50");
+                .inPod(Chore.READ_LOG)
+                : Remedy.run("The error is unknown; look for it in the agent's log", "journalctl -u matriarch -n 50")
+                        .inPod(Chore.READ_LOG);
     }
 
     static void look(MemberName name, ServerFacts server, Findings found) {

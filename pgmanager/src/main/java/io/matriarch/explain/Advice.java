@@ -12,9 +12,16 @@ import java.util.Optional;
  * @param command the command to run
  * @param host    where to run the command; empty for any node
  * @param finding the finding of the doctor whose remedy this is
+ * @param wording replaces the usual words for its kind, in a pod
  */
 @Internal
-public record Advice(Kind kind, Optional<MemberName> member, Optional<String> command, Optional<String> host, Optional<Finding> finding) {
+public record Advice(Kind kind, Optional<MemberName> member, Optional<String> command, Optional<String> host,
+                     Optional<Finding> finding, Optional<String> wording) {
+
+    public Advice(Kind kind, Optional<MemberName> member, Optional<String> command, Optional<String> host,
+                  Optional<Finding> finding) {
+        this(kind, member, command, host, finding, Optional.empty());
+    }
 
     public enum Kind {
         WAIT, START_AGENT, CHECK_ACCESS, CHECK_NETWORK, CHECK_RAFT, RECOVER_GROUP, READ_LOG, RESUME_REPLAY, RESUME, REMOVE_NOFAILOVER, RAISE_LAG_LIMIT,

@@ -53,7 +53,7 @@ final class Advisor {
     static List<Advice> advise(Observations seen, Situation situation, List<Fault> faults, Outlook outlook, Optional<RestoreStatus> restore) {
         Advisor advisor = new Advisor(seen, faults, outlook, restore);
         advisor.advise(situation);
-        return List.copyOf(advisor.steps);
+        return advisor.steps.stream().map(step -> PodAdvice.fit(step, seen)).toList();
     }
 
     private void advise(Situation situation) {

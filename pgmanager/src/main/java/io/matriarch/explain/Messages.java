@@ -155,6 +155,9 @@ public final class Messages {
 
     /** Returns a step without its command and host. */
     public String advice(Advice step) {
+        if (step.wording().isPresent()) {
+            return step.wording().get();
+        }
         String name = step.member().map(MemberName::value).orElse("");
         return switch (step.kind()) {
             case WAIT -> "wait a few seconds, then check again";

@@ -6,6 +6,7 @@ import io.matriarch.doctor.Failure;
 import io.matriarch.doctor.MemberFacts;
 import io.matriarch.doctor.PeerFacts;
 import io.matriarch.doctor.ServerFacts;
+import io.matriarch.platform.Pod;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,35 +21,48 @@ import java.util.stream.Collectors;
  * @param errors   why the observer could not reach a member, if the reason is known
  * @param reaches  for each member, whether it reaches the REST API of the others
  * @param unchecked the members whose checks gave no result, with the reason
+ * @param pod      the observer's pod; empty on a host
  */
 @Internal
 public record Survey(Optional<MemberName> observer, Map<MemberName, MemberStatus> statuses, Map<MemberName, String> errors,
-                     Map<MemberName, Map<MemberName, Boolean>> reaches, RaftGroup group, Map<MemberName, String> unchecked) {
+                     Map<MemberName, Map<MemberName, Boolean>> reaches, RaftGroup group,
+                     Map<MemberName, String> unchecked, Optional<Pod> pod) {
 
     public static final Survey NONE = of(Map.of());
 
     /** The groups of facts whose checks block on a disk that hangs. */
     private static final List<String> DISK_CHECKS = List.of("disks", "data directory");
 
+    /** Of an observer on a host. */
+    public Survey(Optional<MemberName> observer, Map<MemberName, MemberStatus> statuses, Map<MemberName, String> errors,
+                  Map<MemberName, Map<MemberName, Boolean>> reaches, RaftGroup group,
+                  Map<MemberName, String> unchecked) {
+        this(observer, statuses, errors, reaches, group, unchecked, Optional.empty());
+    }
+
+    public Survey in(Optional<Pod> place) {
+        return new Survey(observer, statuses, errors, reaches, group, unchecked, place);
+    }
+
     public static Survey of(Map<MemberName, MemberStatus> statuses) {
         return new Survey(Optional.empty(), statuses, Map.of(), Map.of(), RaftGroup.UNKNOWN, Map.of());
     }
 
     public Survey withErrors(Map<MemberName, String> reasons) {
-        return new Survey(observer, statuses, reasons, reaches, group, unchecked);
+        return new Survey(observer, statuses, reasons, reaches, group, unchecked, pod);
     }
 
     /** Takes the store for an external etcd, unless a member has reported a Raft group. */
     public Survey withEtcd() {
         RaftGroup known = group.equals(RaftGroup.UNKNOWN) ? RaftGroup.EXTERNAL : group;
-        return new Survey(observer, statuses, errors, reaches, known, unchecked);
+        return new Survey(observer, statuses, errors, reaches, known, unchecked, pod);
     }
 
     /** Adds members that did not answer {@code GET /doctor}, with the reason. */
     public Survey withUnchecked(Map<MemberName, String> reasons) {
         Map<MemberName, String> all = new TreeMap<>(unchecked);
         all.putAll(reasons);
-        return new Survey(observer, statuses, errors, reaches, group, all);
+        return new Survey(observer, statuses, errors, reaches, group, all, pod);
     }
 
     /** Adds what the members answered to {@code GET /doctor}. */
@@ -70,7 +84,8 @@ public record Survey(Optional<MemberName> observer, Map<MemberName, MemberStatus
             DISK_CHECKS.stream().filter(known.unknown()::containsKey).map(known.unknown()::get).findFirst().ifPresent(why -> disks.put(name, why));
         });
         boolean external = views.isEmpty() && !facts.isEmpty();
-        return new Survey(observer, detailed, errors, links, external ? RaftGroup.EXTERNAL : RaftGroup.of(views), disks);
+        return new Survey(observer, detailed, errors, links, external ? RaftGroup.EXTERNAL : RaftGroup.of(views),
+                disks, pod);
     }
 
     /** Returns the members that reach a member. */

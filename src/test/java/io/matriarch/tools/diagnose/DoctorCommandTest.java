@@ -57,6 +57,16 @@ class DoctorCommandTest {
     }
 
     @Test
+    void inAPodTheRemediesUseKubectl() {
+        world.environment.put("KUBERNETES_SERVICE_HOST", "127.0.0.1");
+        world.environment.put("POD_NAMESPACE", "shop");
+        assertEquals(0, world.run("", "doctor"));
+        world.majority = false;
+        assertEquals(2, world.run("", "doctor"));
+        assertTrue(world.out().contains("does not answer: kubectl -n shop get pods -o wide\n"), world.out());
+    }
+
+    @Test
     void hintsDoNotCount() {
         world.config.remove("synchronous_mode");
         assertEquals(0, world.run("", "doctor"));

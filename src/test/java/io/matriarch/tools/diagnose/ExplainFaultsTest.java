@@ -402,6 +402,23 @@ class ExplainFaultsTest {
     }
 
     @Test
+    void inAPodTheStepsUseKubectl() {
+        world.environment.put("KUBERNETES_SERVICE_HOST", "127.0.0.1");
+        world.environment.put("POD_NAMESPACE", "shop");
+        unreachable("b");
+        answer("c", "\"state\": \"running\", \"role\": \"replica\", \"xlog\": {\"replayed_location\": 1}");
+        assertExplains(1, List.of(": kubectl -n shop describe pod b\n", ": kubectl -n shop logs c --tail=50\n"),
+                "systemctl", "journalctl");
+    }
+
+    @Test
+    void inAPodWithoutAStoreOrANamespace() {
+        world.environment.put("KUBERNETES_SERVICE_HOST", "127.0.0.1");
+        world.storeDown = true;
+        assertExplains(3, List.of(": kubectl get pods -o wide\n"), "systemctl");
+    }
+
+    @Test
     void theProblemThatAnAgentReportsIsShown() {
         answer("c", "\"state\": \"start failed\", \"role\": \"replica\", \"problem\": \"FATAL: could not map anonymous shared memory\"");
         assertExplains(1, List.of("PostgreSQL on c is not ready: start failed: FATAL: could not map anonymous shared memory. Its agent is running."), "systemctl");

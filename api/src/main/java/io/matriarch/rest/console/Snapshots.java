@@ -10,6 +10,7 @@ import io.matriarch.doctor.Severity;
 import io.matriarch.explain.MemberStatus;
 import io.matriarch.explain.RaftGroup;
 import io.matriarch.explain.Survey;
+import io.matriarch.platform.Pod;
 import io.matriarch.rest.Evidence;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -60,7 +61,7 @@ final class Snapshots {
             }
         });
         RaftGroup voters = views.isEmpty() && !answers.isEmpty() ? RaftGroup.EXTERNAL : RaftGroup.of(views);
-        return new Survey(Optional.of(observer), statuses, Map.of(), reaches, voters, Map.of());
+        return new Survey(Optional.of(observer), statuses, Map.of(), reaches, voters, Map.of(), Pod.local());
     }
 
     private static MemberStatus.Work work(Map<?, ?> document) {

@@ -32,6 +32,7 @@ import io.matriarch.loop.NodeStatus;
 import io.matriarch.loop.PeerProbe;
 import io.matriarch.loop.StatusBoard;
 import io.matriarch.loop.Ticker;
+import io.matriarch.platform.Pod;
 import io.matriarch.postgres.ConfiguredPrograms;
 import io.matriarch.postgres.LibraryLook;
 import io.matriarch.postgres.LocalPostgres;
@@ -225,7 +226,7 @@ public final class MemberDoctor implements AutoCloseable {
             Map<MemberName, PeerReport> reports = status.get().isLeaderAt(means.ticker().now()) ? reports(view.get()) : Map.of();
             MemberFacts own = facts(false).inPublic(); // the console of any member shows the findings
             List<Finding> found = Examination.toldBy(me, new ClusterFacts(config.scope(), view.get(), reports, Map.of(me, own), Instant.now()));
-            findings = Examination.lasting(lastRound, found);
+            findings = Finding.in(Pod.local(), Examination.lasting(lastRound, found));
             lastRound = found;
             pace.found(found, view.get(), means.ticker().now());
         }

@@ -8,6 +8,7 @@ import io.matriarch.cluster.RestoreOperation.Step;
 import io.matriarch.config.ControlCharacters;
 import io.matriarch.config.EventNames;
 import io.matriarch.doctor.ServerFacts;
+import io.matriarch.platform.Pod;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
@@ -180,7 +181,10 @@ final class RestoreWatch {
             lines.add("  Position:    " + copy.position() + (copy.backup().isEmpty() ? "" : ", from backup " + copy.backup()));
             lines.add("  Last commit: " + copy.lastCommit().map(BackupText::time).orElse("unknown (none was replayed)"));
             if (restore.step() == Step.READY) {
-                lines.add("  Connect on the machine of " + restore.order().member() + ": sudo -u postgres psql -h " + ShellWord.of(copy.socketDirectory())
+                String member = restore.order().member().toString();
+                lines.add(Pod.local().map(pod -> "  Connect: " + pod.shellPrefix(member))
+                        .orElse("  Connect on the machine of " + member + ": sudo -u postgres")
+                        + " psql -h " + ShellWord.of(copy.socketDirectory())
                         + " -p " + copy.port() + " -U " + ShellWord.of(copy.user()) + (copy.user().equals("postgres") ? "" : " -d postgres"));
             }
             copy.remarks().ifPresent(remarks -> remarks.lines().forEach(remark -> lines.add("  " + remark)));

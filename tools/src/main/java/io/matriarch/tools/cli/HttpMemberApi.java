@@ -8,6 +8,8 @@ import io.matriarch.config.Internal;
 import io.matriarch.dcs.Background;
 import io.matriarch.doctor.ExpiredCertificates;
 import io.matriarch.identity.MemberIdentity;
+import io.matriarch.platform.Pod;
+import io.matriarch.platform.Pod.Chore;
 import io.matriarch.tls.ChainTrust;
 import io.matriarch.tls.Refusals;
 import io.matriarch.tls.TlsException;
@@ -136,8 +138,9 @@ public final class HttpMemberApi implements MemberApi {
             return response;
         } catch (SSLHandshakeException e) {
             if (ExpiredCertificates.caused(e)) {
-                throw new IOException("the certificate of " + apiUrl + " has expired by this host's clock. Renew it;"
-                        + " with the CAs of setup, run matriarch rotate certificates", e);
+                throw new IOException("the certificate of " + apiUrl + " has expired by this host's clock. "
+                        + (Pod.local().isPresent() ? Chore.CHANGE_SECRET.explain("Renew it")
+                        : "Renew it; with the CAs of setup, run matriarch rotate certificates"), e);
             }
             throw new IOException("TLS handshake with " + apiUrl + " failed: " + Refusals.reason(e)
                     + ". Check that ctl.cacert is the CA of the member's certificate, and ctl.certfile if the member requires one", e);

@@ -2,6 +2,7 @@ package io.matriarch.tools.cli;
 
 import io.matriarch.config.ClientConfig;
 import io.matriarch.config.Internal;
+import io.matriarch.platform.Pod;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -79,7 +80,8 @@ public final class Invocation {
 
     private void reportUnreadable(Path file) {
         String problem = "cannot read " + file + " as the user " + System.getProperty("user.name")
-                + "; use sudo, or name another file with -c";
+                + (Pod.of(context.environment()).isPresent() ? "; check the pod's fsGroup" : "; use sudo")
+                + ", or name another file with -c";
         if (!isPatronictl()) {
             throw new CtlError(problem);
         }

@@ -3,6 +3,7 @@ package io.matriarch.tools.cli;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
+import io.matriarch.platform.Pod;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -29,7 +30,8 @@ public enum PortState {
     }
 
     public String text() {
-        return text;
+        return this == UNREACHABLE && Pod.local().isPresent()
+                ? "is unreachable: check that the pod runs, the network and any NetworkPolicy" : text;
     }
 
     /** Tests an address on a thread of its own, since the name service may hang. */

@@ -8,6 +8,7 @@ import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.Remedy;
 import io.matriarch.doctor.Severity;
+import io.matriarch.platform.Pod;
 import io.matriarch.rest.Diagnosis;
 import io.matriarch.tools.cli.OutputFormat;
 import io.matriarch.tools.cli.PythonJson;
@@ -35,6 +36,10 @@ record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unans
 
     DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unanswered) {
         this(cluster, diagnosis, unanswered, false, AcceptedFindings.NONE);
+    }
+
+    DiagnosisText in(Optional<Pod> pod) {
+        return new DiagnosisText(cluster, diagnosis.in(pod), unanswered, backups, accepted);
     }
 
     /** Returns 2 for a critical finding, 1 for a warning, and 0 only if every member has answered. */

@@ -12,6 +12,7 @@ import io.matriarch.doctor.RestoreStatus;
 import io.matriarch.doctor.Severity;
 import io.matriarch.doctor.SilentVoters;
 import io.matriarch.doctor.Words;
+import io.matriarch.platform.Pod;
 import io.matriarch.rest.Diagnosis;
 import io.matriarch.tools.cli.ClusterAccess;
 import io.matriarch.tools.cli.CommandTimeout;
@@ -69,7 +70,7 @@ final class DoctorCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (CtlSession session = CtlSession.open(root, cluster)) {
-            DiagnosisText result = examined(session, true);
+            DiagnosisText result = examined(session, true).in(Pod.of(root.context().environment()));
             session.terminal().print(result.render(format));
             return result.exitCode();
         }

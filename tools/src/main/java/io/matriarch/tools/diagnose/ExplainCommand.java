@@ -14,6 +14,7 @@ import io.matriarch.explain.ExplainText;
 import io.matriarch.explain.FailoverLosses;
 import io.matriarch.explain.Observations;
 import io.matriarch.explain.Survey;
+import io.matriarch.platform.Pod;
 import io.matriarch.rest.Diagnosis;
 import io.matriarch.rest.Evidence;
 import io.matriarch.rest.Explanation;
@@ -114,7 +115,12 @@ final class ExplainCommand implements Callable<Integer> {
 
     private Assessment ofNothing(CtlSession session, List<Finding> found) {
         Instant now = root.context().clock().instant();
-        return Assessor.assess(Observations.none(session.cluster(), withStore(Survey.NONE), now).with(found));
+        Survey survey = withStore(Survey.NONE).in(pod());
+        return Assessor.assess(Observations.none(session.cluster(), survey, now).with(found));
+    }
+
+    private Optional<Pod> pod() {
+        return Pod.of(root.context().environment());
     }
 
     private Survey withStore(Survey survey) {
@@ -136,7 +142,7 @@ final class ExplainCommand implements Callable<Integer> {
                 if (url.isPresent()) {
                     Explanation known = ExplanationWithoutStore.of(session.cluster(), silent.getMessage(), api.send("GET", url.get(), "patroni", Map.of()).text(),
                             api.send("GET", url.get(), "events", Map.of()).text(), root.context().clock().getZone(),
-                            found);
+                            Finding.in(pod(), found));
                     known.lines().forEach(session.terminal()::line);
                     return known.exitCode();
                 }
@@ -208,7 +214,7 @@ final class ExplainCommand implements Callable<Integer> {
                 OwnHost.findings(root.config(), view, name -> up.contains(name) && facts.containsKey(name), now));
         // with a majority, the configuration must not predict a failover: its etcd may be the adapter of a Raft group
         Survey survey = known.current() ? seen.survey() : withStore(seen.survey());
-        seen = seen.withSurvey(survey.withErrors(reasons)).with(findings);
+        seen = seen.withSurvey(survey.withErrors(reasons).in(pod())).with(findings);
         if (format == OutputFormat.JSON && member.isPresent()) {
             Map<String, Object> document = AssessmentDocument.of(seen.assessment());
             document.put("member", member.get().value());

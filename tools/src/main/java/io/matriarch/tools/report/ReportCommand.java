@@ -2,6 +2,7 @@ package io.matriarch.tools.report;
 
 import io.matriarch.config.Internal;
 import io.matriarch.platform.Instance;
+import io.matriarch.platform.Pod;
 import io.matriarch.tools.cli.CommandTimeout;
 import io.matriarch.tools.cli.CtlContext;
 import io.matriarch.tools.cli.CtlError;
@@ -141,7 +142,8 @@ public final class ReportCommand implements Runnable {
         Path config = root.file().orElse(Instance.PLAIN.agentFile()).toAbsolutePath().normalize();
         shells.forEach((node, shell) -> new NodeParts(report, node, shell, limit).collect(config));
         if (hosts.isEmpty()) {
-            report.miss("other nodes' files", "add --ssh HOST,HOST, or run this command there");
+            report.miss("other nodes' files", Pod.local().isPresent() ? "run this command in each pod"
+                    : "add --ssh HOST,HOST, or run this command there");
         }
     }
 }

@@ -10,6 +10,7 @@ import io.matriarch.config.BackupSettings;
 import io.matriarch.config.ControlCharacters;
 import io.matriarch.config.EventNames;
 import io.matriarch.doctor.UpgradeStatus;
+import io.matriarch.platform.Pod;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.raft.RemoteStore;
 import io.matriarch.rest.JsonText;
@@ -131,7 +132,8 @@ final class UpgradeStart {
                 .map(peer -> peer.address().toString()).toList();
         if (!away.isEmpty()) {
             throw new CtlError("the Raft peer " + String.join(", ", away) + " does not respond, so it cannot be"
-                    + " checked. Start it, or remove it: matriarch node remove");
+                    + " checked. " + (Pod.local().isPresent() ? "Bring its pod back: see kubernetes.md"
+                    : "Start it, or remove it: matriarch node remove"));
         }
         return true;
     }

@@ -78,6 +78,7 @@ public enum KnownCause {
             case CERTIFICATE -> new Remedy.OfPod(Chore.CHANGE_SECRET, "renew the certificate");
             case OPEN_KEY -> new Remedy.OfPod(Chore.CHANGE_SECRET, "mount the key with mode 0440");
             case NO_RULE, BAD_RULE -> new Remedy.OfPod(Chore.CHANGE_VALUES, "correct the rules of pg_hba.conf");
+            case FROM_BACKUP -> new Remedy.OfPod(Chore.CHANGE_VALUES, "correct cloneFrom");
             case LIBRARY -> new Remedy.OfPod(Chore.CHANGE_IMAGE, "stop preloading that library, or add it");
             case READ_ONLY -> new Remedy.OfPod(Chore.LOOK_AT_POD, "use a path on a writable volume");
             case MEMORY, SEMAPHORES, NO_SPACE, OPEN_DATA, PORT, SENDERS, WAL_REMOVED -> null;

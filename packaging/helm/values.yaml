@@ -121,6 +121,8 @@ podSecurityContext:
   fsGroup: 999
 # Time for the checkpoint, the hand-over and the shutdown.
 terminationGracePeriodSeconds: 600
+# Lets an upgrade replace pods although that costs the majority, as for the repair of a member that is down.
+allowOutage: false
 clusterDomain: cluster.local
 
 networkPolicy:

@@ -1,16 +1,21 @@
 # shellcheck shell=bash
 # After an installation or upgrade: applies what is not in the pods' files. It can run any number of times.
 
-is_current() { [[ $(get "$1" patroni) == *"\"$REVISION\""* ]] && passes "$1" member-readiness; }
-
 # A new setting may need the new pods' image, memory or passphrase.
 for ((member = 0; member < MEMBERS; member++)); do
-    echo "Waiting until $NAME-$member is up to date and ready"
+    echo "Waiting until $NAME-$member is up to date"
     until is_current "$member"; do sleep 2; done
 done
 
+# Before the members are ready, because a new parameter may be what a failed server needs.
+until [[ $(ctl show-config 2>/dev/null) == *synchronous_mode* ]]; do sleep 2; done
 retry 60 ctl edit-config --force -s "synchronous_mode=$MODE" -s "synchronous_mode_strict=$STRICT" \
     -s "postgresql.parameters=$PARAMETERS" -s "postgresql.pg_hba=$HBA" -s "backup=$BACKUP"
+
+for ((member = 0; member < MEMBERS; member++)); do
+    echo "Waiting until $NAME-$member is ready"
+    until passes "$member" member-readiness; do sleep 2; done
+done
 
 export PGHOST=$NAME-primary PGUSER=postgres PGDATABASE=postgres PGPASSWORD
 export PGOPTIONS='-c default_transaction_read_only=off'

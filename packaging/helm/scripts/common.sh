@@ -10,6 +10,7 @@ ctl() { matriarch -c /tmp/client.yml "$@"; }
 sql() { psql -XAtq -v ON_ERROR_STOP=1 "$@"; }
 get() { curl -s -m 5 --cacert "$PGSSLROOTCERT" "${@:3}" "https://$NAME-$1.$DOMAIN:8008/$2"; } # ordinal, route
 passes() { get "$1" "$2" -f -o /dev/null; }
+is_current() { [[ $(get "$1" patroni) == *"\"$REVISION\""* ]]; }
 
 retry() { # seconds, command
     local end=$((SECONDS + $1))

@@ -19,17 +19,39 @@ if ! group=$(ctl raft members); then
     exit 0
 fi
 
+is_voter() { [[ $group == *"$NAME-$1.$DOMAIN:2380"* ]]; }
+
+# Kubernetes replaces the outdated pod with the highest number even while others are down.
+voters=0 live=0 next=
+for ((member = 0; member < MOST_MEMBERS; member++)); do
+    is_voter "$member" || continue
+    voters=$((voters + 1))
+    if passes "$member" liveness; then live=$((live + 1)); fi
+    is_current "$member" || next=$member
+done
+if [ "$ALLOW_OUTAGE" = false ] && ((voters >= 3 && live - 1 <= voters / 2)) && [ -n "$next" ] \
+    && passes "$next" liveness; then
+    die "Only $live of $voters members run, so replacing the pod $NAME-$next would stop all writes." \
+        "Repair the others first, or upgrade with allowOutage=true."
+fi
+
 leaving=()
 for ((member = MOST_MEMBERS - 1; member >= MEMBERS; member--)); do
-    if [[ $group == *"$NAME-$member.$DOMAIN:2380"* ]]; then leaving+=("$member"); fi
+    if is_voter "$member"; then leaving+=("$member"); fi
 done
 ((${#leaving[@]} > 0)) || exit 0
 
 for ((member = 0; member < MEMBERS; member++)); do
     passes "$member" readiness || die "members: none can leave while $NAME-$member is not ready. Repair it first."
 done
+candidate=0
+for ((member = 0; member < MEMBERS; member++)); do
+    if passes "$member" sync; then candidate=$member; fi
+done
 for member in "${leaving[@]}"; do
-    if passes "$member" leader; then ctl switchover --force --candidate "$NAME-0"; fi
+    passes "$member" leader || continue
+    ctl switchover --force --candidate "$NAME-$candidate" || die "members: the primary $NAME-$member cannot hand" \
+        "over to a member that stays. If none is a synchronous standby, first upgrade with synchronousMode=quorum."
 done
 for member in "${leaving[@]}"; do
     ctl raft remove --force "$NAME-$member.$DOMAIN:2380"

@@ -96,6 +96,7 @@ spec:
       {{- include "matriarch.container" . | nindent 6 }}
       env:
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+        - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
       ports:
         - {name: raft, containerPort: 2380}
         - {name: primary, containerPort: 5000}

@@ -11,6 +11,9 @@ metadata:
     matriarch/members: {{ int .Values.members | quote }}
     matriarch/domain: {{ .Values.clusterDomain | quote }}
     matriarch/passwords: {{ $secrets.passwords | quote }}
+    {{- range $key, $secret := pick $secrets "app" "tls" "raft" }}
+    matriarch/{{ $key }}: {{ quote $secret }}
+    {{- end }}
     matriarch/next-passwords: {{ .Values.passwords.nextSecret | quote }}
     matriarch/passphrase: {{ ternary $secrets.passphrase "" (ne .Values.backup.s3.bucket "") | quote }}
 data:

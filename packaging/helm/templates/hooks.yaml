@@ -24,7 +24,8 @@ spec:
 
 {{- include "matriarch.job" (dict "chart" . "script" "prepare" "hooks" "pre-upgrade,pre-rollback" "seconds" 300
   "secrets" (pick $inUse "passwords" "tls" "raft")
-  "variables" (dict "MOST_MEMBERS" (include "matriarch.mostMembers" .))) }}
+  "variables" (dict "MOST_MEMBERS" (include "matriarch.mostMembers" .) "REVISION" (include "matriarch.revision" .)
+    "ALLOW_OUTAGE" .Values.allowOutage)) }}
 
 {{- $dynamic := include "matriarch.dynamic" . | fromYaml }}
 {{- include "matriarch.job" (dict "chart" . "script" "apply" "hooks" "post-install,post-upgrade,post-rollback"

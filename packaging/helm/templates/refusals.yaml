@@ -24,6 +24,12 @@
 {{- if and .Values.cloneFrom.s3.bucket (not .Values.cloneFrom.scope) }}
 {{- fail "cloneFrom.scope is missing. Set it to the source's release." }}
 {{- end }}
+{{- if and .Values.cloneFrom.scope (eq .Values.cloneFrom.s3.bucket .Values.backup.s3.bucket) }}
+{{- $path := .Values.backup.s3.path | default (printf "/%s/%s" $namespace .Release.Name) }}
+{{- if eq (clean $path) (clean .Values.cloneFrom.s3.path) }}
+{{- fail "backup.s3.path: this is the repository of cloneFrom, to which a clone must not write. Choose another path." }}
+{{- end }}
+{{- end }}
 
 {{- if not .Values.app.existingSecret }}
 {{- with (lookup "v1" "Secret" $namespace $secrets.app).data }}
@@ -34,9 +40,9 @@
 {{- end }}
 {{- end }}
 
-{{- with (lookup "apps/v1" "StatefulSet" $namespace $name).spec }}
-{{- $claim := (first .volumeClaimTemplates).spec }}
-{{- $size := $claim.resources.requests.storage }}
+{{- with lookup "apps/v1" "StatefulSet" $namespace $name }}
+{{- $claim := (first .spec.volumeClaimTemplates).spec }}
+{{- $size := get .metadata.annotations "matriarch/size" | default $claim.resources.requests.storage }}
 {{- if or (ne $size $.Values.storage.size) (ne ($claim.storageClassName | default "") $.Values.storage.className) }}
 {{- fail (print "storage: Kubernetes cannot change the volumes of a StatefulSet, which have the size " $size
   ". Resize each PersistentVolumeClaim, run 'kubectl delete statefulset " $name " --cascade=orphan', and repeat.") }}
@@ -66,6 +72,23 @@
   (and $data (deepEqual $data (lookup "v1" "Secret" $namespace $present).data))) }}
 {{- fail (print "passwords.existingSecret: the members use the passwords of " $present
   ". To change them, first upgrade with passwords.nextSecret=" $secrets.passwords ".") }}
+{{- end }}
+
+{{- $present = get . "matriarch/app" }}
+{{- if and $present (ne $present $secrets.app) (not $.Values.app.existingSecret) }}
+{{- fail (print "app.existingSecret: the application uses the password of " $present ". Keep that, or name another.") }}
+{{- end }}
+
+{{- $annotations := . }}
+{{- range $key, $value := dict "tls" "existingSecret" "raft" "raftExistingSecret" }}
+{{- $present = get $annotations (print "matriarch/" $key) }}
+{{- if and $present (ne $present (get $secrets $key)) }}
+{{- $old := get ((lookup "v1" "Secret" $namespace $present).data | default dict) "ca.crt" }}
+{{- $new := get ((lookup "v1" "Secret" $namespace (get $secrets $key)).data | default dict) "ca.crt" }}
+{{- if or (not $new) (and $old (ne $old $new)) }}
+{{- fail (print "tls." $value ": the members trust the CA of " $present ". Name a Secret with the same ca.crt.") }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{- $present = get . "matriarch/passphrase" }}

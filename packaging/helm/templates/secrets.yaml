@@ -13,6 +13,8 @@ metadata:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: '-1'
     helm.sh/hook-delete-policy: hook-failed
+    # Argo CD would render another value at each sync, and delete the Secret after a failed one.
+    argocd.argoproj.io/hook: Skip
 {{- if .immutable }}
 immutable: true
 {{- end }}

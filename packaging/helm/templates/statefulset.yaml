@@ -5,6 +5,8 @@ kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {{- include "matriarch.labels" . | nindent 4 }}
+  # As it was written. Kubernetes stores 1024Gi as 1Ti.
+  annotations: {matriarch/size: {{ .Values.storage.size | quote }}}
 spec:
   serviceName: {{ $name }}-members
   replicas: {{ int .Values.members }}

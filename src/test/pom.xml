@@ -23,6 +23,7 @@
     <skip.clusters>${skipTests}</skip.clusters>
     <skip.newest>${skipTests}</skip.newest>
     <skip.hosts>${skipTests}</skip.hosts>
+    <skip.kubernetes>${skipTests}</skip.kubernetes>
     <skip.patroni>${skipTests}</skip.patroni>
     <skip.timing>${skipTests}</skip.timing>
     <!-- .ci/run prints the summary itself, and in a long run takes its exit code for that of the unit tests -->
@@ -174,7 +175,7 @@
               <execution><id>components</id><goals><goal>integration-test</goal></goals>
                 <configuration><skipTests>${skip.components}</skipTests>
                   <excludedGroups>
-                    default,clusters,newest,hosts,patroni,timing,${matriarch.test.excluded}</excludedGroups>
+                    default,clusters,newest,hosts,kubernetes,patroni,timing,${matriarch.test.excluded}</excludedGroups>
                   <forkCount>3</forkCount></configuration>
               </execution>
               <execution><id>clusters</id><goals><goal>integration-test</goal></goals>
@@ -201,6 +202,9 @@
               </execution>
               <execution><id>hosts</id><goals><goal>integration-test</goal></goals>
                 <configuration><skipTests>${skip.hosts}</skipTests><groups>hosts</groups></configuration>
+              </execution>
+              <execution><id>kubernetes</id><goals><goal>integration-test</goal></goals>
+                <configuration><skipTests>${skip.kubernetes}</skipTests><groups>kubernetes</groups></configuration>
               </execution>
               <execution><id>patroni</id><goals><goal>integration-test</goal></goals>
                 <configuration><skipTests>${skip.patroni}</skipTests><groups>patroni</groups></configuration>

@@ -16,6 +16,8 @@ public final class Part {
     public static final String NEWEST = "newest";
     /** Boots Debian machines with systemd and ssh, and installs the package on them. Needs root. */
     public static final String HOSTS = "hosts";
+    /** Starts a Kubernetes cluster, and installs the chart with the real image. Needs root and a Docker engine. */
+    public static final String KUBERNETES = "kubernetes";
     /** Compares a cluster that has production deadlines with the recorded behavior of Patroni. No other test runs meanwhile. */
     public static final String PATRONI = "patroni";
     /** Uses production deadlines or measures time. These tests run last, one at a time. */

@@ -1,0 +1,69 @@
+# shellcheck shell=bash disable=SC2154  # "scenario" sets the variables
+# The phases in which Helm installs, changes and removes the release.
+
+no_secret_in() { # a command, whose output is searched for the passwords
+    local output key password
+    output=$("$@") || return
+    for key in app/password passwords/{superuser,replication,rewind,restapi}; do
+        password=$(secret "$name-${key%/*}" "${key#*/}") || return
+        if grep -qF -- "$password" <<<"$output"; then echo "it shows the Secret $name-$key"; return 1; fi
+    done
+}
+
+# The exit code 1 asks for attention, as on a busy machine.
+explain() { in_pod "${pods[0]}" matriarch explain || [ $? = 1 ]; }
+
+install() {
+    delete_namespace
+    create_namespace
+    : >"$work/given-up"
+    must 'with only the image named, the chart installs under the profile "restricted"' install_release
+    must 'three members run in quorum mode' soon whole
+    check 'each on its own node' prints 3 grep --count . <(of_pods .spec.nodeName | sort -u)
+    check 'helm test passes' helm test db
+    check 'explain needs no options' says 'Cluster db accepts writes' explain
+    check 'no pod has a token for the API' in_pod "${pods[0]}" test ! -e /var/run/secrets/kubernetes.io
+    check 'no password is in a pod or ConfigMap' no_secret_in kubectl get pods,configmaps --output yaml
+    check 'or in the notes' no_secret_in helm get notes db
+    check 'or in the log' no_secret_in kubectl logs "${pods[0]}"
+    must 'the writer starts' start_client write-rows
+    must "the application's user creates a table" \
+        soon application_sql primary 'create table if not exists written (number bigint primary key)'
+    check 'the other Service leads to a replica' soon prints t application_sql replicas 'select pg_is_in_recovery()'
+}
+
+all_replaced() { # the former UIDs
+    local now
+    now=$(of_pods .metadata.uid) && ! grep -xFf <(echo "$1") <<<"$now"
+}
+
+# One value replaces the pods, one needs a restart of PostgreSQL, and one only a reload.
+rolling_update() {
+    local secrets uids connections memory pod
+    begin_event
+    secrets=$(secrets) uids=$(of_pods .metadata.uid)
+    connections=$(($(sql 'show max_connections') + 10)) memory=$((5000 + 8 * (RANDOM % 100) + 1))kB
+    must 'helm upgrade succeeds' upgrade_release --set-string "podAnnotations.changed=$(now)" \
+        --set "postgresql.parameters.max_connections=$connections,postgresql.parameters.work_mem=$memory"
+    end_event 'a rolling update' '2.5 s for each hand-over'
+    check 'all pods were replaced' all_replaced "$uids"
+    for pod in "${pods[@]}"; do
+        check "$pod has the new parameters" prints "$connections|$memory" in_pod "$pod" psql -XAt \
+            --command "select current_setting('max_connections'), current_setting('work_mem')"
+    done
+    check 'the passwords, CAs and certificates are the same' prints "$secrets" secrets
+}
+
+reinstall() {
+    local secrets identifier
+    begin_event
+    secrets=$(secrets) identifier=$(system_identifier)
+    helm get values db --output yaml >"$work/values.yaml"
+    must 'helm uninstall succeeds' helm uninstall db
+    must 'the pods end' kubectl wait --for delete --timeout 3m "${pods[@]/#/pod/}"
+    must 'helm install succeeds on the kept volumes' install_release --values "$work/values.yaml"
+    end_event 'uninstall and install' heals
+    check 'it is the same cluster' prints "$identifier" system_identifier
+    check 'with the same passwords, CAs and passphrase' prints "$secrets" secrets
+    check 'helm test passes' helm test db
+}

@@ -49,11 +49,20 @@ class NodePartsIT {
 
     @Test
     void secretsFromFilesAreMasked() throws IOException {
-        write("etc/matriarch-b/conf.d/a.yml",
-                "backup: {passphrase_file: %1$s/a, s3: {key_file: %1$s/none}}".formatted(dir));
+        write("etc/matriarch-b/conf.d/a.yml", "backup: {passphrase_file: " + dir + "/a}");
         write("a", "planted-a\r\n");
         write("b", "planted b");
         write("variables", "PATRONI_RESTAPI_PASSWORD_FILE=" + dir + "/b");
+        assertEquals("last ***\n", collect().get("n/agent.log"));
+    }
+
+    @Test
+    void secretsFromFilesThatAreGoneKeepTheLogsOut() throws IOException {
+        write("etc/matriarch-b/conf.d/a.yml", "backup: {passphrase_file: $CREDENTIALS_DIRECTORY/a}");
+        Map<String, String> files = collect();
+        assertTrue(files.get("missing.txt").contains("backup.passphrase_file: the file is missing"), files::toString);
+        assertFalse(files.containsKey("n/agent.log") || files.containsKey("n/journal.log"));
+        write("credentials/matriarch@b.service/a", "planted-a");
         assertEquals("last ***\n", collect().get("n/agent.log"));
     }
 
@@ -85,7 +94,8 @@ class NodePartsIT {
     private Map<String, String> collect() {
         Report report = new Report(true);
         UnaryOperator<String> shell = script -> HostShell.local("PATH=" + dir + "/bin:$PATH; "
-                + script.replace("/etc/matriarch", dir + "/etc/matriarch").replace("/run/systemd/system", "/"))
+                + script.replace("/etc/matriarch", dir + "/etc/matriarch").replace("/run/systemd/system", "/")
+                        .replace("/run/credentials", dir + "/credentials"))
                 .replace(dir + "/etc", "/etc");
         new NodeParts(report, "n", shell, Duration.ofSeconds(5)).collect(Path.of("/etc/matriarch-b/matriarch.yml"));
         Map<String, String> files = report.contents();

@@ -7,7 +7,6 @@ import io.matriarch.platform.Instance;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,13 +36,17 @@ final class NodeParts {
             show Environment | xargs -n 1 printf '%%s\\n'
             for f in $(show EnvironmentFiles); do if test -f "$f"; then cat "$f"; echo; fi; done
             """;
+    private static final String SECRET = """
+            f=%s; test -f "$f" && test -r "$f" || { echo %s >&2; exit 1; }
+            head -c 65536 <"$f"; echo
+            """;
 
     private final Report report;
     private final String node;
     private final UnaryOperator<String> shell;
     private final Duration limit;
     private final Map<String, String> variables = new TreeMap<>();
-    private final List<String> secretFiles = new ArrayList<>();
+    private final Map<String, String> secretFiles = new TreeMap<>();
     private Map<String, Object> settings = Map.of();
 
     NodeParts(Report report, String node, UnaryOperator<String> shell, Duration limit) {
@@ -114,7 +117,7 @@ final class NodeParts {
                 merged = merged.with(one);
             }
             settings = merged.values();
-            secretFiles.addAll(merged.secretFiles().values());
+            secretFiles.putAll(merged.secretFiles());
             return Optional.of(Path.of(fields[0]));
         } catch (ConfigException e) {
             report.miss(node + "/config", e.getMessage());
@@ -144,18 +147,19 @@ final class NodeParts {
     private boolean readSecretFiles(Optional<String> unit) {
         variables.forEach((name, value) -> {
             if (name.matches("(PATRONI|MATRIARCH)_.*(PASSWORD|PASSPHRASE|SECRET|(S3|AZURE)_KEY)_FILE")) {
-                secretFiles.add(value);
+                secretFiles.put(name, value);
             }
         });
         if (secretFiles.isEmpty()) {
             return true;
         }
         StringBuilder script = new StringBuilder();
-        for (String file : secretFiles) {
+        secretFiles.forEach((key, file) -> {
             String path = unit.map(name -> ConfigDocument.pathInUnit(file, name)).orElse(file);
-            script.append("f=").append(ShellQuoting.always(path))
-                    .append("; if test -f \"$f\"; then head -c 65536 <\"$f\"; echo; fi\n");
-        }
+            String complaint = key + ": the file is missing or unreadable. Run the report as root, and for a systemd"
+                    + " credential while the unit runs, or add the logs yourself";
+            script.append(SECRET.formatted(ShellQuoting.always(path), ShellQuoting.always(complaint)));
+        });
         Optional<String> output = run("secret files", script.toString());
         output.ifPresent(secrets -> report.masking().learn(Map.of("password", secrets)));
         return output.isPresent();

@@ -184,12 +184,12 @@ public final class SetupFiles {
     /** Those of the first node that was written before. */
     private Optional<Passwords> passwords(Optional<Path> adopted) throws IOException {
         try (Stream<Path> found = Files.list(directory)) {
-            for (Path file : found.map(d -> d.resolve(CONFIGURATION)).filter(Files::exists).sorted().toList()) {
-                var inFiles = ConfigDocument.of(Map.of(file.toString(), Files.readString(file))).secretFiles().keySet();
-                if (!inFiles.isEmpty()) {
-                    throw new CtlError(file + " has " + String.join(", ", inFiles) + ", which setup cannot keep, so"
-                            + " nothing was written. Edit the files yourself, or use matriarch node");
-                }
+            List<Path> nodes = found.sorted().toList();
+            for (Path node : nodes) {
+                refuseSecretFiles(node.resolve(CONFIGURATION));
+                refuseSecretFiles(node.resolve(OF_WITNESS));
+            }
+            for (Path file : nodes.stream().map(d -> d.resolve(CONFIGURATION)).filter(Files::exists).toList()) {
                 AgentConfig config = ConfigLoader.load(Optional.of(file), Map.of()).config();
                 Credentials superuser = config.postgresql().authentication().superuser();
                 if (superuser.alternate().isPresent()) {
@@ -206,6 +206,17 @@ public final class SetupFiles {
             return Optional.empty();
         } catch (ConfigException e) {
             throw new CtlError("the existing passwords cannot be kept, so nothing was written: " + e.getMessage());
+        }
+    }
+
+    private static void refuseSecretFiles(Path file) throws IOException, ConfigException {
+        if (!Files.exists(file)) {
+            return;
+        }
+        var keys = ConfigDocument.of(Map.of(file.toString(), Files.readString(file))).secretFiles().keySet();
+        if (!keys.isEmpty()) {
+            throw new CtlError(file + " has " + String.join(", ", keys) + ", which setup cannot keep, so"
+                    + " nothing was written. Edit the files yourself, or use matriarch node");
         }
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Logger;
@@ -75,6 +76,31 @@ class AgentSettingsTest {
         late.acquire();
         settings.reload();
         assertTrue(settings.settings(Map.of()).nofailover());
+    }
+
+    @Test
+    void aReloadReadsAChangedPasswordFileAndDoesNotWaitForAPipe() throws Exception {
+        Path secret = Files.writeString(directory.resolve("secret"), "old");
+        Optional<Path> file = Optional.of(Files.writeString(directory.resolve("a.yml"),
+                YAML.replace("username: postgres", "username: postgres, password_file: " + secret)));
+        AtomicReference<String> password = new AtomicReference<>();
+        AgentSettings settings = new AgentSettings(ConfigLoader.load(file, Map.of()).config(), file, Map.of(),
+                read -> password.set(read.postgresql().authentication().superuser().password().orElseThrow().reveal()),
+                new SystemdNotices(Map.of()));
+        Files.writeString(secret, "new\n");
+        reload(settings);
+        assertEquals("new", password.get());
+
+        HangingFile.at(secret);
+        List<String> log = assertTimeoutPreemptively(Duration.ofSeconds(30),
+                () -> warningsOf(LivingConfig.class, () -> reload(settings)));
+        assertTrue(log.get(0).contains("password_file: " + secret + " is not a regular file"), log::toString);
+        assertEquals("new", password.get());
+
+        Files.delete(secret);
+        Files.writeString(secret, "repaired");
+        reload(settings);
+        assertEquals("repaired", password.get());
     }
 
     @Test

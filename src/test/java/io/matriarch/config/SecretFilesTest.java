@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -148,6 +149,17 @@ class SecretFilesTest {
         Files.writeString(directory.resolve("su"), "x");
         assertEquals("x", password(config(superuser("password_file: $CREDENTIALS_DIRECTORY/su")),
                 Map.of("CREDENTIALS_DIRECTORY", directory.toString())));
+    }
+
+    @Test
+    void aCheckSkipsOnlyCredentialsAndOnlyOutsideTheUnit() throws Exception {
+        Optional<Path> config = config(superuser("password_file: $CREDENTIALS_DIRECTORY/su"));
+        assertEquals(Set.of("postgresql.authentication.superuser.password_file"),
+                ConfigLoader.loadForCheck(config, Map.of()).skippedSecrets());
+        assertThrows(ConfigException.class,
+                () -> ConfigLoader.loadForCheck(config, Map.of("CREDENTIALS_DIRECTORY", directory.toString())));
+        assertThrows(ConfigException.class,
+                () -> ConfigLoader.loadForCheck(config, Map.of(VARIABLE + "_FILE", directory + "/none")));
     }
 
     @Test

@@ -40,12 +40,42 @@ public final class ConfigLoader {
      * @throws ConfigException naming every problem with its place, key, value and what is allowed
      */
     public static LoadedConfig load(Optional<Path> fileOrDirectory, Map<String, String> environment) throws ConfigException {
-        ConfigLoader loader = open(fileOrDirectory, environment);
+        return loaded(open(fileOrDirectory, environment));
+    }
+
+    /**
+     * As {@link #load}, for a check that may run outside the agent's unit. There, a systemd credential that is out of
+     * reach is absent, with a warning.
+     */
+    public static LoadedConfig loadForCheck(Optional<Path> file, Map<String, String> environment)
+            throws ConfigException {
+        return loaded(openForCheck(file, environment));
+    }
+
+    /** As {@link #loadForCheck}, for a witness. */
+    public static LoadedWitness loadWitnessForCheck(Path file, Map<String, String> environment) throws ConfigException {
+        return witness(openForCheck(Optional.of(file), environment));
+    }
+
+    /** Returns whether the configuration names a cluster, as an agent's must. Reads no secret. */
+    public static boolean hasScope(Path file, Map<String, String> environment) throws ConfigException {
+        return top(Optional.of(file), environment).has("scope");
+    }
+
+    private static ConfigLoader openForCheck(Optional<Path> file, Map<String, String> environment)
+            throws ConfigException {
+        ConfigLoader loader = open(file, environment);
+        loader.reading.secretFiles().skipCredentials();
+        return loader;
+    }
+
+    private static LoadedConfig loaded(ConfigLoader loader) throws ConfigException {
         loader.refuseEmpty();
         AgentConfig config = loader.agent();
         loader.reading.warnOfUnknown(loader.root);
         loader.reading.findings().throwIfBad();
-        return new LoadedConfig(config, loader.reading.findings().warnings(), loader.reading.settings());
+        return new LoadedConfig(config, loader.reading.findings().warnings(), loader.reading.settings(),
+            loader.reading.secretFiles().skipped());
     }
 
     /**

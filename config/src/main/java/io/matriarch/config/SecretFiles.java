@@ -12,8 +12,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,7 +33,9 @@ final class SecretFiles {
     private final Findings findings;
     private final String credentials;
     private final Map<String, String> unread = new HashMap<>();
+    private final Set<String> skipped = new HashSet<>();
     private boolean isNeeded = true;
+    private boolean skipsCredentials;
 
     SecretFiles(Findings findings, Map<String, String> environment) {
         this.findings = findings;
@@ -69,6 +73,16 @@ final class SecretFiles {
         isNeeded = false;
     }
 
+    /** Outside a unit, turns systemd credentials that are out of reach into warnings for the rest of the pass. */
+    void skipCredentials() {
+        skipsCredentials = credentials.isEmpty();
+    }
+
+    /** Returns the full names of the keys that {@link #skipCredentials} has affected. */
+    Set<String> skipped() {
+        return Set.copyOf(skipped);
+    }
+
     /** Returns why {@link #ifReadable} did without the secret, given the full name of its file's key. */
     Optional<String> unread(String key) {
         return Optional.ofNullable(unread.get(key));
@@ -79,6 +93,13 @@ final class SecretFiles {
         try {
             return Optional.of(new Secret(text(bytes(path(written.text())), isOneLine)));
         } catch (Unusable e) {
+            if (skipsCredentials && isOutOfReach(written.text(), e)) {
+                if (skipped.add(key)) {
+                    findings.warn(written.origin(), key + ": " + written.text() + " is not checked, because systemd"
+                            + " provides it only to the running unit; make sure that the unit has its LoadCredential=");
+                }
+                return Optional.empty();
+            }
             // Anything else may be the secret itself, under the wrong key.
             boolean isPath = written.text().matches("(/|~/|\\.\\.?/|\\$\\{?" + CREDENTIALS + ").*");
             String line = written.origin() + ": " + key + ": " + (isPath ? written.text() : "the file") + " "
@@ -92,11 +113,17 @@ final class SecretFiles {
         }
     }
 
+    private static boolean isOutOfReach(String path, Unusable why) {
+        boolean isHidden = why.getCause() instanceof NoSuchFileException
+                || why.getCause() instanceof AccessDeniedException;
+        return IN_CREDENTIALS.matcher(path).matches() || (path.startsWith("/run/credentials/") && isHidden);
+    }
+
     private Path path(String text) throws Unusable {
         Matcher credential = IN_CREDENTIALS.matcher(text);
         if (credential.matches() && credentials.isEmpty()) {
-            throw new Unusable("cannot be found, because " + CREDENTIALS + " is not set; add LoadCredential= to the"
-                    + " systemd unit, or write the full path");
+            throw new Unusable("cannot be found, because " + CREDENTIALS + " is not set; systemd sets it only inside"
+                    + " a unit with LoadCredential=. For use elsewhere, write the full path");
         }
         try {
             if (credential.matches()) {

@@ -70,7 +70,8 @@ final class AgentCommand implements Callable<Integer> {
         }
         LoadedConfig loaded;
         try {
-            loaded = ConfigLoader.load(Optional.ofNullable(config), System.getenv());
+            loaded = validate || print ? ConfigLoader.loadForCheck(Optional.ofNullable(config), System.getenv())
+                    : ConfigLoader.load(Optional.ofNullable(config), System.getenv());
         } catch (ConfigException e) {
             System.err.println(e.getMessage());
             return 1;

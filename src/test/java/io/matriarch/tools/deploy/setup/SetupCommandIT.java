@@ -226,6 +226,54 @@ class SetupCommandIT {
         assertEquals(List.of("data/mine", "m.yml"), List.copyOf(modes(directory).keySet()));
     }
 
+    @Test
+    void secretFilesOfTheUnitAreSkippedByChecks() throws Exception {
+        ServerAccount.choose().give(directory);
+        List<HostPort> ports = Stream.generate(FreeAddresses::address).limit(4).toList();
+        String raft = """
+                raft: {data_dir: '%s/raft', self_addr: '%s', partner_addrs: ['%s'],
+                  keyfile_password_file: $CREDENTIALS_DIRECTORY/raft}
+                """.formatted(directory, ports.get(0), ports.get(1));
+        Path agent = Files.writeString(directory.resolve("m.yml"), raft + """
+                scope: s
+                name: n
+                restapi: {listen: '%s', authentication: {username: u, password_file: /run/credentials/none.service/a}}
+                postgresql: {listen: '%s', data_dir: '%s/data', authentication: {replication: {username: b},
+                  superuser: {username: a, password_file: $CREDENTIALS_DIRECTORY/superuser}}}
+                backup: {passphrase_file: $CREDENTIALS_DIRECTORY/passphrase}
+                bootstrap: {dcs: {backup: {repository: {path: '%3$s/m.yml/backups'}}}}
+                """.formatted(ports.get(2), ports.get(3), directory));
+        for (Path file : List.of(Files.writeString(directory.resolve("w.yml"), raft), agent)) {
+            FakeWorld checking = new FakeWorld();
+            checking.storeDown = true;
+            checking.run("", "-c", file.toString(), "setup", "--check");
+            assertTrue(checking.out().matches("(No problems found|the clock of this).*\n"),
+                    checking.out() + checking.err());
+            assertTrue(checking.err().contains("$CREDENTIALS_DIRECTORY/raft is not checked"), checking::err);
+            assertEquals(file.equals(agent), checking.err().contains("backup.repository is not checked"));
+        }
+        String validated = TestCertificates.run("sh", "-c", "\"$0\" agent --validate-config \"$1\" 2>&1; echo $?",
+                System.getProperty("matriarch.home") + "/bin/matriarch", agent.toString());
+        assertTrue(validated.contains("none.service/a is not checked") && validated.endsWith("\n0\n"), validated);
+    }
+
+    @Test
+    void secretFilesAreNotOverwrittenByForce() throws Exception {
+        Path made = directory.resolve("made");
+        assertEquals(0, world.run("", "setup", "--dir=" + made, "--node=a=127.0.0.1"), world::err);
+        Path file = made.resolve("a/matriarch.yml");
+        String edited = Files.readString(file) + "\nbackup: {passphrase_file: $CREDENTIALS_DIRECTORY/passphrase}\n";
+        Files.writeString(file, edited);
+        assertEquals(1, world.run("", "setup", "--dir=" + made, "--node=a=127.0.0.1", "--force"));
+        assertTrue(world.err().contains("backup.passphrase_file, which setup cannot keep"), world::err);
+        assertEquals(edited, Files.readString(file));
+
+        Files.writeString(file, edited.replaceAll("backup: .passphrase_file.*", ""));
+        Path later = Files.writeString(Files.createDirectory(made.resolve("b")).resolve("matriarch.yml"), edited);
+        assertEquals(1, world.run("", "setup", "--dir=" + made, "--node=a=127.0.0.1", "--node=b=127.0.0.2", "--force"));
+        assertEquals(edited, Files.readString(later));
+    }
+
     /** The command needs --force only if the kill comes late, after the second CA. */
     @Test
     void continuesAfterBeingKilledBetweenTheTwoCas() throws Exception {

@@ -9,6 +9,7 @@ import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.LoadedConfig;
+import io.matriarch.config.LoadedWitness;
 import io.matriarch.config.WitnessConfig;
 import io.matriarch.platform.Instance;
 import io.matriarch.postgres.backup.RepositoryProbe;
@@ -79,7 +80,7 @@ final class SetupCheck {
         boolean witness;
         List<String> findings;
         try {
-            witness = ConfigLoader.loadClient(Optional.of(file), environment).config().scope().isEmpty();
+            witness = !ConfigLoader.hasScope(file, environment);
             findings = witness ? witness(file) : agent(file);
         } catch (ConfigException e) {
             throw new CtlError(e.getMessage());
@@ -94,7 +95,9 @@ final class SetupCheck {
     }
 
     private List<String> witness(Path file) throws ConfigException {
-        WitnessConfig config = ConfigLoader.loadWitness(Optional.of(file), environment).config();
+        LoadedWitness loaded = ConfigLoader.loadWitnessForCheck(file, environment);
+        loaded.warnings().forEach(terminal::warning);
+        WitnessConfig config = loaded.config();
         return new NodeCheck(new LocalMachine(new CtlConfig(Optional.empty(), false), false)).witness(config.raft());
     }
 
@@ -104,7 +107,7 @@ final class SetupCheck {
         Map<String, String> ofService = isOfUnit ? serviceEnvironment(instance) : Map.of();
         Map<String, String> variables = new HashMap<>(environment);
         variables.putAll(ofService);
-        LoadedConfig loaded = ConfigLoader.load(Optional.of(file), variables);
+        LoadedConfig loaded = ConfigLoader.loadForCheck(Optional.of(file), variables);
         loaded.warnings().forEach(terminal::warning);
         AgentConfig config = loaded.config();
         LocalMachine machine = new LocalMachine(config.ctl(), config.restapi().tls().isPresent());
@@ -116,6 +119,14 @@ final class SetupCheck {
             findings.addAll(OtherClusters.conflicts(file, config, terminal::warning));
         }
         BackupSettings.of(dynamic).ifPresent(settings -> {
+            List<String> lacking = loaded.skippedSecrets().stream()
+                    .filter(key -> key.startsWith("backup.") || key.startsWith("postgresql.environment_file."))
+                    .sorted().toList();
+            if (!lacking.isEmpty()) {
+                terminal.warning("backup.repository is not checked without " + String.join(", ", lacking)
+                        + ". Once the agent runs, check it with: matriarch doctor");
+                return;
+            }
             AgentUser account = AgentUser.choose();
             new RepositoryProbe(account.dropTo(), account.prefix(), ofService).problem(config, settings, cluster)
                     .ifPresent(problem -> findings.add("backup.repository: " + settings.location() + " cannot be used: " + problem));

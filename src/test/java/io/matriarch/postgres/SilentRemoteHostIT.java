@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.config.TestName;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.Upstream;
 import io.matriarch.harness.Needs;
@@ -75,6 +76,28 @@ class SilentRemoteHostIT {
             UpstreamServer source = source(a, startBehindSilentHost(a), Map.of());
             assertEquals(List.of("1"), psql(source, source.rewindConninfo(), "-c", "select 1"));
         }
+    }
+
+    @Test
+    void withoutDnsRewindsAndClonesUseTheAddressesOfTheCheck() throws Exception {
+        try (TestMember a = TestMember.of("a", directory); TestMember b = TestMember.of("b", directory)) {
+            a.mustRun(new Operation.Bootstrap());
+            String single = new TestName("127.0.0.1").host;
+            String several = new TestName("127.0.0.1", SILENT_HOST).host;
+            for (String host : List.of(single, several, several + ",127.0.0.1", SILENT_HOST + "," + single)) {
+                UpstreamServer source = source(a, named(a, host, true), Map.of());
+                source.identify();
+                assertEquals(List.of("1"), psql(source, source.rewindConninfo(), "-c", "select 1"), host);
+            }
+            b.mustRun(new Operation.CloneFrom(named(a, single, false), true));
+            b.awaitStreamingFrom(a);
+        }
+    }
+
+    private static Upstream named(TestMember member, String host, boolean remote) {
+        Upstream plain = member.asUpstream();
+        return new Upstream(plain.name(), host, plain.port(), plain.database(), plain.timeline(), remote,
+                Optional.empty(), Optional.empty());
     }
 
     @Test

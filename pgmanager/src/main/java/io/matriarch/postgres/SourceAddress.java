@@ -4,6 +4,7 @@ import io.matriarch.config.HostAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,15 +26,40 @@ final class SourceAddress {
 
     /** Empty for a numeric or unknown host, and for a name with several addresses, which libpq tries in turn. */
     static Optional<String> of(String host) {
+        List<String> found = addresses(host);
+        return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+    }
+
+    /**
+     * Gives a program the addresses at which the agent reaches the hosts. Otherwise it would fail without DNS while the
+     * source answers the agent, which would blame the data. libpq wants one entry in {@code host} for each address.
+     */
+    static void addAll(Map<String, String> conninfo) {
+        List<String> hosts = new ArrayList<>();
+        List<String> addresses = new ArrayList<>();
+        for (String host : conninfo.get("host").split(",", -1)) {
+            List<String> found = addresses(host.strip());
+            for (String address : found.isEmpty() ? List.of("") : found) {
+                hosts.add(host.strip());
+                addresses.add(address);
+            }
+        }
+        if (!addresses.stream().allMatch(String::isEmpty)) {
+            conninfo.put("host", String.join(",", hosts));
+            conninfo.put(KEY, String.join(",", addresses));
+        }
+    }
+
+    private static List<String> addresses(String host) {
         if (!HostAddresses.isName(host)) {
-            return Optional.empty();
+            return List.of();
         }
         try {
-            List<InetAddress> found = HostAddresses.SYSTEM.all(host, Duration.ZERO).stream().distinct().toList();
-            return found.size() == 1 ? Optional.of(found.get(0).getHostAddress()) : Optional.empty();
+            return HostAddresses.SYSTEM.all(host, Duration.ZERO).stream().map(InetAddress::getHostAddress).distinct()
+                    .toList();
         } catch (IOException e) {
             LOG.debug("PostgreSQL has to resolve {} itself", host, e);
-            return Optional.empty();
+            return List.of();
         }
     }
 

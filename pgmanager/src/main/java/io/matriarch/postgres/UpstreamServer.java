@@ -410,6 +410,7 @@ public final class UpstreamServer {
      */
     private Map<String, String> copyConninfo(Credentials login) {
         Map<String, String> values = conninfo(login);
+        SourceAddress.addAll(values);
         values.put("keepalives_idle", "30");
         values.put("keepalives_interval", "10");
         values.put("tcp_user_timeout", "120000");

@@ -11,9 +11,9 @@ import io.matriarch.config.RestApiConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -30,8 +30,6 @@ import org.slf4j.LoggerFactory;
 final class AccessRules {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessRules.class);
-    /** Long, because a name in the allowlist that fails is skipped until the next reload. */
-    private static final Duration LOOKUP = Duration.ofSeconds(30);
     private static final String SCHEME = "Basic ";
 
     private final boolean open;
@@ -119,7 +117,7 @@ final class AccessRules {
         if (request.isAmongMembers() && !listed) {
             return true;
         }
-        Optional<InetAddress> client = resolve(request.clientAddress(), LOOKUP).stream().findFirst();
+        Optional<InetAddress> client = resolve(request.clientAddress()).stream().findFirst();
         if (client.isEmpty()) {
             return false;
         }
@@ -130,8 +128,7 @@ final class AccessRules {
     private List<InetAddress> memberAddresses() {
         List<InetAddress> addresses = new ArrayList<>();
         for (Member member : view.get().map(v -> List.copyOf(v.members().values())).orElse(List.of())) {
-            member.record().apiUrl().flatMap(AccessRules::host).ifPresent(h -> addresses.addAll(resolve(h,
-                    HostAddresses.FIRST_LOOKUP)));
+            member.record().apiUrl().flatMap(AccessRules::host).ifPresent(h -> addresses.addAll(resolve(h)));
         }
         return addresses;
     }
@@ -144,12 +141,12 @@ final class AccessRules {
         }
     }
 
-    private static List<Network> networks(List<String> entries) {
+    static List<Network> networks(List<String> entries) {
         List<Network> networks = new ArrayList<>();
         for (String entry : entries) {
             int slash = entry.indexOf('/');
             String host = slash < 0 ? entry : entry.substring(0, slash);
-            List<InetAddress> addresses = resolve(host.trim(), LOOKUP);
+            List<InetAddress> addresses = resolveAnew(host.trim());
             Optional<Integer> bits = slash < 0 ? Optional.of(-1) : bits(entry.substring(slash + 1).trim());
             if (addresses.isEmpty() || bits.isEmpty()
                     || bits.get() > addresses.get(0).getAddress().length * Byte.SIZE) {
@@ -166,12 +163,22 @@ final class AccessRules {
         return text.matches("\\d{1,3}") ? Optional.of(Integer.parseInt(text)) : Optional.empty();
     }
 
-    private static List<InetAddress> resolve(String host, Duration patience) {
+    /** Uses no remembered address, so that a reload revokes a deleted name. May block; reloads have their thread. */
+    private static List<InetAddress> resolveAnew(String host) {
+        try {
+            return host.isEmpty() ? List.of() : List.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException e) {
+            LOG.debug("no address for host name {}", host);
+            return List.of();
+        }
+    }
+
+    private static List<InetAddress> resolve(String host) {
         if (host.isEmpty()) {
             return List.of();
         }
         try {
-            return HostAddresses.SYSTEM.all(host, patience);
+            return HostAddresses.SYSTEM.all(host, HostAddresses.FIRST_LOOKUP);
         } catch (IOException e) {
             LOG.debug("no address for host name {}", host);
             return List.of();

@@ -7,8 +7,10 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.security.Security;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -108,6 +110,11 @@ public final class HostAddresses {
                 : resolve(host).exceptionally(malformed -> List.of()).join();
     }
 
+    /** Checks whether the name has lost this address and got it back, as when its answers rotate. Never blocks. */
+    public boolean hasReturnedTo(String host, String address) {
+        return hosts.computeIfAbsent(host, Host::new).hasReturnedTo(address);
+    }
+
     /** To be called regularly for a name that a failover may need. Never blocks. */
     public void keepFresh(String host) {
         if (isName(host)) {
@@ -118,6 +125,8 @@ public final class HostAddresses {
     private final class Host {
 
         private final String name;
+        private final Set<InetAddress> seen = new HashSet<>();
+        private final Set<String> returned = new HashSet<>();
         private List<InetAddress> last = List.of();
         private CompletableFuture<List<InetAddress>> lookup;
         private long askedAt;
@@ -131,6 +140,10 @@ public final class HostAddresses {
                 refresh();
             }
             return last;
+        }
+
+        synchronized boolean hasReturnedTo(String address) {
+            return returned.contains(address);
         }
 
         synchronized CompletableFuture<List<InetAddress>> resolve() {
@@ -154,6 +167,12 @@ public final class HostAddresses {
             try {
                 List<InetAddress> found = List.of(resolver.resolve(name));
                 synchronized (this) {
+                    for (InetAddress address : found) {
+                        if (seen.contains(address) && !last.contains(address)) {
+                            returned.add(address.getHostAddress());
+                        }
+                    }
+                    seen.addAll(found);
                     last = found;
                 }
                 return found;

@@ -279,8 +279,7 @@ public final class Operations {
     private void disconnectUnlessFrom(ConfigurationFiles.Source wanted) throws OperationFailedException {
         Map<String, String> now = Conninfo.parse(sourceOnDisk().orElse(ConfigurationFiles.Source.NOBODY).conninfo());
         Map<String, String> next = Conninfo.parse(wanted.conninfo());
-        boolean sameServer = next.get("host").equals(now.get("host")) && next.get("port").equals(now.get("port"));
-        if (!now.isEmpty() && !sameServer) {
+        if (!now.isEmpty() && !SourceAddress.isSameServer(now, next)) {
             writeSource(ConfigurationFiles.Source.NOBODY);
             new ReceiverEnd(parts.server).await(QUESTION);
         }

@@ -63,9 +63,15 @@ final class SourceAddress {
         }
     }
 
+    /** Checks whether a replica stays with its server if its connection string changes. */
+    static boolean isSameServer(Map<String, String> now, Map<String, String> next) {
+        return next.get("host").equals(now.get("host")) && next.get("port").equals(now.get("port"))
+                && (!now.containsKey(KEY) || now.get(KEY).equals(next.get(KEY)));
+    }
+
     /**
-     * Returns the host and port that a replica follows. If it does not stream and the name has moved, that is the old
-     * address, so the rules make it follow again.
+     * Returns the host and port that a replica follows. If the name has moved, that is the old address, so the rules
+     * make it follow again. Round-robin DNS ends a stream at most once for each of its addresses.
      */
     static Optional<String> followed(Map<String, String> conninfo, boolean streams) {
         String host = conninfo.get("host");
@@ -73,10 +79,12 @@ final class SourceAddress {
             return Optional.empty();
         }
         String address = conninfo.get(KEY);
-        if (address != null && !streams && HostAddresses.isName(host)) {
+        if (address != null && HostAddresses.isName(host)) {
             List<String> now = HostAddresses.SYSTEM.known(host).stream().map(InetAddress::getHostAddress).distinct()
                     .toList();
-            if (!now.isEmpty() && !now.equals(List.of(address))) {
+            boolean stays = streams ? now.contains(address) || HostAddresses.SYSTEM.hasReturnedTo(host, address)
+                    : now.equals(List.of(address));
+            if (!now.isEmpty() && !stays) {
                 host = address;
             }
         }

@@ -88,6 +88,9 @@ class SilentRemoteHostIT {
                 UpstreamServer source = source(a, named(a, host, true), Map.of());
                 source.identify();
                 assertEquals(List.of("1"), psql(source, source.rewindConninfo(), "-c", "select 1"), host);
+                Map<String, String> ofScript = Conninfo.parse(source.scriptConninfo());
+                assertEquals(host, ofScript.get("host"));
+                assertEquals(null, ofScript.get("hostaddr"));
             }
             b.mustRun(new Operation.CloneFrom(named(a, single, false), true));
             b.awaitStreamingFrom(a);

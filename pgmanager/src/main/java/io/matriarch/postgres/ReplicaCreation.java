@@ -100,7 +100,7 @@ final class ReplicaCreation {
     private void run(Work work, CustomMethod method, Optional<UpstreamServer> source, ServerSettings settings)
             throws OperationFailedException {
         List<String> arguments = method.replicaArguments(settings.scope(), dataDirectory.path().toString(),
-                source.map(UpstreamServer::backupConninfo).orElse(""));
+                source.map(UpstreamServer::scriptConninfo).orElse(""));
         Map<String, String> environment = source.isPresent() ? source.get().environment() : Map.of();
         Proof remains = prepare(method, source);
         boolean made = false;

@@ -396,6 +396,14 @@ public final class UpstreamServer {
         return Conninfo.format(values);
     }
 
+    /** The connection string of a custom method. Scripts parse and override its host, so it has no addresses. */
+    String scriptConninfo() {
+        Map<String, String> values = new LinkedHashMap<>(Conninfo.parse(backupConninfo()));
+        values.put("host", upstream.host());
+        values.remove(SourceAddress.KEY);
+        return Conninfo.format(values);
+    }
+
     /** The connection string of pg_rewind. */
     String rewindConninfo() {
         Map<String, String> values = copyConninfo(rewindLogin());

@@ -21,7 +21,7 @@ install() {
     must 'three members run in quorum mode' soon whole
     check 'each on its own node' prints 3 grep --count . <(of_pods .spec.nodeName | sort -u)
     check 'helm test passes' helm test db
-    check 'explain needs no options' says 'Cluster db accepts writes' explain
+    check 'explain needs no options' says 'is the primary.' explain
     check 'no pod has a token for the API' in_pod "${pods[0]}" test ! -e /var/run/secrets/kubernetes.io
     check 'no password is in a pod or ConfigMap' no_secret_in kubectl get pods,configmaps --output yaml
     check 'or in the notes' no_secret_in helm get notes db

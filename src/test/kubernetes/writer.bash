@@ -35,7 +35,7 @@ application_sql() { # primary or replicas, statement
 now() { echo $((${EPOCHREALTIME/[.,]/} / 1000)); }
 
 # Prints the writer's lines, from the node's disk, because the API server may be down.
-attempts() { cut -d ' ' -f 4- "$work/bed/$client_node/var/log/pods/main_write-rows_"*/client/0.log; }
+attempts() { cut -d ' ' -f 4- "$work/bed/$client_node/var/log/pods/${namespace}_write-rows_"*/client/0.log; }
 
 acknowledged() { attempts | awk '$3 == "ok" { print $2 }'; }
 

@@ -15,10 +15,12 @@ import java.util.TreeMap;
  * @param program    pgBackRest, if it is not in the search path
  * @param options    further options of pgBackRest, which take precedence over those of the dynamic configuration
  * @param copySpacePercent the free space that a copy of a backup needs, relative to its size; empty for an estimate
+ * @param origin     {@code bootstrap.from_backup}, whose repository managed backups must not use
  */
 @Internal
 public record BackupAccess(Optional<Secret> passphrase, boolean emptyPassphrase, Map<String, Secret> credentials, Optional<Path> program,
-                           Map<String, String> options, Optional<Long> copySpacePercent) {
+                           Map<String, String> options, Optional<Long> copySpacePercent,
+                           Optional<BackupOrigin> origin) {
 
     /** The end of each refusal for lack of space. */
     public static final String SPACE_OVERRIDE = "if the volume compresses data, lower backup.copy_space_percent in the"
@@ -35,8 +37,21 @@ public record BackupAccess(Optional<Secret> passphrase, boolean emptyPassphrase,
         this(passphrase, emptyPassphrase, credentials, program, options, Optional.empty());
     }
 
-    static BackupAccess read(Section top) {
-        return read(top.child(BackupSettings.KEY, "BACKUP_"), "BACKUP_");
+    public BackupAccess(Optional<Secret> passphrase, boolean emptyPassphrase, Map<String, Secret> credentials,
+            Optional<Path> program, Map<String, String> options, Optional<Long> copySpacePercent) {
+        this(passphrase, emptyPassphrase, credentials, program, options, copySpacePercent, Optional.empty());
+    }
+
+    /** Checks whether these settings may name the repository from which the cluster has started. */
+    public boolean isOrigin(BackupSettings settings) {
+        return origin.isPresent()
+                && BackupPlace.of(settings, this).mayBe(BackupPlace.of(origin.get().settings(), origin.get().access()));
+    }
+
+    static BackupAccess read(Section top, Optional<BackupOrigin> origin) {
+        BackupAccess own = read(top.child(BackupSettings.KEY, "BACKUP_"), "BACKUP_");
+        return new BackupAccess(own.passphrase, own.emptyPassphrase, own.credentials, own.program, own.options,
+                own.copySpacePercent, origin);
     }
 
     /** @param variables the start of the names of the section's variables */

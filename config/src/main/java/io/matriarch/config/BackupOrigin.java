@@ -18,6 +18,8 @@ public record BackupOrigin(BackupStorage storage, String scope, String target, O
 
     public static final String KEY = "bootstrap.from_backup";
     public static final String TARGET = KEY + ".target";
+    public static final String SHARED = KEY + ".repository is also this cluster's backup.repository, to which it would"
+            + " write. ";
     private static final String VARIABLES = "BOOTSTRAP_FROM_BACKUP_";
 
     static Optional<BackupOrigin> read(Section bootstrap, boolean hasCustomMethod) {

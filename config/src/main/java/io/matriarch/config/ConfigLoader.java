@@ -246,7 +246,8 @@ public final class ConfigLoader {
         RestApiConfig restapi = RestApiReader.read(rest, top.child("console", "CONSOLE_"));
         CtlConfig ctl = RestApiReader.ctl(top.child("ctl", "CTL_"), rest);
         BootstrapConfig bootstrap = BootstrapReader.read(top.child("bootstrap", "BOOTSTRAP_"), root.entries().containsKey("bootstrap"));
-        PostgresqlConfig postgresql = PostgresqlReader.read(top.child("postgresql", "POSTGRESQL_"), top);
+        PostgresqlConfig postgresql = PostgresqlReader.read(top.child("postgresql", "POSTGRESQL_"), top,
+                bootstrap.fromBackup());
         Optional<RaftConfig> raft = raft(namespace);
         Optional<EtcdConfig> etcd = etcd();
         store(raft, etcd);

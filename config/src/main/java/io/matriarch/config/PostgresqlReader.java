@@ -19,11 +19,11 @@ final class PostgresqlReader {
         this.section = section;
     }
 
-    static PostgresqlConfig read(Section section, Section top) {
-        return new PostgresqlReader(section).readWith(top);
+    static PostgresqlConfig read(Section section, Section top, Optional<BackupOrigin> origin) {
+        return new PostgresqlReader(section).readWith(top, origin);
     }
 
-    private PostgresqlConfig readWith(Section top) {
+    private PostgresqlConfig readWith(Section top, Optional<BackupOrigin> origin) {
         Optional<Listen> written = listen();
         Listen listen = written.orElse(new Listen("", PORT));
         HostPort connect = connectAddress(written);
@@ -43,7 +43,7 @@ final class PostgresqlReader {
             ToolSettings.read(section, section.child("pg_rewind").isPresent()), section.flag("remove_data_directory_on_rewind_failure", false),
             section.flag("remove_data_directory_on_diverged_timelines", false), hooks(),
             replicaMethods(), section.fileAsWritten("custom_conf"), configBaseName(section), ServerAccess.read(section),
-            RoleVariants.read(section), BackupAccess.read(top), PrivateSettings.read(section));
+            RoleVariants.read(section), BackupAccess.read(top, origin), PrivateSettings.read(section));
     }
 
     /** Of either configuration. */

@@ -133,21 +133,10 @@ public final class Founding {
         if (!from.problems().isEmpty()) {
             throw new OperationFailedException(String.join("; ", from.problems()));
         }
-        String source = from.settings().location();
         for (Map<String, Object> dynamic : List.of(bootstrap.dcs(), settings().dynamic())) {
-            if (BackupSettings.of(dynamic).filter(own -> isSamePlace(own.location(), source)).isPresent()) {
-                throw new OperationFailedException(BackupOrigin.KEY + ".repository is also this cluster's"
-                        + " backup.repository, to which it would write. Name another in bootstrap.dcs.backup");
+            if (BackupSettings.of(dynamic).filter(settings().local().backup()::isOrigin).isPresent()) {
+                throw new OperationFailedException(BackupOrigin.SHARED + "Name another in bootstrap.dcs.backup");
             }
-        }
-    }
-
-    private static boolean isSamePlace(String one, String other) {
-        try {
-            return one.equals(other) || (one.startsWith("/") && Files.isSameFile(Path.of(one), Path.of(other)));
-        } catch (IOException e) {
-            LOG.debug("{} and {} are not one existing directory", one, other, e);
-            return false;
         }
     }
 

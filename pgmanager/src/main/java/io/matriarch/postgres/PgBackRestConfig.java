@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.BackupAccess;
+import io.matriarch.config.BackupOrigin;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.Internal;
 import io.matriarch.config.ShellQuoting;
@@ -48,6 +49,11 @@ public record PgBackRestConfig(DataDirectory dataDirectory, String scope, Backup
         return BackupSettings.of(server.dynamic())
                 .map(settings -> new PgBackRestConfig(new DataDirectory(server.local().dataDir()), server.scope(), settings, server.local().backup(),
                         server.local().privateSettings().environment().keySet()));
+    }
+
+    /** Checks whether the repository is that of {@code bootstrap.from_backup}, which no command may use. */
+    public boolean isRefused() {
+        return access.isOrigin(settings);
     }
 
     public Path directory() {
@@ -99,7 +105,8 @@ public record PgBackRestConfig(DataDirectory dataDirectory, String scope, Backup
         variables.keySet().stream().filter(name -> name.startsWith(VARIABLE) && !ignored.contains(name))
                 .forEach(name -> options.put(option(name), variables.get(name)));
         return new PgBackRestConfig(dataDirectory, scope, settings,
-                new BackupAccess(access.passphrase(), access.emptyPassphrase(), access.credentials(), access.program(), options), ofServer);
+                new BackupAccess(access.passphrase(), access.emptyPassphrase(), access.credentials(), access.program(),
+                        options, access.copySpacePercent(), access.origin()), ofServer);
     }
 
     String archiveCommand() {
@@ -162,7 +169,9 @@ public record PgBackRestConfig(DataDirectory dataDirectory, String scope, Backup
     }
 
     String text() {
-        Map<String, String> global = options();
+        // PostgreSQL calls pgBackRest by itself. It fails at a path that cannot exist, and keeps its WAL.
+        Map<String, String> global = isRefused() ? Map.of("log-level-file", "off",
+                "repo1-path", "/dev/null/backup.repository-is-that-of-" + BackupOrigin.KEY) : options();
         StringBuilder text = new StringBuilder("# Matriarch overwrites this file.\n[global]\n");
         global.forEach((name, value) -> text.append(name).append('=').append(value).append('\n'));
         if (!global.containsKey("process-max")) {

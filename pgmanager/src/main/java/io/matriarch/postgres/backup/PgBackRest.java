@@ -10,6 +10,7 @@ import io.matriarch.cluster.BackupInventory.BackupSet;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.Jackson;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.config.BackupOrigin;
 import io.matriarch.config.EventNames;
 import io.matriarch.postgres.BackupFiles;
 import io.matriarch.postgres.Backups.Failure;
@@ -425,6 +426,10 @@ final class PgBackRest implements Repository, WalExpiry.Storage, PgBackRestListi
             config.write(configFile);
         } catch (IOException e) {
             throw new OperationFailedException("cannot write the configuration of pgBackRest to " + config.directory() + ": " + e);
+        }
+        if (config.isRefused()) {
+            throw new OperationFailedException(BackupOrigin.SHARED
+                    + "Give backup.repository another path or bucket with 'matriarch edit-config'");
         }
         List<String> words = new ArrayList<>(programs.prefix());
         words.addAll(config.words(configFile));

@@ -124,6 +124,21 @@ class OuterDirectoriesTest {
     }
 
     @Test
+    void aTablespaceThatReplayHasLinkedIsNotEmptied() throws IOException {
+        data.asides().moveAside();
+        data.staging().prepare();
+        Files.createDirectory(directory.resolve("data.staging.pgbackrest"));
+        data.outer().expect(List.of(directory.resolve("ts")));
+        Path copy = FakeData.write(data.staging().path(), 1, 1, "half");
+        Files.createSymbolicLink(copy.resolve("pg_tblspc/16384"), fill("ts", "half"));
+        Files.createSymbolicLink(copy.resolve("pg_tblspc/16385"), fill("foreign", "precious"));
+        data.staging().clear();
+        assertEquals(List.of("precious"), in("foreign"));
+        assertEquals(List.of(), in("ts"));
+        assertFalse(Files.exists(copy));
+    }
+
+    @Test
     void whatCannotBeRenamedIsToldBefore() throws IOException {
         Files.delete(directory.resolve("data/pg_wal"));
         Files.createSymbolicLink(directory.resolve("data/pg_wal"), Path.of("/proc"));

@@ -170,9 +170,14 @@ public final class OuterDirectories {
         Files.deleteIfExists(note());
     }
 
-    /** Empties what a copy that was broken off has filled: as noted, and as the links of the half-made directory say. */
+    /**
+     * Empties what a copy that was broken off has filled: as noted, and as the links of the half-made directory say.
+     * The links of a copy from another cluster's backups prove nothing, because its replay links any directory. Its
+     * pgBackRest directory tells it apart, and is removed after it.
+     */
     void emptyAfter(Path halfMade) throws IOException {
-        List<Path> places = new ArrayList<>(ends(List.of(halfMade)));
+        boolean hasReplayed = Files.exists(new DataDirectory(halfMade).sibling(PgBackRestConfig.DIRECTORY));
+        List<Path> places = new ArrayList<>(hasReplayed ? List.of() : ends(List.of(halfMade)));
         String noted = DurableFiles.read(note());
         if (noted != null) {
             noted.lines().map(Path::of).forEach(places::add);

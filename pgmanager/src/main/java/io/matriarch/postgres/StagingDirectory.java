@@ -70,6 +70,11 @@ public final class StagingDirectory {
         data.outer().noteMounts();
     }
 
+    /** Notes the empty directories that the cluster is about to fill, so that {@link #clear} empties them. */
+    public void expect(List<Path> places) throws IOException {
+        data.outer().expect(places);
+    }
+
     /** Removes a half-made cluster. */
     public void clear() throws IOException {
         data.outer().emptyAfter(path());

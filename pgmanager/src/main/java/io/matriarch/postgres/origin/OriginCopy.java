@@ -31,6 +31,7 @@ import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -168,14 +169,16 @@ public record OriginCopy(DataDirectory live, Programs programs) implements Found
             throws OperationFailedException, IOException, Backups.Failure {
         Backup backup = wanted.backup();
         live.staging().prepare();
-        requireVacant(source.tablespaces(backup));
+        List<Path> places = new ArrayList<>(source.tablespaces(backup));
         // replay creates a tablespace at its real location, and would overwrite the source's tables there
         Set<Long> seen = new HashSet<>(backup.tablespaces());
         for (Backup later : catalog.backupsOn(wanted.timeline())) {
             if (later.label().compareTo(backup.label()) > 0 && seen.addAll(later.tablespaces())) {
-                requireVacant(source.tablespaces(later));
+                places.addAll(source.tablespaces(later));
             }
         }
+        requireVacant(places);
+        live.staging().expect(places);
         try {
             source.restore(backup, percent -> work.report(Optional.of(
                     new TaskProgress(TaskProgress.Kind.CLONE, backup.bytes() * percent / 100, backup.bytes()))));

@@ -14,6 +14,15 @@ import org.junit.jupiter.api.Test;
 class BootstrapFromBackupTest {
 
     private static Situation restoring() {
+        return fromBackup(runningAMethod());
+    }
+
+    private static Situation fromBackup(Situation s) {
+        s.settings = s.settings.with(settings -> settings.fromBackup = true);
+        return s;
+    }
+
+    private static Situation runningAMethod() {
         Situation s = Situation.nothingYet().running(new Operation.Bootstrap()).postgres(PostgresStatus.of(facts -> {
             facts.dataDirectory = PostgresStatus.DataDirectory.EMPTY;
             facts.state = PostgresState.CUSTOM_BOOTSTRAP;
@@ -29,7 +38,7 @@ class BootstrapFromBackupTest {
             m.founder = true;
             m.claimed = true;
         });
-        return s;
+        return fromBackup(s);
     }
 
     @Test
@@ -42,6 +51,22 @@ class BootstrapFromBackupTest {
 
     private static Situation withDataElsewhere(Situation s) {
         return s.member(Situation.C, PostgresRole.REPLICA, Map.of());
+    }
+
+    @Test
+    void aCustomMethodRunsToItsEnd() {
+        assertEquals(Rule.TASK_RUNS, withDataElsewhere(runningAMethod()).decision().rule());
+    }
+
+    @Test
+    void othersMayTryDuringThePause() {
+        Situation s = failedBefore(Duration.ofSeconds(5));
+        Decision withdrawal = s.decision();
+        assertEquals(List.of(new Effect.WithdrawInitialize()), withdrawal.effects());
+        s.memory = withdrawal.memory();
+        s.initialize = Optional.empty();
+        assertEquals(Rule.WAIT_FOR_FOUNDER, s.decision().rule());
+        assertEquals(Rule.BOOTSTRAP, s.failures(1, Situation.NOW).decision().rule());
     }
 
     @Test

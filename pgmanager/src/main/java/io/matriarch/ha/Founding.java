@@ -72,7 +72,7 @@ final class Founding {
      */
     private static Optional<Decision> whileRestoring(Facts f) {
         boolean restores = f.running().filter(task -> task.operation() instanceof Operation.Bootstrap).isPresent()
-                && f.postgres().state() == PostgresState.CUSTOM_BOOTSTRAP;
+                && f.postgres().state() == PostgresState.CUSTOM_BOOTSTRAP && f.settings().options().fromBackup();
         if (!restores || f.view().isEmpty()) {
             return Optional.empty();
         }
@@ -171,17 +171,21 @@ final class Founding {
             return f.decide(Rule.PAUSED_EMPTY, "running with empty data directory", Facts.CALM);
         }
         ClusterView view = f.view().get();
-        boolean hasFailed = f.memory().founder() && f.standbyCluster().isEmpty()
-                && f.memory().backoff().failures() > 0 && view.initialize().filter(String::isEmpty).isPresent();
-        if (hasFailed && (f.otherLeader().isPresent() || isDataElsewhere(f, view))) {
-            return f.decide(Rule.WAIT_FOR_DATA, "giving up the bootstrap: another member has data", Facts.SOON,
+        boolean hasFailed = f.settings().options().fromBackup() && f.standbyCluster().isEmpty()
+                && f.memory().backoff().failures() > 0;
+        boolean pauses = hasFailed && !f.memory().backoff().isOver(f.now());
+        boolean yields = f.otherLeader().isPresent() || isDataElsewhere(f, view);
+        if (hasFailed && (pauses || yields) && f.memory().founder()
+                && view.initialize().filter(String::isEmpty).isPresent()) {
+            // the fault may be this member's alone. A claim that outlives the withdrawal is used after the pause
+            return f.decide(Rule.WAIT_FOR_FOUNDER, "leaving the failed bootstrap to other members", Facts.CALM,
                     f.memory().with(m -> {
                         m.founder = false;
-                        m.claimed = false;
+                        m.claimed &= !yields;
                         m.unled = false;
                     }), new Effect.WithdrawInitialize());
         }
-        if (hasFailed && !f.memory().backoff().isOver(f.now())) {
+        if (pauses && !yields) {
             return f.decide(Rule.WAIT_FOR_FOUNDER, "waiting to repeat the failed bootstrap", Facts.CALM);
         }
         if (f.otherLeader().isPresent()) {

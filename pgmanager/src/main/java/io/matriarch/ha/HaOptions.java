@@ -15,11 +15,19 @@ import java.util.Optional;
  * @param votes     whether the store needs this process, which then stays whatever is wrong with its PostgreSQL
  * @param maxLeaderLease how long the lease of the leader key may become where {@link Stalls} ask for it; zero when it is to stay
  * @param site      the data center or availability zone of this member
+ * @param fromBackup whether this member would found a cluster from the backups of another
  */
 public record HaOptions(boolean callbacks, Optional<StandbyCluster> standby, SlotSettings slots, boolean leaderless,
-                        Limits limits, boolean byRole, boolean votes, Duration maxLeaderLease, Optional<String> site) {
+                        Limits limits, boolean byRole, boolean votes, Duration maxLeaderLease, Optional<String> site,
+                        boolean fromBackup) {
 
     public static final HaOptions NONE = new HaOptions(false, Optional.empty(), SlotSettings.NONE, false, Limits.NONE, false);
+
+    /** Options of a member that founds from no backups. */
+    public HaOptions(boolean callbacks, Optional<StandbyCluster> standby, SlotSettings slots, boolean leaderless,
+                     Limits limits, boolean byRole, boolean votes, Duration maxLeaderLease, Optional<String> site) {
+        this(callbacks, standby, slots, leaderless, limits, byRole, votes, maxLeaderLease, site, false);
+    }
 
     /** Options of a member without a site. */
     public HaOptions(boolean callbacks, Optional<StandbyCluster> standby, SlotSettings slots, boolean leaderless, Limits limits, boolean byRole,
@@ -44,7 +52,8 @@ public record HaOptions(boolean callbacks, Optional<StandbyCluster> standby, Slo
 
     /** The same options with other limits. */
     public HaOptions withLimits(Limits others) {
-        return new HaOptions(callbacks, standby, slots, leaderless, others, byRole, votes, maxLeaderLease, site);
+        return new HaOptions(callbacks, standby, slots, leaderless, others, byRole, votes, maxLeaderLease, site,
+                fromBackup);
     }
 
     /**

@@ -104,6 +104,7 @@ public record HaSettings(MemberName me, Duration loopWait, Duration ttl, Duratio
         public boolean votes;
         public Duration maxLeaderLease = Duration.ZERO;
         public Optional<String> site = Optional.empty();
+        public boolean fromBackup;
 
         private Draft(MemberName me) {
             this.me = me;
@@ -137,13 +138,15 @@ public record HaSettings(MemberName me, Duration loopWait, Duration ttl, Duratio
             votes = known.options.votes();
             maxLeaderLease = known.options.maxLeaderLease();
             site = known.options.site();
+            fromBackup = known.options.fromBackup();
         }
 
         private HaSettings changed(Consumer<Draft> change) {
             change.accept(this);
             return new HaSettings(me, loopWait, ttl, retryTimeout, leaderLease, maximumLagOnFailover, primaryStartTimeout, pgCtlTimeout,
                     checkTimeline, useSlots, mayBootstrap, nofailover, failoverPriority, nostream, replicatefrom, initialConfig, sync,
-                    failsafe, new HaOptions(callbacks, standby, slots, leaderless, limits, byRole, votes, maxLeaderLease, site));
+                    failsafe, new HaOptions(callbacks, standby, slots, leaderless, limits, byRole, votes,
+                            maxLeaderLease, site, fromBackup));
         }
     }
 }

@@ -28,6 +28,7 @@ public final class SettingsMerge {
             settings.maximumLagOnFailover = DynamicNumber.MAXIMUM_LAG_ON_FAILOVER.in(dynamic);
             settings.checkTimeline = flag(dynamic.get("check_timeline"), false);
             settings.mayBootstrap = config.bootstrap().present() && !settings.nofailover;
+            settings.fromBackup = config.bootstrap().fromBackup().isPresent();
             settings.initialConfig = config.bootstrap().dcs();
             settings.sync = sync(dynamic);
             settings.site = config.site();

@@ -23,7 +23,9 @@ take_backup() {
         mkdir "$(bucket backups)"
         create_s3_secret
     fi
-    must 'helm upgrade turns backups on' upgrade_release --set "$(s3_values backup backups)"
+    if [ "$(sql 'show archive_mode')" != on ]; then
+        must 'helm upgrade turns backups on' upgrade_release --set "$(s3_values backup backups)"
+    fi
     must 'a backup is taken' soon matriarch backup now
 }
 
@@ -43,7 +45,7 @@ restore() {
     attempts | awk -v target="$target" '$1 >= target { print $2 }' >>"$work/given-up"
     check 'the dropped table is back' soon prints precious sql "table $point"
     end_event 'a restore' works
-    check 'the previous data is removed' soon matriarch restore finish
+    check 'the previous data is removed' soon matriarch restore finish --force
 }
 
 checksums() { (cd "$1" && find . -type f -exec sha256sum {} + | sort); }

@@ -23,7 +23,12 @@ END
     soon kubectl get serviceaccount default
 }
 
-delete_namespace() { bed kubectl delete namespace "$namespace" --ignore-not-found >/dev/null; }
+# The pods go first: once a namespace has found pods that stop, it waits half their grace period before it looks again.
+delete_namespace() {
+    kubectl delete statefulsets,jobs --all >/dev/null
+    kubectl delete pods --all >/dev/null
+    bed kubectl delete namespace "$namespace" --ignore-not-found >/dev/null
+}
 
 install_release() { # further arguments of helm
     helm install db "$chart" --set image.repository=localhost/matriarch,image.tag=test,image.pullPolicy=Never \

@@ -91,7 +91,9 @@ record Detachment(Path data, Path home, Programs programs, ServerSettings settin
         return List.of("UPDATE pg_subscription SET subenabled = false, subslotname = NULL",
                 "UPDATE pg_authid SET rolpassword = NULL, rolvaliduntil = NULL, rolconnlimit = -1"
                         + " WHERE oid = 10 OR rolname IN (" + agents + ")",
-                "DO " + literal("BEGIN CREATE ROLE " + role + "; EXCEPTION WHEN duplicate_object THEN NULL; END"),
+                // With exit_on_error, no handler gets to see an error.
+                "DO " + literal("BEGIN IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = "
+                        + literal(superuser.username()) + ") THEN CREATE ROLE " + role + "; END IF; END"),
                 "ALTER ROLE " + role + " LOGIN SUPERUSER PASSWORD " + password(superuser));
     }
 

@@ -32,7 +32,7 @@ done
 if [ "$ALLOW_OUTAGE" = false ] && ((voters >= 3 && live - 1 <= voters / 2)) && [ -n "$next" ] \
     && passes "$next" liveness; then
     die "Only $live of $voters members run, so replacing the pod $NAME-$next would stop all writes." \
-        "Repair the others first, or upgrade with allowOutage=true."
+        "Repair the others first, or upgrade with allowOutage=true, and set it to false in the next upgrade."
 fi
 
 leaving=()

@@ -14,6 +14,7 @@ import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.RoutedCluster;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import io.matriarch.tools.drill.Wait;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -100,16 +101,24 @@ class RouterWithoutDnsIT {
         }
         Files.writeString(resolver, "nameserver " + nameServer.getLocalAddress().getHostAddress() + "\n");
         for (LocalAgent agent : cluster.agents()) {
-            RoutedCluster.edit(agent, yaml -> yaml.lines().map(this::withNames).collect(Collectors.joining("\n")));
+            YamlSettings.edit(agent, this::useNames);
         }
     }
 
-    private String withNames(String line) {
-        String named = line;
+    private void useNames(YamlSettings settings) {
+        for (String key : List.of("restapi.connect_address", "postgresql.connect_address", "raft.self_addr")) {
+            settings.change(key, withName(settings.get(key)));
+        }
+        List<String> partners = settings.items("raft.partner_addrs");
+        settings.change("raft.partner_addrs", partners.stream().map(this::withName).toList());
+    }
+
+    private String withName(String address) {
+        String named = address;
         for (LocalAgent agent : cluster.agents()) {
             named = named.replace(agent.site().host() + ":", agent.name() + ".test:");
         }
-        return line.contains("listen") ? line : named;
+        return named;
     }
 
     @AfterEach
@@ -209,8 +218,7 @@ class RouterWithoutDnsIT {
         denyAllNames();
         publish(List.of());
         for (LocalAgent agent : cluster.agents()) {
-            RoutedCluster.edit(agent, yaml -> yaml.replaceFirst("( +)self_addr:",
-                    "$1bind_addr: 0.0.0.0:" + agent.site().raftPort() + "\n$0"));
+            YamlSettings.edit(agent, settings -> settings.add("raft.bind_addr", "0.0.0.0:" + agent.site().raftPort()));
         }
         cluster.startAll();
         Thread.sleep(10_000);

@@ -14,11 +14,11 @@ drain() {
     local old node other
     begin_event
     old=$(primary) node=$(node_of "$old")
-    must "the primary's node, $node, is drained" kubectl drain "$node" --timeout 3m
+    must "the primary's node, $node, is drained" kubectl drain "$node" --delete-emptydir-data --timeout 3m
     check 'another member leads' soon another_leads "$old"
     other=$(node_of "$(primary)")
     check 'the disruption budget holds back a second drain' \
-        refuses 'disruption budget' kubectl drain "$other" --timeout 4s
+        refuses 'disruption budget' kubectl drain "$other" --delete-emptydir-data --timeout 4s
     kubectl uncordon "$node" "$other" >/dev/null
     end_event "the primary's node is drained" '2.5 s'
 }

@@ -25,6 +25,8 @@ public final class SideWorker implements AutoCloseable {
     private final String name;
     private final Runnable changed;
     private volatile Thread thread = new Thread();
+    /** The last thread whose work has ended. It lives a little longer, and a request made then must not be dropped. */
+    private volatile Thread done;
     /** The id of the operation that the work prepares; empty for work that is never in vain, such as a removal. */
     private volatile Optional<String> preparing = Optional.empty();
 
@@ -35,7 +37,8 @@ public final class SideWorker implements AutoCloseable {
     }
 
     public boolean isBusy() {
-        return thread.isAlive();
+        Thread last = thread;
+        return last.isAlive() && !last.equals(done);
     }
 
     /** Cancels the preparation of another operation. The caller comes again when that has ended. */
@@ -50,13 +53,21 @@ public final class SideWorker implements AutoCloseable {
         preparing = id;
         thread = new OwnThread(name).newThread(() -> {
             try {
-                job.run();
+                run(job);
                 changed.run();
             } catch (OperationFailedException | IOException e) {
                 LOG.warn("cannot change the directories of the {}; retrying: {}", name, e.toString());
             }
         });
         thread.start();
+    }
+
+    private void run(Job job) throws OperationFailedException, IOException {
+        try {
+            job.run();
+        } finally {
+            done = Thread.currentThread();
+        }
     }
 
     /** Cancels a preparation, and waits for the end of any work. */

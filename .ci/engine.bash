@@ -43,5 +43,7 @@ stop_engine() {
         sleep 0.5
     done
     sysctl -q -p "$engine/sysctl" || true
+    # The engine leaves this mount after a container in the machine's network.
+    if mountpoint -q "$engine/exec/netns/default"; then umount "$engine/exec/netns/default"; fi
     rm -rf "$engine"
 }

@@ -32,7 +32,7 @@ take_backup() {
 archived() { sql "select last_archived_wal >= '$1' from pg_stat_archiver"; }
 
 restore() {
-    local point target
+    local point target started
     take_backup
     begin_event
     point=before_$began
@@ -41,8 +41,10 @@ restore() {
     sql "select pg_create_restore_point('$point')" >/dev/null
     sql "drop table $point"
     must 'the cluster is restored in a pod' matriarch restore --to "$point" --force
-    # Only what was acknowledged between the target and now may be missing.
-    attempts | awk -v target="$target" '$1 >= target { print $2 }' >>"$work/given-up"
+    # Only what was acknowledged between the target and the start of the restored primary may be missing.
+    started=$(sql 'select round(1e6 * extract(epoch from pg_postmaster_start_time()))')
+    attempts | awk -v target="$target" -v started="$started" '$1 >= target && $2 < started { print $2 }' \
+        >>"$work/given-up"
     check 'the dropped table is back' soon prints precious sql "table $point"
     end_event 'a restore' works
     check 'the previous data is removed' soon matriarch restore finish --force

@@ -32,7 +32,8 @@ END
 
 # The container that holds a pod's namespaces, in the format of "docker save". No registry is in reach.
 create_sandbox_image() (
-    cd "$(mktemp -d "$work/sandbox.XXXXXX")" || exit
+    directory=$(mktemp -d "$work/sandbox.XXXXXX") || exit
+    cd "$directory" || exit
     tar -cf layer.tar -C /bin busybox
     cat >config.json <<END
 {"os": "linux", "architecture": "$(dpkg --print-architecture)",
@@ -41,7 +42,7 @@ create_sandbox_image() (
 END
     echo '[{"RepoTags": ["localhost/sandbox:bed"], "Config": "config.json", "Layers": ["layer.tar"]}]' >manifest.json
     tar -cf "$work/shared/sandbox.tar" manifest.json config.json layer.tar
-    rm -r "$PWD"
+    rm -r "$directory"
 )
 
 create_shared_files() {

@@ -75,6 +75,7 @@ new_addresses() {
     must 'a second release is installed' in_namespace other install_release
     must 'it forms its own cluster' soon in_namespace other whole
     ours=$(system_identifier) theirs=$(in_namespace other system_identifier)
+    in_namespace other sql 'create table written (number bigint); grant insert on written to public'
     in_namespace other kubectl scale "statefulset/$name" --replicas 0 >/dev/null
     must 'its pods end' in_namespace other kubectl wait --for delete --timeout 3m "${pods[@]/#/pod/}"
 
@@ -90,12 +91,12 @@ new_addresses() {
     check 'the second release is whole' soon in_namespace other whole
     check 'the first has its own data' prints "$ours" system_identifier
     check 'so has the second' prints "$theirs" in_namespace other system_identifier
-    check 'no row went to the second' prints '' in_namespace other sql "select to_regclass('written')"
+    check 'no row went to the second' prints 0 in_namespace other sql 'select count(*) from written'
     in_namespace other delete_namespace
 }
 
 lost_volume() {
-    local old claim volume
+    local old claim volume count
     begin_event
     old=$(primary)
     claim=pvc/$(field "pod/$old" '.spec.volumes[*].persistentVolumeClaim.claimName')
@@ -104,7 +105,8 @@ lost_volume() {
     must "the primary, $old, loses its pod and its volume" kubectl delete pod "$old"
     end_event "the primary's volume is lost" heals
     check 'it has another volume' test "$(field "$claim" .spec.volumeName)" != "$volume"
-    check 'with the rows' soon says t in_pod "$old" psql -XAt --dbname app -c 'select count(*) > 0 from written'
+    count="select count(*) from written where number <= $(acknowledged | tail -n 1)"
+    check 'with the rows' soon prints "$(sql "$count")" in_pod "$old" psql -XAt --dbname app -c "$count"
 }
 
 throttled_periods() { in_pod "$1" sed -n 's/^nr_throttled //p' /sys/fs/cgroup/cpu/cpu.stat; }

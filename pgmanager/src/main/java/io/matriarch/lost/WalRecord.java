@@ -5,6 +5,7 @@ import io.matriarch.config.Internal;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 
 /**
@@ -22,6 +23,7 @@ public record WalRecord(Lsn start, int magic, int xid, int manager, int info, By
 
     private static final int TRANSACTION = 1;
     private static final int STORAGE = 2;
+    private static final int TABLESPACE = 5;
     private static final int STANDBY = 8;
     private static final int HEAP2 = 9;
     private static final int HEAP = 10;
@@ -69,6 +71,18 @@ public record WalRecord(Lsn start, int magic, int xid, int manager, int info, By
 
     public boolean isCommit() {
         return kind() == Kind.COMMIT;
+    }
+
+    /** Returns the location of the tablespace that it creates, unless that is within the data directory. */
+    public Optional<byte[]> newTablespace() {
+        if (manager != TABLESPACE || (info & OPERATION) != 0) {
+            return Optional.empty();
+        }
+        seekData();
+        skip(Integer.BYTES); // the OID
+        byte[] location = new byte[body.remaining() - 1]; // it ends with a zero
+        body.get(location);
+        return location.length == 0 ? Optional.empty() : Optional.of(location);
     }
 
     boolean isWhole() {

@@ -165,6 +165,11 @@ public final class OuterDirectories {
         }
     }
 
+    /** Adds an empty directory to the note. */
+    void expectAlso(Path place) throws IOException {
+        DurableFiles.write(note(), Objects.requireNonNullElse(DurableFiles.read(note()), "") + place + "\n", false);
+    }
+
     /** The copy is whole. Also of a thread that was interrupted, and as durable as the renaming of the copy that follows. */
     void accept() throws IOException {
         Files.deleteIfExists(note());

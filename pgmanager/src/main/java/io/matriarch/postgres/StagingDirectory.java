@@ -70,9 +70,9 @@ public final class StagingDirectory {
         data.outer().noteMounts();
     }
 
-    /** Notes the empty directories that the cluster is about to fill, so that {@link #clear} empties them. */
-    public void expect(List<Path> places) throws IOException {
-        data.outer().expect(places);
+    /** Notes an empty directory that the cluster is about to fill, so that {@link #clear} empties it. */
+    public void expect(Path place) throws IOException {
+        data.outer().expectAlso(place);
     }
 
     /** Removes a half-made cluster. */

@@ -5,6 +5,7 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.Internal;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -153,6 +154,14 @@ public final class WalSegments {
     boolean continues(Timeline timeline, long segment) throws IOException {
         ByteBuffer header = header(timeline, segment);
         return header.getLong(PAGE_ADDRESS) == segment * bytes && header.getInt(PAGE_TIMELINE) == timeline.value();
+    }
+
+    /** Returns the position at which a segment of any name begins. */
+    static Lsn addressOf(Path segment) throws IOException {
+        try (InputStream in = Files.newInputStream(segment)) {
+            byte[] header = Arrays.copyOf(in.readNBytes(HEADER), HEADER);
+            return new Lsn(ByteBuffer.wrap(header).order(ByteOrder.nativeOrder()).getLong(PAGE_ADDRESS));
+        }
     }
 
     /** Returns zeros if the segment is missing. */

@@ -17,7 +17,6 @@ import io.matriarch.postgres.Backups;
 import io.matriarch.postgres.DataDirectory;
 import io.matriarch.postgres.Founding;
 import io.matriarch.postgres.OperationFailedException;
-import io.matriarch.postgres.OuterDirectories;
 import io.matriarch.postgres.PgBackRestConfig;
 import io.matriarch.postgres.Programs;
 import io.matriarch.postgres.ServerSettings;
@@ -31,12 +30,8 @@ import io.matriarch.removal.Removals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,13 +71,14 @@ public record OriginCopy(DataDirectory live, Programs programs) implements Found
             BackupCatalog catalog = catalog(source, from);
             OriginRoute route = OriginRoute.of(catalog, target,
                     from.timeline().map(number -> new Timeline(number.intValue())));
+            TablespaceGate gate = new TablespaceGate(live.staging(), home());
             while (true) {
-                route = restore(work, source, catalog, route);
+                route = restore(work, source, gate, catalog, route);
                 Map<String, String> parameters = parameters(settings);
                 Detachment detachment = new Detachment(data(), home(), programs, settings);
                 detachment.removeFiles();
                 server.configure(parameters);
-                if (new SealedRecovery(work, server, data(), source).run(catalog, route)) {
+                if (new SealedRecovery(work, server, data(), source, gate).run(catalog, route)) {
                     detachment.complete(server.control().orElseThrow(), parameters);
                     LOG.info("restored backup {} of {}; subscriptions are disabled and detached from their slots, and"
                             + " the source's shared_preload_libraries ({}) are not adopted", route.backup().label(),
@@ -165,20 +161,10 @@ public record OriginCopy(DataDirectory live, Programs programs) implements Found
     }
 
     /** Returns the route that was taken, which begins at an earlier backup if the wanted one is damaged. */
-    private OriginRoute restore(Work work, ForeignBackups source, BackupCatalog catalog, OriginRoute wanted)
-            throws OperationFailedException, IOException, Backups.Failure {
+    private OriginRoute restore(Work work, ForeignBackups source, TablespaceGate gate, BackupCatalog catalog,
+            OriginRoute wanted) throws OperationFailedException, IOException, Backups.Failure {
         Backup backup = wanted.backup();
-        live.staging().prepare();
-        List<Path> places = new ArrayList<>(source.tablespaces(backup));
-        // replay creates a tablespace at its real location, and would overwrite the source's tables there
-        Set<Long> seen = new HashSet<>(backup.tablespaces());
-        for (Backup later : catalog.backupsOn(wanted.timeline())) {
-            if (later.label().compareTo(backup.label()) > 0 && seen.addAll(later.tablespaces())) {
-                places.addAll(source.tablespaces(later));
-            }
-        }
-        requireVacant(places);
-        live.staging().expect(places);
+        gate.begin(source.tablespaces(backup));
         try {
             source.restore(backup, percent -> work.report(Optional.of(
                     new TaskProgress(TaskProgress.Kind.CLONE, backup.bytes() * percent / 100, backup.bytes()))));
@@ -191,16 +177,7 @@ public record OriginCopy(DataDirectory live, Programs programs) implements Found
                         + ".repository and the free space: " + e.getMessage(), e);
             }
             LOG.warn("backup {} did not restore, so an earlier one is used: {}", backup.label(), e.getMessage());
-            return restore(work, source, catalog, earlier.get());
-        }
-    }
-
-    private static void requireVacant(List<Path> tablespaces) throws OperationFailedException, IOException {
-        for (Path place : tablespaces) {
-            if (!OuterDirectories.isVacant(place)) {
-                throw new OperationFailedException("the data of " + KEY + " has a tablespace in " + place
-                        + ", which is not empty here. Use a machine on which it is");
-            }
+            return restore(work, source, gate, catalog, earlier.get());
         }
     }
 

@@ -27,10 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Recovers and promotes a copy without any worker or archiving, and without a session: its roles are unknown. */
-record SealedRecovery(Work work, PrivateServer server, Path data, ForeignBackups source) {
+record SealedRecovery(Work work, PrivateServer server, Path data, ForeignBackups source, TablespaceGate gate) {
 
     private static final Logger LOG = LoggerFactory.getLogger(SealedRecovery.class);
-    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration POLL = Duration.ofMillis(20);
     private static final List<String> NOT_REACHED = List.of("before configured recovery target was reached",
             "stop point is before consistent recovery point");
 
@@ -75,6 +75,7 @@ record SealedRecovery(Work work, PrivateServer server, Path data, ForeignBackups
                     return true;
                 }
                 work.goOn();
+                gate.pass();
                 LockSupport.parkNanos(POLL.toNanos());
             }
             String errors = server.errors();
@@ -91,9 +92,9 @@ record SealedRecovery(Work work, PrivateServer server, Path data, ForeignBackups
         }
     }
 
-    private Map<String, String> options(OriginRoute route) {
+    private Map<String, String> options(OriginRoute route) throws IOException {
         Map<String, String> options = new TreeMap<>(Map.of("archive_mode", "off", "hot_standby", "off",
-                "max_worker_processes", "0", "restore_command", source.restoreCommand(),
+                "max_worker_processes", "0", "restore_command", gate.around(source.restoreCommand()),
                 "recovery_target_timeline", route.timeline().toString(), "recovery_target_action", "promote"));
         String value = route.target().value();
         options.putAll(switch (route.target().kind()) {

@@ -2,6 +2,7 @@ package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.harness.LongLease;
@@ -36,6 +37,10 @@ class FromBackupIT {
 
     private static final String FROM = "bootstrap.from_backup";
     private static final String OWN = "bootstrap.dcs.backup.repository.path";
+    private static final String RESTORED = "subscriptions are disabled";
+    private static final String IDENTIFIER = "SELECT system_identifier FROM pg_control_system()";
+    private static final String COMMITTED = "SELECT pg_xact_commit_timestamp(xmin) FROM orders WHERE n = 1";
+    private static final String PARAMETERS = "bootstrap.dcs.postgresql.parameters";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path temp;
@@ -45,14 +50,9 @@ class FromBackupIT {
         Path repository = BackedUpCluster.directory(temp, "source-repository");
         fill(repository);
         Map<Path, String> before = makeReadOnly(repository);
-        LocalCluster cluster = LongLease.cluster(ClusterBuilder.in(BackedUpCluster.directory(temp, "b")).size(1));
+        LocalCluster cluster = startingFrom(repository, "wrong", "wanted");
         LocalAgent agent = cluster.agent(0);
-        Path own = BackedUpCluster.directory(temp, "own");
-        YamlSettings.edit(agent, settings -> settings
-                .add(FROM, YamlSettings.parse("{repository: {path: " + repository + "}, passphrase: wrong, scope: "
-                        + LocalCluster.SCOPE + ", target: wanted}"))
-                .add("backup", YamlSettings.parse("{}").add("program", Program.PGBACKREST.path()))
-                .add("bootstrap.dcs.backup", YamlSettings.parse("{repository: {path: " + own + "}, test: 'off'}")));
+        Path own = temp.resolve("own");
         Path data = agent.site().dataDir();
         try (BackedUpCluster clone = BackedUpCluster.unstarted(cluster)) {
             agent.start();
@@ -90,9 +90,93 @@ class FromBackupIT {
         }
     }
 
+    @Test
+    void aTablespaceThatIsNewerThanTheBackupIsNotOverwritten() throws Exception {
+        Path repository = BackedUpCluster.directory(temp, "source-repository");
+        Path tablespace = BackedUpCluster.directory(temp, "tablespace");
+        try (BackedUpCluster source = source(repository)) {
+            source.succeed("backup", "now");
+            archive(source, "CREATE TABLESPACE late LOCATION '" + tablespace + "'",
+                    "CREATE TABLE orders TABLESPACE late AS SELECT generate_series(1, 1000) n");
+        }
+        Map<Path, String> before = listing(tablespace);
+        LocalCluster cluster = startingFrom(repository, BackedUpCluster.PASSPHRASE, "latest");
+        try (BackedUpCluster clone = BackedUpCluster.unstarted(cluster)) {
+            cluster.agent(0).start();
+            String refusal = "has a tablespace in " + tablespace + ", which is not empty";
+            clone.await("an outcome", () -> clone.logs().contains(refusal) || clone.logs().contains(RESTORED));
+            assertEquals(before, listing(tablespace));
+
+            Files.move(tablespace, temp.resolve("moved"));
+            BackedUpCluster.directory(temp, "tablespace");
+            cluster.awaitSettled(1, Duration.ofMinutes(3));
+            assertEquals("1000", clone.sql("SELECT count(*) FROM orders"));
+        }
+    }
+
+    @Test
+    void theCloneIsAnotherClusterToTheRepositoryOfItsSource() throws Exception {
+        Path repository = BackedUpCluster.directory(temp, "source-repository");
+        String ofSource;
+        String committed;
+        try (BackedUpCluster source = source(repository)) {
+            source.succeed("backup", "now");
+            archive(source, "CREATE TABLE orders AS SELECT generate_series(1, 1000) n",
+                    "BEGIN; INSERT INTO orders VALUES (1001); PREPARE TRANSACTION 'open'");
+            committed = source.sql(COMMITTED);
+            ofSource = source.sql(IDENTIFIER);
+        }
+        Map<Path, String> before = listing(repository);
+        LocalCluster cluster = startingFrom(repository, BackedUpCluster.PASSPHRASE, "latest");
+        LocalAgent agent = cluster.agent(0);
+        try (BackedUpCluster clone = BackedUpCluster.unstarted(cluster)) {
+            agent.start();
+            cluster.awaitSettled(1, Duration.ofMinutes(3));
+            assertNotEquals(ofSource, clone.sql(IDENTIFIER));
+            assertEquals(committed, clone.sql(COMMITTED));
+            assertEquals("1001", clone.sql("COMMIT PREPARED 'open'", "SELECT count(*) FROM orders"));
+
+            restart(agent, settings -> settings.remove(FROM).put("backup.passphrase", BackedUpCluster.PASSPHRASE));
+            cluster.awaitSettled(1, Duration.ofMinutes(3));
+            clone.succeed("edit-config", "--force", "-s", "backup.repository.path=" + repository);
+            clone.await("a refusal", () -> clone.attempt("backup", "now").output().contains("another cluster"));
+            String failures = clone.sql("SELECT failed_count FROM pg_stat_archiver");
+            clone.sql("DELETE FROM orders", "SELECT pg_switch_wal()");
+            clone.await("a failure of the archiver",
+                    () -> !clone.sql("SELECT failed_count FROM pg_stat_archiver").equals(failures));
+            assertEquals(before, listing(repository));
+        }
+    }
+
+    private LocalCluster startingFrom(Path repository, String passphrase, String target) throws IOException {
+        LocalCluster cluster = LongLease.cluster(ClusterBuilder.in(BackedUpCluster.directory(temp, "b")).size(1));
+        Path own = BackedUpCluster.directory(temp, "own");
+        YamlSettings.edit(cluster.agent(0), settings -> settings
+                .add(FROM, YamlSettings.parse("{repository: {path: " + repository + "}, passphrase: " + passphrase
+                        + ", scope: " + LocalCluster.SCOPE + ", target: " + target + "}"))
+                .add(PARAMETERS, YamlSettings.parse("{track_commit_timestamp: 'on'}"))
+                .add("backup", YamlSettings.parse("{}").add("program", Program.PGBACKREST.path()))
+                .add("bootstrap.dcs.backup", YamlSettings.parse("{repository: {path: " + own + "}, test: 'off'}")));
+        return cluster;
+    }
+
+    private BackedUpCluster source(Path repository) throws IOException {
+        return BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 1,
+                "{repository: {path: " + repository + "}, test: 'off'}", "", List.of(),
+                agent -> YamlSettings.edit(agent, settings -> settings.add(PARAMETERS,
+                        YamlSettings.parse("{max_prepared_transactions: 5, track_commit_timestamp: 'on'}"))));
+    }
+
+    /** Runs the statements, and waits until their WAL is in the archive. */
+    private static void archive(BackedUpCluster source, String... statements) throws Exception {
+        source.sql(statements);
+        String segment = source.sql("SELECT pg_walfile_name(pg_switch_wal())");
+        source.await("the archiver", () -> source.sql("SELECT last_archived_wal >= '" + segment
+                + "' FROM pg_stat_archiver").equals("t"));
+    }
+
     private void fill(Path repository) throws Exception {
-        try (BackedUpCluster source = BackedUpCluster.start(BackedUpCluster.directory(temp, "a"), 1,
-                "{repository: {path: " + repository + "}, test: 'off'}", "")) {
+        try (BackedUpCluster source = source(repository)) {
             String superuser = source.cluster().login().getProperty("user");
             source.sql("ALTER SYSTEM SET work_mem = '7MB'");
             source.succeed("backup", "now");
@@ -100,12 +184,9 @@ class FromBackupIT {
             source.sql("CREATE TABLE orders AS SELECT generate_series(1, 1000) n",
                     "CREATE SUBSCRIPTION feed CONNECTION 'host=" + temp + "' PUBLICATION p WITH (connect = false)",
                     "ALTER SUBSCRIPTION feed ENABLE");
-            String segment = source.sql("UPDATE pg_authid SET rolname = 'founder' WHERE oid = 10",
+            archive(source, "UPDATE pg_authid SET rolname = 'founder' WHERE oid = 10",
                     "SELECT pg_create_restore_point('wanted')", "DELETE FROM orders",
-                    "UPDATE pg_authid SET rolname = '" + superuser + "' WHERE oid = 10",
-                    "SELECT pg_walfile_name(pg_switch_wal())");
-            source.await("the archiver", () -> source.sql("SELECT last_archived_wal >= '" + segment
-                    + "' FROM pg_stat_archiver").equals("t"));
+                    "UPDATE pg_authid SET rolname = '" + superuser + "' WHERE oid = 10");
         }
     }
 

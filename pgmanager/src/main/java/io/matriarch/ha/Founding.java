@@ -67,8 +67,8 @@ final class Founding {
     }
 
     /**
-     * A restore takes long, and its data may have the system identifier of a cluster that the store has lost. So it
-     * yields to any member with data, and renews a claim that has expired with its session.
+     * A restore takes long, and the members of a cluster that the store has lost may return meanwhile. So it yields to
+     * any member with data, and renews a claim that has expired with its session.
      */
     private static Optional<Decision> whileRestoring(Facts f) {
         boolean restores = f.running().filter(task -> task.operation() instanceof Operation.Bootstrap).isPresent()

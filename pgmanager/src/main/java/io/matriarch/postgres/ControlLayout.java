@@ -61,9 +61,23 @@ final class ControlLayout {
         return Optional.of(new ControlFile.Contents(data, limits, b.getInt(at.segmentSize), inBackup, redo));
     }
 
+    /** Returns the file with another system identifier, or empty where {@link #read} does. */
+    static Optional<byte[]> withIdentifier(byte[] file, long identifier) {
+        if (read(file).isEmpty()) {
+            return Optional.empty();
+        }
+        ByteBuffer changed = ByteBuffer.wrap(file.clone()).order(ByteOrder.nativeOrder()).putLong(0, identifier);
+        int end = LAYOUTS.get(changed.getInt(8)).checksum;
+        return Optional.of(changed.putInt(end, checksum(changed, end)).array());
+    }
+
     private static boolean isWhole(ByteBuffer file, int end) {
+        return checksum(file, end) == file.getInt(end);
+    }
+
+    private static int checksum(ByteBuffer file, int end) {
         CRC32C checksum = new CRC32C();
         checksum.update(file.array(), 0, end);
-        return (int) checksum.getValue() == file.getInt(end);
+        return (int) checksum.getValue();
     }
 }

@@ -26,6 +26,7 @@
  * {@link Premises}, {@link RecoverySync}, {@link CheckpointProgress}, {@link StopProgress}, {@link SlowArchive}, {@link OperationFailedException}
  * <li>New data (founded, or copied from another server): {@link Founding}, {@link ReplicaCreation}, {@link BaseBackup}, {@link ProgressOutput},
  * {@link CopyRoom}, {@link OuterDirectories}, {@link AbandonedDirectories}, {@link Mounts}, {@link Ruins}, {@link Orphans}
+ * <li>What a copy of another cluster needs: {@link NewIdentifier}, {@link NewTablespaces}
  * <li>Before data is moved or removed: {@link ClonePrograms}, {@link ProgramSearch}, {@link MovableLinks},
  * {@link LinkedPlaces}, {@link TableSize}; after a refusal, {@link FailedReinit}
  * <li>Data that has left the history of the leader (is rewound or made anew): {@link Rejoin}, {@link Comparison}, {@link Divergence},

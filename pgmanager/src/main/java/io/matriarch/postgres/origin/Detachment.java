@@ -8,6 +8,7 @@ import io.matriarch.postgres.ConfigurationFiles;
 import io.matriarch.postgres.ControlFile;
 import io.matriarch.postgres.DataDirectory;
 import io.matriarch.postgres.DurableFiles;
+import io.matriarch.postgres.NewIdentifier;
 import io.matriarch.postgres.OperationFailedException;
 import io.matriarch.postgres.Programs;
 import io.matriarch.postgres.ServerSettings;
@@ -17,6 +18,7 @@ import io.matriarch.postgres.copy.PrivateSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.postgresql.util.PasswordUtil;
 
-/** Takes from restored data what ties it to its source: settings, subscriptions and the agents' passwords. */
+/** Takes from restored data what ties it to its source: identifier, settings, subscriptions and passwords. */
 record Detachment(Path data, Path home, Programs programs, ServerSettings settings) {
 
     static final String LIBRARIES = "shared_preload_libraries";
@@ -54,7 +56,8 @@ record Detachment(Path data, Path home, Programs programs, ServerSettings settin
         options.putAll(Map.of("config_file", home.resolve("postgresql.conf").toString(), "exit_on_error", "on",
                 "max_worker_processes", "0", "default_transaction_read_only", "off", "search_path", "pg_catalog",
                 "standard_conforming_strings", "on", "log_min_error_statement", "panic"));
-        runAlone(options);
+        NewIdentifier.give(data, programs, Instant.now());
+        runAlone(options); // also records the source's limits in the control file again
         removeFiles(); // postmaster.opts has the restore_command
         Map<String, String> kept = new TreeMap<>(parameters);
         kept.keySet().removeIf(name -> name.equals(LIBRARIES) || name.contains(".")); // these may be secrets

@@ -98,7 +98,7 @@ final class HostChecks {
                     + Words.time(lease) + ", which risks needless failovers.",
                     Remedy.of("Set raft.max_leader_lease: " + needed.toMillis()
                             + "ms on every member, and restart the agents")
-                            .inPod(Chore.CHANGE_VALUES, "Shorten that delay, or raise raft.max_leader_lease"));
+                            .inPod(Chore.ON_NODE, "Look for the slow network or disk"));
         } else if (host.lease() > host.usualLease()) {
             found.add(Check.STALL_LEASE, Severity.HINT, name, delays + ", so a failover begins after "
                     + Words.time(lease) + " instead of " + Words.time(Duration.ofMillis(host.usualLease())) + ".",

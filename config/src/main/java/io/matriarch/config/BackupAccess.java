@@ -42,10 +42,19 @@ public record BackupAccess(Optional<Secret> passphrase, boolean emptyPassphrase,
         this(passphrase, emptyPassphrase, credentials, program, options, copySpacePercent, Optional.empty());
     }
 
-    /** Checks whether these settings may name the repository from which the cluster has started. */
+    /** Checks whether these settings may name the repository from which the cluster has started. Reads no file. */
     public boolean isOrigin(BackupSettings settings) {
-        return origin.isPresent()
-                && BackupPlace.of(settings, this).mayBe(BackupPlace.of(origin.get().settings(), origin.get().access()));
+        return origin.isPresent() && BackupPlace.of(settings, this).mayBe(placeOfOrigin());
+    }
+
+    /** Also follows links and mounts. They can hang, so only a founding asks this. */
+    public boolean leadsToOrigin(BackupSettings settings) {
+        return isOrigin(settings)
+                || (origin.isPresent() && BackupPlace.of(settings, this).isSameDirectory(placeOfOrigin()));
+    }
+
+    private BackupPlace placeOfOrigin() {
+        return BackupPlace.of(origin.orElseThrow().settings(), origin.orElseThrow().access());
     }
 
     static BackupAccess read(Section top, Optional<BackupOrigin> origin) {

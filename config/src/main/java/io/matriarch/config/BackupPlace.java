@@ -39,9 +39,11 @@ record BackupPlace(String container, List<String> path, boolean isLocal) {
     }
 
     boolean mayBe(BackupPlace other) {
-        if (container.equals(other.container) && path.equals(other.path)) {
-            return true;
-        }
+        return container.equals(other.container) && path.equals(other.path);
+    }
+
+    /** Blocks while the mount of either hangs. */
+    boolean isSameDirectory(BackupPlace other) {
         try {
             return isLocal && other.isLocal && Files.isSameFile(directory(), other.directory());
         } catch (IOException | InvalidPathException e) {

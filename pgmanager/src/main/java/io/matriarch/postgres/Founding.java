@@ -134,7 +134,7 @@ public final class Founding {
             throw new OperationFailedException(String.join("; ", from.problems()));
         }
         for (Map<String, Object> dynamic : List.of(bootstrap.dcs(), settings().dynamic())) {
-            if (BackupSettings.of(dynamic).filter(settings().local().backup()::isOrigin).isPresent()) {
+            if (BackupSettings.of(dynamic).filter(settings().local().backup()::leadsToOrigin).isPresent()) {
                 throw new OperationFailedException(BackupOrigin.SHARED + "Name another in bootstrap.dcs.backup");
             }
         }

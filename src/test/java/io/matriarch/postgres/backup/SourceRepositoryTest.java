@@ -60,9 +60,17 @@ class SourceRepositoryTest {
                 "{azure: {account: a, container: c, endpoint: localhost}}"));
         assertFalse(isUsed("{sftp: {host: localhost, user: u, path: /b}}",
                 "{sftp: {host: 127.0.0.1, user: v, path: /b/.}}"));
+    }
+
+    /** Each command of pgBackRest asks the second question, and must not wait for the source's mount. */
+    @Test
+    void onlyAFoundingFollowsLinks() throws Exception {
         Path real = Files.createDirectory(temp.resolve("real"));
-        assertFalse(isUsed("{path: " + Files.createSymbolicLink(temp.resolve("link"), real) + "}",
-                "{path: " + real + "}"));
+        PgBackRestConfig config = config("{path: " + Files.createSymbolicLink(temp.resolve("link"), real) + "}",
+                "{path: " + real + "}");
+
+        assertTrue(config.access().leadsToOrigin(config.settings()));
+        assertFalse(config.isRefused());
     }
 
     @Test

@@ -41,11 +41,11 @@ restore() {
     sql "select pg_create_restore_point('$point')" >/dev/null
     sql "drop table $point"
     must 'the cluster is restored in a pod' matriarch restore --to "$point" --force
+    check 'the dropped table is back' soon prints precious sql "table $point"
     # Only what was acknowledged between the target and the start of the restored primary may be missing.
     started=$(sql 'select round(1e6 * extract(epoch from pg_postmaster_start_time()))')
     attempts | awk -v target="$target" -v started="$started" '$1 >= target && $2 < started { print $2 }' \
         >>"$work/given-up"
-    check 'the dropped table is back' soon prints precious sql "table $point"
     end_event 'a restore' works
     check 'the previous data is removed' soon matriarch restore finish --force
 }

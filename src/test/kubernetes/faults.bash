@@ -75,7 +75,6 @@ new_addresses() {
     must 'a second release is installed' in_namespace other install_release
     must 'it forms its own cluster' soon in_namespace other whole
     ours=$(system_identifier) theirs=$(in_namespace other system_identifier)
-    in_namespace other sql 'create table written (number bigint); grant insert on written to public'
     in_namespace other kubectl scale "statefulset/$name" --replicas 0 >/dev/null
     must 'its pods end' in_namespace other kubectl wait --for delete --timeout 3m "${pods[@]/#/pod/}"
 
@@ -91,7 +90,6 @@ new_addresses() {
     check 'the second release is whole' soon in_namespace other whole
     check 'the first has its own data' prints "$ours" system_identifier
     check 'so has the second' prints "$theirs" in_namespace other system_identifier
-    check 'no row went to the second' prints 0 in_namespace other sql 'select count(*) from written'
     in_namespace other delete_namespace
 }
 

@@ -55,6 +55,7 @@ class NewTablespacesTest {
         Path segment = Files.write(temp.resolve("fetched"), Arrays.copyOf(unknown.bytes(), WalImage.SEGMENT));
 
         assertRefused("unknown format", segment);
+        assertRefused("an empty segment", Files.write(segment, new byte[0]));
     }
 
     @Test

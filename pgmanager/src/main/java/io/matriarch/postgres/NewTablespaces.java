@@ -35,6 +35,9 @@ public final class NewTablespaces {
      * @throws IOException also if the format of the WAL is unknown
      */
     public List<Path> createdBy(Path segment) throws IOException {
+        if (Files.size(segment) == 0) {
+            throw new IOException("the archive has an empty segment of WAL. Set an earlier target");
+        }
         WalSegments copies = new WalSegments(scratch, Math.toIntExact(Files.size(segment)));
         Lsn start = WalSegments.addressOf(segment);
         Lsn before = new Lsn(start.value() - 1);

@@ -297,7 +297,8 @@ class ExaminationTest {
     @Test
     void noRemedyInAPodNeedsAHost() {
         Pattern ofHost = Pattern.compile("systemctl|journalctl|timedatectl|sysctl|modprobe|chmod|apt|sudo|ssh|firewall"
-                + "|matriarch (node|rotate|setup|tls)|(configuration|agent's|members') file|the file\\b|Install ");
+                + "|matriarch (node|rotate|setup|tls)|(configuration|agent's|members') file|the file\\b|Install "
+                + "|edit-config -p"); // the next helm upgrade would undo that
         // These need a service manager, which no pod has.
         Set<Check> impossible = Set.of(Check.POSTGRES_TWICE, Check.AUTO_RESTART, Check.REMOVE_IPC,
                 Check.SERVICE_LIMITED);

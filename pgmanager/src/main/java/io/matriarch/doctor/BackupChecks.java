@@ -50,7 +50,7 @@ final class BackupChecks {
                     .ifPresent(state -> amcheck(settings, state, found));
         }, () -> found.add(Check.BACKUP_CONFIG, Severity.CRITICAL, "No backups are taken, because the section backup of the dynamic configuration is invalid: "
                 + String.join("; ", DynamicCheck.broken(Map.of(), Map.of(BackupSettings.KEY, cluster.dynamic().get(BackupSettings.KEY)))) + ".",
-                Remedy.run("matriarch edit-config"))));
+                Remedy.run("matriarch edit-config").inPod(Chore.CHANGE_VALUES, "Correct backup"))));
     }
 
     /**

@@ -38,7 +38,7 @@ final class FailoverSlotChecks {
             found.add(Check.SLOTS_LOGICAL, Severity.WARNING, cluster.leader().orElseThrow(),
                     "The slots with failover = true (" + String.join(", ", slots) + ") are not copied, because "
                             + String.join(" and ", faults) + ". A switchover there fails, and a failover loses them.",
-                    Remedy.run("matriarch edit-config -p sync_replication_slots=on -p hot_standby_feedback=on"));
+                    Remedy.set("", "sync_replication_slots=on", "hot_standby_feedback=on"));
         } else if (StandbyCluster.of(cluster.dynamic()).isEmpty()) {
             cluster.view().members().values().forEach(member -> incompleteCopies(cluster, member, found));
         }

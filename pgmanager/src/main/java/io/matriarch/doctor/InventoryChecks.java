@@ -114,6 +114,7 @@ final class InventoryChecks {
                         + Words.bytes(stored) + ", and the WAL at least " + Words.bytes(wal) + ". Until backup.keep is"
                         + " set, no inherited backup and no WAL expires, so the repository keeps growing.",
                 Remedy.run("Choose the period that restores must cover, and see what that would remove",
-                        "matriarch edit-config -s backup.keep=" + daysForAll + "d --plan"));
+                        "matriarch edit-config -s backup.keep=" + daysForAll + "d --plan")
+                        .inPod(Chore.CHANGE_VALUES, "Set backup.keep to the period that restores must cover"));
     }
 }

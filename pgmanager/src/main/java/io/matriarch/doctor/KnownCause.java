@@ -81,7 +81,8 @@ public enum KnownCause {
             case FROM_BACKUP -> new Remedy.OfPod(Chore.CHANGE_VALUES, "correct cloneFrom");
             case LIBRARY -> new Remedy.OfPod(Chore.CHANGE_IMAGE, "stop preloading that library, or add it");
             case READ_ONLY -> new Remedy.OfPod(Chore.LOOK_AT_POD, "use a path on a writable volume");
-            case MEMORY, SEMAPHORES, NO_SPACE, OPEN_DATA, PORT, SENDERS, WAL_REMOVED -> null;
+            case MEMORY, SENDERS -> new Remedy.OfPod(Chore.CHANGE_VALUES, cure);
+            case SEMAPHORES, NO_SPACE, OPEN_DATA, PORT, WAL_REMOVED -> null;
         });
     }
 

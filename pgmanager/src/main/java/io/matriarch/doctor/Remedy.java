@@ -29,7 +29,8 @@ public record Remedy(String step, Optional<String> command, Optional<MemberName>
             "a majority of the etcd members is running, and that each node reaches it";
 
     /** The step for a silent agent in a pod. */
-    public static final String SILENT_POD = "Kubernetes restarts an agent that is down. See why it does not answer";
+    public static final String SILENT_POD = "Kubernetes restarts an agent that is down, unless its node is lost: for"
+            + " that, see kubernetes.md. See why it does not answer";
 
     /** Creates a remedy that fits a host and a pod. */
     public Remedy(String step, Optional<String> command, Optional<MemberName> node) {
@@ -65,6 +66,12 @@ public record Remedy(String step, Optional<String> command, Optional<MemberName>
 
     public Remedy on(MemberName member) {
         return new Remedy(step, command, Optional.of(member), ofPod);
+    }
+
+    /** Returns a remedy that sets parameters of PostgreSQL, each given as {@code name=value}. */
+    static Remedy set(String step, String... parameters) {
+        return run(step, "matriarch edit-config -p " + String.join(" -p ", parameters)).inPod(Chore.CHANGE_VALUES,
+                "Set " + String.join(", ", parameters) + " in postgresql.parameters");
     }
 
     /** Adds that a pod needs another command for the same step. */

@@ -180,7 +180,8 @@ final class ReplicationChecks {
 
     private static void few(MemberName member, String setting, long is, String why, long better, Findings found) {
         found.add(Check.SENDERS_FEW, Severity.WARNING, member, setting + " is " + is + ", but " + why + ".",
-                Remedy.run("matriarch edit-config -p " + setting + "=" + better + " && matriarch roll restart"));
+                Remedy.run("matriarch edit-config -p " + setting + "=" + better + " && matriarch roll restart")
+                        .inPod(Chore.CHANGE_VALUES, "Set " + setting + "=" + better + " in postgresql.parameters"));
     }
 
     private static void logical(ClusterFacts cluster, MemberName leader, ServerFacts primary, Findings found) {
@@ -197,7 +198,8 @@ final class ReplicationChecks {
         if ("off".equals(server.settings().get("data_checksums")) && "off".equals(server.settings().get("wal_log_hints"))) {
             found.add(Check.REWIND_IMPOSSIBLE, Severity.WARNING, name,
                     "After a failover, this member has to be reinitialized, because pg_rewind needs data checksums or wal_log_hints.",
-                    Remedy.run("matriarch edit-config -p wal_log_hints=on && matriarch roll restart " + Words.shell(cluster.cluster())));
+                    Remedy.run("matriarch edit-config -p wal_log_hints=on && matriarch roll restart "
+                            + Words.shell(cluster.cluster())).inPod(Chore.CHANGE_VALUES, "Turn wal_log_hints on"));
         }
     }
 

@@ -3,6 +3,7 @@ package io.matriarch.doctor;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.PostgresVersions;
 import io.matriarch.doctor.ServerFacts.Database;
+import io.matriarch.platform.Pod.Chore;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,7 +45,8 @@ final class ServerChecks {
             server.databases().forEach(database -> recorded(name, server, database, found));
             if (server.remoteClients() > 0 && server.number("tcp_keepalives_idle").filter(idle -> idle > LATE).isPresent()) {
                 found.add(Check.KEEPALIVE, Severity.HINT, name, "A client whose host has failed keeps its session and its locks for up to two hours.",
-                        Remedy.run("matriarch edit-config -p tcp_keepalives_idle=60 -p tcp_keepalives_interval=10 -p tcp_keepalives_count=3"));
+                        Remedy.set("", "tcp_keepalives_idle=60", "tcp_keepalives_interval=10",
+                                "tcp_keepalives_count=3"));
             }
         });
         cluster.primary().ifPresent(primary -> primary.databases().forEach(database -> age(cluster.leader().orElseThrow(), database, found)));
@@ -62,7 +64,7 @@ final class ServerChecks {
             found.add(Check.CONFIG_IGNORED, Severity.WARNING, name, "PostgreSQL rejects the name or value of " + names
                     + ", so the agent leaves that out of its configuration.",
                     Remedy.run("Correct or remove it in the member's file and reload, or with",
-                            "matriarch edit-config"));
+                            "matriarch edit-config").inPod(Chore.CHANGE_VALUES, "Correct or remove it"));
         }
     }
 

@@ -179,8 +179,8 @@ final class WalChecks {
             return Remedy.of("A limit that fits on each disk would invalidate a slot that retains "
                     + Words.bytes(needed) + ". Let its client catch up first, or enlarge the smallest WAL volume");
         }
-        return Remedy.run("Set a limit that fits on the disk",
-                "matriarch edit-config -p max_slot_wal_keep_size=" + ((Collections.min(capacities) >> 30) + 1) + "GB");
+        return Remedy.set("Set a limit that fits on the disk",
+                "max_slot_wal_keep_size=" + ((Collections.min(capacities) >> 30) + 1) + "GB");
     }
 
     /** Returns {@code max_slot_wal_keep_size} in bytes: negative for no limit, and 0 if it is unknown. */

@@ -121,7 +121,8 @@ podSecurityContext:
   fsGroup: 999
 # Time for the checkpoint, the hand-over and the shutdown.
 terminationGracePeriodSeconds: 600
-# Lets an upgrade replace pods although that costs the majority, as for the repair of a member that is down.
+# Lets an upgrade replace pods although that costs the majority, as for the repair of a member that is down,
+# and apply settings with which PostgreSQL is expected to fail.
 allowOutage: false
 clusterDomain: cluster.local
 

@@ -9,8 +9,11 @@ done
 
 # Before the members are ready, because a new parameter may be what a failed server needs.
 until [[ $(ctl show-config 2>/dev/null) == *synchronous_mode* ]]; do sleep 2; done
-retry 60 ctl edit-config --force -s "synchronous_mode=$MODE" -s "synchronous_mode_strict=$STRICT" \
-    -s "postgresql.parameters=$PARAMETERS" -s "postgresql.pg_hba=$HBA" -s "backup=$BACKUP"
+caution=()
+if [ "$ALLOW_OUTAGE" = false ]; then caution=(--refuse-hazards); fi
+retry 60 ctl edit-config --force "${caution[@]}" -s "synchronous_mode=$MODE" -s "synchronous_mode_strict=$STRICT" \
+    -s "postgresql.parameters=$PARAMETERS" -s "postgresql.pg_hba=$HBA" -s "backup=$BACKUP" \
+    || die "The settings were not applied. Correct the values, or overrule a predicted failure with allowOutage=true."
 
 for ((member = 0; member < MEMBERS; member++)); do
     echo "Waiting until $NAME-$member is ready"

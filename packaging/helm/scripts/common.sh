@@ -12,10 +12,10 @@ get() { curl -s -m 5 --cacert "$PGSSLROOTCERT" "${@:3}" "https://$NAME-$1.$DOMAI
 passes() { get "$1" "$2" -f -o /dev/null; }
 is_current() { [[ $(get "$1" patroni) == *"\"$REVISION\""* ]]; }
 
-retry() { # seconds, command
+retry() { # seconds, command; its exit code 2 is final
     local end=$((SECONDS + $1))
     until "${@:2}"; do
-        ((SECONDS < end)) || return 1
+        (($? != 2 && SECONDS < end)) || return 1
         sleep 2
     done
 }

@@ -31,7 +31,7 @@ spec:
 {{- include "matriarch.job" (dict "chart" . "script" "apply" "hooks" "post-install,post-upgrade,post-rollback"
   "seconds" 86400
   "secrets" (set (omit $inUse "passphrase") "next-passwords" .Values.passwords.nextSecret)
-  "variables" (dict "REVISION" (include "matriarch.revision" .)
+  "variables" (dict "REVISION" (include "matriarch.revision" .) "ALLOW_OUTAGE" .Values.allowOutage
     "APP_USER" .Values.app.user "APP_DATABASE" .Values.app.database
     "MODE" (toJson $dynamic.synchronous_mode) "STRICT" $dynamic.synchronous_mode_strict
     "PARAMETERS" (toJson $dynamic.postgresql.parameters) "HBA" (toJson $dynamic.postgresql.pg_hba)

@@ -52,6 +52,24 @@ rolling_update() {
             --command "select current_setting('max_connections'), current_setting('work_mem')"
     done
     check 'the passwords, CAs and certificates are the same' prints "$secrets" secrets
+    check 'a setting with which no server starts is refused' refuses "$name-apply" \
+        upgrade_release --set postgresql.parameters.shared_buffers=900GB
+    check 'with the reason' says 'NOT START' kubectl logs "job/$name-apply"
+    check 'and is not stored' prints 0 sql "select count(*) from pg_file_settings where setting = '900GB'"
+    must 'the next upgrade succeeds' upgrade_release
+}
+
+served_certificate() { in_pod "$(primary)" openssl s_client -starttls postgres -connect localhost:5432 | openssl x509; }
+
+new_certificates() {
+    local before
+    begin_event
+    before=$(served_certificate)
+    kubectl delete secret "$name-tls" "$name-raft-tls" >/dev/null
+    must 'helm upgrade issues new ones' upgrade_release --set-string "podAnnotations.renewed=$(now)"
+    end_event 'new certificates' '2.5 s for each hand-over'
+    check 'the primary serves another' test "$(served_certificate)" != "$before"
+    check 'which is that of the Secret' prints "$(secret "$name-tls" 'tls\.crt' | openssl x509)" served_certificate
 }
 
 reinstall() {

@@ -80,6 +80,16 @@ class ConfigHazardsTest {
     }
 
     @Test
+    void theJobOfTheChartStoresOnlyAHarmlessChange() {
+        assertEquals(2, world.run("", "edit-config", "--force", "--refuse-hazards", "-p", "shared_buffers=900GB"));
+        assertHas("Nothing was changed: PostgreSQL may NOT START", world.err());
+        assertEquals(List.of(), world.writes);
+
+        assertEquals(0, world.run("", "edit-config", "--force", "--refuse-hazards", "-p", "shared_buffers=1GB"));
+        assertEquals("Configuration changed", world.lastLine());
+    }
+
+    @Test
     void aLockoutIsFoundWithoutTheMembers() {
         world.apiDown = true;
         assertHas("host replication USER 10.0.0.1/32 METHOD", hba(SHOP));

@@ -57,6 +57,10 @@ final class EditConfigCommand extends ClusterCommand implements Callable<Integer
     @Option(names = "--force", description = "Do not prompt.")
     private boolean force;
 
+    /** For the Helm chart, whose Job has nobody who reads a warning. */
+    @Option(names = "--refuse-hazards", hidden = true)
+    private boolean refusesHazards;
+
     @ArgGroup(exclusive = false)
     private PlanOption plan;
 
@@ -112,7 +116,11 @@ final class EditConfigCommand extends ClusterCommand implements Callable<Integer
         remarks(changed).stream().filter(remark -> !known.contains(remark)).forEach(terminal::warning);
         BackupExpiry.ofChange(view, changed, root.context().clock().instant()).ifPresent(terminal::warning);
         Map<MemberName, MemberFacts> facts = OverriddenChanges.ask(session, view, changed);
-        ConfigHazards.of(view, changed, facts).forEach(terminal::warning);
+        List<String> hazards = ConfigHazards.of(view, changed, facts);
+        if (refusesHazards && !hazards.isEmpty()) {
+            throw new UsageError(REFUSAL + String.join(" ", hazards));
+        }
+        hazards.forEach(terminal::warning);
         boolean inputUsed = apply.or(() -> replace).filter(STANDARD_INPUT::equals).isPresent()
                 || replace.filter(STANDARD_INPUT::equals).isPresent();
         if (inputUsed && !force) {

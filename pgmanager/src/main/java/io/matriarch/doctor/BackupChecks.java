@@ -68,7 +68,8 @@ final class BackupChecks {
                 Severity.CRITICAL, member.name(), "The store refuses to write the key backup (" + reason
                         + "), so the backups are not listed there, and matriarch restore cannot choose one.",
                 Remedy.run("If the store is full, delete the keys of other clients. If the request is too large, take"
-                        + " backups less often or keep fewer", "matriarch edit-config")));
+                        + " backups less often or keep fewer", "matriarch edit-config")
+                        .inPod(Chore.CHANGE_VALUES, "Take backups less often, or keep fewer")));
     }
 
     private static void repository(ClusterFacts cluster, BackupSettings settings, MemberName name, Fault fault, Findings found) {

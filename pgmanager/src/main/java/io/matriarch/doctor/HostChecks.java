@@ -126,7 +126,8 @@ final class HostChecks {
         if (host.memory() > 0 && buffers + sessions > host.memory()) {
             found.add(Check.MEMORY, Severity.WARNING, name, "PostgreSQL may run out of memory: shared_buffers plus one work_mem for each of max_connections is "
                     + Words.bytes(buffers + sessions) + ", but the machine has " + Words.bytes(host.memory()) + ".",
-                    Remedy.set("Lower work_mem or max_connections", "work_mem=4MB"));
+                    Remedy.set("Lower work_mem or max_connections", "work_mem=4MB").inPod(Chore.CHANGE_VALUES,
+                            "Lower work_mem or max_connections, or raise the memory limit"));
         }
         if (buffers >= LARGE && host.hugePages() == 0) {
             found.add(Check.HUGE_PAGES, Severity.HINT, name, "shared_buffers is " + Words.bytes(buffers) + ", and no huge pages are reserved for it.",

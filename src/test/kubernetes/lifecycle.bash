@@ -59,7 +59,9 @@ rolling_update() {
     must 'the next upgrade succeeds' upgrade_release
 }
 
-served_certificate() { in_pod "$(primary)" openssl s_client -starttls postgres -connect localhost:5432 | openssl x509; }
+served_certificate() {
+    in_pod "$(primary)" openssl s_client -starttls postgres -connect localhost:5432 2>/dev/null | openssl x509
+}
 
 new_certificates() {
     local before

@@ -1,0 +1,136 @@
+package io.matriarch.chaos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.matriarch.harness.Needs;
+import io.matriarch.harness.Program;
+import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.users.Await;
+import io.matriarch.users.Server;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Hours without a fault: the default lease, TLS, backups, slots and a changing load, with regular switchovers. The
+ * primary changes at no other time, no row is lost, and no agent grows. Runs only by name.
+ */
+@Needs({Program.POSTGRES, Program.IP, Program.NFT, Program.PGBACKREST, Program.RCLONE})
+@Timeout(value = 7, unit = TimeUnit.DAYS) // the length is open; each wait has its own timeout
+class SoakBenchmark {
+
+    private static final int ROUNDS = Integer.getInteger("matriarch.soak.rounds", 12);
+    private static final Duration ROUND = Duration.ofSeconds(Integer.getInteger("matriarch.soak.seconds", 600));
+    private static final Duration STEP = Duration.ofSeconds(2);
+    private static final int BUSY_SESSIONS = 8;
+    private static final String BUSY_QUERY = "do $$ begin while clock_timestamp() < now() + interval '"
+            + STEP.toSeconds() + " s' loop perform md5(random()::text); end loop; end $$";
+
+    /** Each lasts for an equal part of a round. */
+    private enum Load { NONE, SINGLE_ROWS, BATCHES, BUSY_QUERIES, BACKUP }
+
+    private final Map<Node, List<Footprint>> footprints = new LinkedHashMap<>();
+    private ChaosCluster cluster;
+
+    @Test
+    void onlySwitchoversChangeThePrimaryAndNothingGrows() throws Exception {
+        assumeTrue(ServerAccount.isRoot(), "needs root for network namespaces");
+        try (ChaosCluster started = new ChaosCluster(Mode.QUORUM, Options.fromProperties().excluding("tuning"))) {
+            cluster = started;
+            try {
+                cluster.start();
+                inspect();
+                for (int round = 1; round <= ROUNDS; round++) {
+                    play(round);
+                }
+                assertNoGrowth();
+            } catch (AssertionError | RuntimeException e) {
+                cluster.keepEvidence(cluster.options().keep().resolve("soak"));
+                throw e;
+            }
+        }
+    }
+
+    private void play(int round) throws IOException {
+        Outage calm = new Outage(cluster);
+        for (Load load : Load.values()) {
+            apply(load);
+        }
+        calm.endsInPlace("round " + round + " with its pause of the clients");
+
+        List<Node> nodes = cluster.nodes();
+        Node next = nodes.get((nodes.indexOf(primary()) + 1) % nodes.size());
+        Outage switchover = new Outage(cluster);
+        succeed("switchover", "--force", "--candidate", next.name());
+        switchover.endsWithSuccessor("switchover " + round);
+        inspect();
+        assertEquals(round + 1, cluster.timeline().events().stream()
+                .filter(event -> event.moment() == Moment.FIRST_COMMIT).count(), "primaries");
+    }
+
+    private void apply(Load load) throws IOException {
+        long end = System.nanoTime() + ROUND.dividedBy(Load.values().length).toNanos();
+        if (load == Load.NONE) {
+            cluster.clients().pause();
+        } else if (load == Load.BACKUP) {
+            succeed("backup", "now");
+        }
+        do {
+            if (load == Load.BATCHES) {
+                cluster.clients().batch(primary(), Clients.STOCK_ROWS);
+            } else if (load == Load.BUSY_QUERIES) {
+                for (int i = 0; i < BUSY_SESSIONS; i++) {
+                    Clients.background(this::compute);
+                }
+            }
+            Await.pause(STEP.toMillis());
+            for (Node node : cluster.nodes()) {
+                footprints.computeIfAbsent(node, any -> new ArrayList<>()).add(Footprint.of(node.agent().get(0)));
+            }
+        } while (System.nanoTime() - end < 0);
+        cluster.clients().resume();
+    }
+
+    private void compute() {
+        try (Server session = new Server(primary().host(), ChaosPlan.POSTGRES_PORT, Clients.APP)) {
+            session.execute(BUSY_QUERY).ifPresent(error -> cluster.timeline().note("a busy query failed: " + error));
+        }
+    }
+
+    private Node primary() {
+        return cluster.node(cluster.clients().lastPrimary());
+    }
+
+    private void succeed(String... words) {
+        String result = cluster.command(primary(), words);
+        assertTrue(result.matches("(?s)0\\b.*"), result);
+    }
+
+    private void inspect() {
+        assertEquals(List.of(), new Inspection(cluster, Inspection.TIMEOUT).all(System.nanoTime(), false));
+    }
+
+    /** Compares the last quarter with the second. In the first, each agent gets to know each role. */
+    private void assertNoGrowth() {
+        List<String> grown = new ArrayList<>();
+        footprints.forEach((node, samples) -> {
+            List<Footprint> quarters = new ArrayList<>();
+            for (int i = 0; i < 4; i++) {
+                quarters.add(Footprint.floor(samples.subList(i * samples.size() / 4, (i + 1) * samples.size() / 4)));
+            }
+            System.out.println("footprint: " + node.name() + " by quarters: " + quarters);
+            if (quarters.get(3).exceeds(quarters.get(1))) {
+                grown.add(node.name());
+            }
+        });
+        assertEquals(List.of(), grown, "agents that have grown");
+    }
+}

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 /** What {@code POST /restart} to some members, one after the other, would do. Pure. */
 public final class RestartPlan {
 
-    /** For how long a restarted primary takes no writes, as measured: packaging/docs/measured.md. */
+    /** For how long a restarted primary takes no writes, as measured: packaging/docs/benchmarks.md. */
     private static final Duration RESTART = Duration.ofMillis(300);
     private static final String SKIPPED = "restart conditions are not satisfied";
 

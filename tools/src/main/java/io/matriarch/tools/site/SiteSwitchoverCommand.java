@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
     "Run it at the site that is primary. No commit is lost. If it is interrupted, run it again."},
         footer = "%nExample: ${COMMAND-FULL-NAME} --to https://198.51.100.11:8008 --plan")
 public final class SiteSwitchoverCommand implements Callable<Integer> {
-    /** From the last write at one site to the first at the other, as measured: packaging/docs/measured.md. */
+    /** From the last write at one site to the first at the other, as measured: packaging/docs/benchmarks.md. */
     private static final Duration WITHOUT_WRITES = Duration.ofSeconds(3);
 
     private final Invocation root;

@@ -51,6 +51,7 @@ jobs:
           check packaging/helm/Chart.yaml "$(sed -n 's/^version: //p' packaging/helm/Chart.yaml)"
           exit "$status"
       # With Debian's runtime, the packages would need a newer glibc than RHEL 8 has.
+      # The runner's own Temurin 25, with which jlink is reported to fail, is not visible in the container.
       - uses: actions/setup-java@v5
         with:
           distribution: temurin

@@ -65,7 +65,7 @@ class TidyTest {
                     "tools.deploy", "tools.deploy.clients", "tools.deploy.migration", "tools.deploy.nodes",
                     "tools.deploy.rotation", "tools.deploy.setup",
                     "tools.report", "tools.bench.size", "rest.console", "rest", "raft", "etcd", "dcs",
-                    "store", "cluster", "config")),
+                    "tools.bench.headline", "store", "cluster", "config")),
             Map.entry("tools.cli", Set.of("identity", "tools.setup", "cluster", "config", "dcs", "doctor", "raft",
                     "rest", "store", "tls", "platform")),
             Map.entry("tools.gate", Set.of("site", "tools.cli", "doctor", "dcs", "store", "cluster", "config")),
@@ -99,6 +99,7 @@ class TidyTest {
                     "doctor", "explain", "rest", "tls", "platform")),
             Map.entry("tools.bench", Set.of("platform", "tools.drill", "config")),
             Map.entry("tools.bench.size", Set.of("tools.bench", "tools.drill", "config")),
+            Map.entry("tools.bench.headline", Set.of("tools.bench", "tools.drill", "cluster", "config")),
             Map.entry("tools.roll", Set.of("tools.cli", "doctor", "rest", "raft", "dcs", "store", "cluster", "config")),
             Map.entry("tools.setup", Set.of("platform", "config")),
             Map.entry("tools.migrate", Set.of("identity", "tools.cli", "postgres", "ha", "tls", "dcs", "store",
@@ -118,10 +119,11 @@ class TidyTest {
     private static final Set<String> POSTGRES_ENTRY_POINTS = Set.of("LocalPostgres", "UnledStart");
 
     /** These packages are built into a jar of their own. */
-    private static final Set<String> DRILLS = Set.of("tools.bench", "tools.bench.size", "tools.drill");
+    private static final Set<String> DRILLS =
+            Set.of("tools.bench", "tools.bench.size", "tools.bench.headline", "tools.drill");
     private static final Set<String> DRILL_COMMANDS =
             Set.of("BenchCommand", "DemoCommand", "GamedayCommand", "DrillGround", "Foresight", "StarvationOptions",
-                    "SizeOptions");
+                    "SizeOptions", "HeadlineOptions", "HeadlineRun");
 
     private static final Set<String> PURE =
             Set.of("pressure", "backup", "cluster", "store", "ha", "doctor", "explain", "site");

@@ -46,6 +46,15 @@ class BenchCommandTest {
         assertTrue(world.err().contains(error), world::err);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"tick --chart a.svg|only with bench headline",
+        "headline --warm-up -1|--warm-up must be at least 0", "headline --chart /nonexistent/a.svg|cannot be written",
+        "headline --chart /|cannot be written", "headline --network-result a.json|is for internal use"})
+    void anImpossibleHeadlineIsRefused(String arguments, String error) {
+        assertEquals(2, world.run("", ("bench " + arguments).split(" ", -1)));
+        assertTrue(world.err().contains(error), world::err);
+    }
+
     @Test
     void anImpossibleNetworkIsRefused() {
         assertEquals(2, world.run("", "bench", "network", "--loss", "1,100"));

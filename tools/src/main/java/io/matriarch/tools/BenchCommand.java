@@ -27,6 +27,7 @@ import io.matriarch.tools.bench.StoreBench;
 import io.matriarch.tools.bench.TickBench;
 import io.matriarch.tools.bench.Trouble;
 import io.matriarch.tools.bench.VersionBench;
+import io.matriarch.tools.bench.headline.HeadlinePlan;
 import io.matriarch.tools.bench.size.SizeBench;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.Invocation;
@@ -77,7 +78,8 @@ import picocli.CommandLine.Spec;
             "router: pgbench -S directly, and through the router, HAProxy and PgBouncer. Needs root.",
             "clients: errors and waits of 16 clients in switchovers and rolls, through the router and HAProxy. Needs root.",
             "size: leader changes, idle CPU time and commands in a cluster that is large or old in one dimension.",
-            "plan: the predictions for twenty switchovers and lost primaries, compared with the results."},
+            "plan: the predictions for twenty switchovers and lost primaries, compared with the results.",
+            "headline: failovers, an interruption, overload and idle costs beside Patroni, as Markdown. Needs root."},
         footer = "%nExample: ${COMMAND-FULL-NAME} load --against patroni --phase busy,stall")
 final class BenchCommand implements Callable<Integer> {
 
@@ -93,19 +95,21 @@ final class BenchCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Parameters(paramLabel = "WHAT", description = "What to measure: store, tick, probe, version, console, failover,"
-            + " load, network, router, clients, size or plan.")
+            + " load, network, router, clients, size, plan or headline.")
     private String what;
 
     @Option(names = "--seconds", paramLabel = "N", description = "Length of a run. Default: 3 for store and router, 300 for version and each phase of load,"
-            + " 3600 for all phases of network together, otherwise 60.")
+            + " 3600 for all phases of network together, 30 for each starved phase of headline, otherwise 60.")
     private Optional<Integer> seconds = Optional.empty();
 
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = {"store, router: the number of runs of each workload; 5 by default.",
-        "failover, size: how often each fault is injected; 5 by default, and 3 for size."})
+        "failover, size: how often each fault is injected; 5 by default, and 3 for size.",
+        "headline: the number of trials behind each median; 3 by default."})
     private int rounds;
 
     @Option(names = "--wal", paramLabel = "MB", defaultValue = "0", description = {"failover: measure a working database, with this much WAL since the last",
-        "checkpoint at each crash, and with clients that delay switchovers. Default: an idle one."})
+        "checkpoint at each crash, and with clients that delay switchovers. Default: an idle one.",
+        "headline: the WAL at each crash; " + HeadlineOptions.WAL + " by default."})
     private int wal;
 
     @Option(names = "--switchovers", paramLabel = "N", defaultValue = "20", description = "clients: switchovers for each row of the table; 20 by default.")
@@ -128,7 +132,7 @@ final class BenchCommand implements Callable<Integer> {
     private long puts;
 
     @Option(names = "--etcd", paramLabel = "FILE", defaultValue = "/usr/bin/etcd",
-            description = "store, failover, load, network: the etcd binary; /usr/bin/etcd by default.")
+            description = "store, failover, load, network, headline: the etcd binary; /usr/bin/etcd by default.")
     private Path etcd;
 
     @Option(names = "--against", paramLabel = "PRODUCT",
@@ -139,7 +143,7 @@ final class BenchCommand implements Callable<Integer> {
     private Optional<Path> beside = Optional.empty();
 
     @Option(names = "--patroni", paramLabel = "FILE", defaultValue = "/usr/bin/patroni",
-            description = "failover, load, network: the patroni executable; /usr/bin/patroni by default.")
+            description = "failover, load, network, headline: the patroni executable; /usr/bin/patroni by default.")
     private Path patroni;
 
     @Option(names = "--phase", paramLabel = "PHASE", split = ",", description = {"load: the phases to run, in order:",
@@ -152,6 +156,9 @@ final class BenchCommand implements Callable<Integer> {
 
     @Mixin
     private SizeOptions sizes = new SizeOptions();
+
+    @Mixin
+    private HeadlineOptions headline = new HeadlineOptions();
 
     @Option(names = "--fault", paramLabel = "FAULT", split = ",", description = {
         "network: the faults, each with a phase for each round trip: none, leader (the Raft leader is cut off),",
@@ -172,7 +179,7 @@ final class BenchCommand implements Callable<Integer> {
 
     @Option(names = "--mode", paramLabel = "MODE", defaultValue = "SYNC",
             description = "failover, load, network, clients, size: how the clusters replicate, async, sync or quorum"
-                    + " (synchronous_mode off, on, quorum); sync by default.")
+                    + " (synchronous_mode off, on, quorum); sync by default. headline: the same, for its failovers.")
     private Replication mode;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "The directory for the data. Default: a temporary directory, deleted afterwards.")
@@ -190,6 +197,7 @@ final class BenchCommand implements Callable<Integer> {
         Narrator narrator = new Narrator(root.context().terminal());
         List<Starvation> starved = starvation.phases(what, spec.commandLine().getParseResult());
         sizes.checkFor(what);
+        headline.checkFor(what);
         return switch (what) {
             case "store" -> store(narrator);
             case "tick" -> onCluster(narrator, TickBench.MEMBERS, cluster -> new TickBench(cluster, narrator::say).run(seconds.orElse(60)));
@@ -202,9 +210,10 @@ final class BenchCommand implements Callable<Integer> {
             case "router" -> router(narrator);
             case "clients" -> clients(narrator);
             case "size" -> size(narrator);
+            case "headline" -> headline(narrator);
             case "plan" -> onCluster(narrator, PlanBench.MEMBERS, cluster -> new PlanBench(cluster, new Foresight(), narrator::text).run(PLANS));
             default -> throw new UsageError("'" + what + "' is not a benchmark; choose one of: store, tick, probe, version, console, failover, load, router,"
-                    + " network, clients, size, plan.");
+                    + " network, clients, size, plan, headline.");
         };
     }
 
@@ -240,6 +249,20 @@ final class BenchCommand implements Callable<Integer> {
             report(narrator, () -> bench.run(clusters, narrator::step), bench::table);
             return bench.hasPassed() ? 0 : 1;
         });
+    }
+
+    private int headline(Narrator narrator) {
+        HeadlinePlan plan = headline.plan(spec.commandLine().getParseResult(), mode);
+        try {
+            HeadlineRun run = new HeadlineRun(narrator, home(), dir, PatroniPrograms.at(patroni, etcd));
+            if (headline.networkResult().isPresent()) {
+                return run.interruptInSandbox(headline.networkResult().get());
+            }
+            String version = String.join(" ", spec.root().version()).replaceFirst("^\\S+ ", "");
+            return run.measure(plan, version, headline.chart());
+        } catch (BenchException | DrillException e) {
+            return narrator.failed(e);
+        }
     }
 
     private int network(Narrator narrator) {

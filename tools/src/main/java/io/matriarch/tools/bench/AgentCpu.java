@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Sums the CPU time of all processes of some nodes except PostgreSQL's: agents and guards, or Patroni and etcd. */
 @Internal
@@ -42,6 +43,11 @@ public final class AgentCpu {
     /** Returns the mean use of a node up to the last sample. */
     public double coresPerNode(long elapsedNanos) {
         return sum().minus(before).toNanos() / (double) elapsedNanos / nodes.size();
+    }
+
+    /** Returns the processes that were counted; some may have exited. */
+    public Set<Long> processes() {
+        return Set.copyOf(used.keySet());
     }
 
     private Duration sum() {

@@ -18,6 +18,10 @@ import java.util.stream.Stream;
 /** The same faults on the clusters of several products, each under the same writer. All run at once; one at a time has a fault. One thread. */
 public final class FailoverBench {
 
+    public static final String SWITCHOVER = "switchover";
+    public static final String POSTMASTER_KILLED = "postmaster killed";
+    public static final String NODE_KILLED = "node killed";
+
     private static final Duration PATIENCE = Duration.ofMinutes(15);
     /** The {@code loop_wait} of the clusters. */
     private static final Duration LOOP_WAIT = Duration.ofSeconds(10);
@@ -53,6 +57,15 @@ public final class FailoverBench {
 
     /** As {@link #run(int)}. With more than 0 megabytes of WAL the database is a {@link WorkingDatabase}, which has further faults. */
     public void run(int rounds, int walMegabytes) {
+        run(rounds, walMegabytes, walMegabytes > 0);
+    }
+
+    /** As {@link #run(int, int)}, without the further faults. */
+    public void runBasicFaults(int rounds, int walMegabytes) {
+        run(rounds, walMegabytes, false);
+    }
+
+    private void run(int rounds, int walMegabytes, boolean furtherFaults) {
         megabytes = walMegabytes;
         try {
             clusters.values().stream().filter(cluster -> megabytes > 0).forEach(cluster -> new WorkingDatabase(cluster, megabytes).configure());
@@ -61,16 +74,16 @@ public final class FailoverBench {
             for (int round = 0; round < rounds; round++) {
                 // The offset spreads crashes over an agent's loop: right after a recovery each would meet the same moment of it.
                 Duration offset = LOOP_WAIT.multipliedBy(round).dividedBy(rounds);
-                play("switchover", Duration.ZERO, this::checkpoint, each -> each.switchOver(candidate(each.cluster())));
-                if (megabytes > 0) {
+                play(SWITCHOVER, Duration.ZERO, this::checkpoint, each -> each.switchOver(candidate(each.cluster())));
+                if (furtherFaults) {
                     obstruct("switchover, third member silent", (database, primary, candidate) -> WorkingDatabase.silence(database.cluster().agents().stream()
                             .filter(agent -> !agent.equals(primary) && !agent.equals(candidate)).findFirst().orElseThrow()));
                     obstruct("switchover, late logical consumer", (database, primary, candidate) -> database.lateConsumer(primary));
                     obstruct("switchover, replay blocked", (database, primary, candidate) -> database.report(primary, candidate, PATIENCE));
                     play("backend killed", offset, this::prepareCrash, ObservedCluster::loseBackend);
                 }
-                play("postmaster killed", offset, this::prepareCrash, ObservedCluster::losePostmaster);
-                play("node killed", offset, this::writeWal, each -> {
+                play(POSTMASTER_KILLED, offset, this::prepareCrash, ObservedCluster::losePostmaster);
+                play(NODE_KILLED, offset, this::writeWal, each -> {
                     long started = each.loseNode();
                     each.cluster().awaitStreaming(each.cluster().agents().size() - 1, PATIENCE);
                     rejoins.computeIfAbsent(each.product(), product -> new ArrayList<>()).add((System.nanoTime() - started) / 1e9);
@@ -85,6 +98,16 @@ public final class FailoverBench {
     public String table() {
         return costs.isEmpty() ? "" : FaultCost.table(costs) + rejoins.entrySet().stream().map(entry -> "\n" + entry.getKey()
                 + ": a killed node has caught up " + FaultCost.text(FigureTable.median(entry.getValue())) + " after its start (median)").collect(Collectors.joining());
+    }
+
+    /** Returns each fault that was measured so far. */
+    public List<FaultCost> costs() {
+        return List.copyOf(costs);
+    }
+
+    /** Returns the seconds that each killed node of a product took to catch up. */
+    public List<Double> rejoins(String product) {
+        return List.copyOf(rejoins.getOrDefault(product, List.of()));
     }
 
     private interface Obstacle {

@@ -1,5 +1,6 @@
 package io.matriarch.tools.bench;
 
+import io.matriarch.config.Internal;
 import io.matriarch.tools.drill.FigureTable;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,7 +19,8 @@ import java.util.stream.Collectors;
  * @param retries that found no primary
  * @param lost    acknowledged rows that the primary does not have afterwards
  */
-record FaultCost(String fault, String product, double seconds, long writes, long retries, long lost) {
+@Internal
+public record FaultCost(String fault, String product, double seconds, long writes, long retries, long lost) {
 
     /** One line for each fault and product. The ratio is the median of a product over that of the first one; counts are sums. */
     static String table(List<FaultCost> costs) {

@@ -81,6 +81,11 @@ public final class NetworkBench {
         return totals.isEmpty() ? "" : FigureTable.aligned(rows);
     }
 
+    /** Returns the totals so far, by product. */
+    public Map<String, NetworkCost> totals() {
+        return Map.copyOf(totals);
+    }
+
     private void start(String product, LocalCluster cluster) {
         cluster.agents().forEach(NetworkBench::keepSharedMemoryInSandbox);
         ObservedCluster started = new ObservedCluster(product, cluster);

@@ -1,5 +1,6 @@
 package io.matriarch.tools.bench;
 
+import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,8 +13,9 @@ import java.util.stream.Stream;
  * @param withoutWrites the sum of all gaps of a second or more
  * @param excess        the most by which an outage exceeded its interruption; empty without interruptions
  */
-record NetworkCost(int faults, int failovers, int killed, long lostRows, Duration withoutWrites, Duration longest,
-                   Optional<Duration> excess) {
+@Internal
+public record NetworkCost(int faults, int failovers, int killed, long lostRows, Duration withoutWrites,
+                          Duration longest, Optional<Duration> excess) {
 
     static final List<String> HEADINGS = List.of("phase", "product", "faults", "failovers", "killed servers",
             "lost rows", "without writes", "longest gap", "worst excess");

@@ -29,7 +29,7 @@ import java.util.function.Function;
 @Internal
 public final class StarvationBench {
 
-    private static final String RIVAL = "patroni";
+    public static final String RIVAL = "patroni";
     private static final Duration LEAST_SETTLING = Duration.ofSeconds(10);
 
     private final Plan plan;
@@ -37,6 +37,7 @@ public final class StarvationBench {
     private final Consumer<String> narration;
     private final List<LimitedNodes> limits = new CopyOnWriteArrayList<>();
     private final StringBuilder table = new StringBuilder();
+    private final Map<String, StarvationOutcome> latest = new LinkedHashMap<>();
 
     /**
      * What to measure.
@@ -81,6 +82,11 @@ public final class StarvationBench {
         return table.toString();
     }
 
+    /** Returns the last outcome of each product that has one. */
+    public Map<String, StarvationOutcome> latestOutcomes() {
+        return Map.copyOf(latest);
+    }
+
     private boolean passes(Starvation phase) {
         Map<String, StarvedCluster> running = new LinkedHashMap<>();
         try {
@@ -120,6 +126,7 @@ public final class StarvationBench {
 
     private StarvationOutcome report(Starvation phase, String product, Map<String, StarvedCluster> running) {
         StarvationOutcome outcome = running.get(product).outcome();
+        latest.put(product, outcome);
         table.append(String.format(Locale.ROOT, "%-8s %-10s %s%n", phase, product, outcome));
         say(phase, product, outcome.toString());
         return outcome;

@@ -1,5 +1,6 @@
 package io.matriarch.tools.bench;
 
+import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -10,7 +11,8 @@ import java.util.Optional;
  * @param cores the mean CPU use of a starved node, without PostgreSQL
  * @param whole whether all replicas streamed afterwards
  */
-record StarvationOutcome(Primary primary, Duration longestGap, Optional<Integer> lostCommits, double cores,
+@Internal
+public record StarvationOutcome(Primary primary, Duration longestGap, Optional<Integer> lostCommits, double cores,
         Optional<Duration> leaseBefore, Optional<Duration> leaseAfter, Optional<Duration> recovery,
         int failedQueries, boolean whole) {
 
@@ -25,6 +27,10 @@ record StarvationOutcome(Primary primary, Duration longestGap, Optional<Integer>
         Primary(String text) {
             this.text = text;
         }
+    }
+
+    public boolean keptPrimary() {
+        return primary == Primary.KEPT;
     }
 
     /** A lost primary is accepted only if the other product lost its own, and the cluster recovered. */

@@ -1,0 +1,126 @@
+package io.matriarch.tools.bench.headline;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.matriarch.tools.bench.NetworkCost;
+import io.matriarch.tools.bench.headline.HeadlinePlan.Part;
+import io.matriarch.tools.drill.Replication;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.IntStream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.w3c.dom.Document;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+import org.xml.sax.InputSource;
+
+/** The table and the chart of {@code bench headline}. */
+class HeadlineOutputTest {
+
+    @Test
+    void aRowHasMediansAndTheSumOfLostRows() {
+        List<String> lines = MarkdownTable.lines("here", results(3,
+                kill(Product.MATRIARCH, 9, 0), kill(Product.MATRIARCH, 2.5, 0), kill(Product.MATRIARCH, 2, 0),
+                kill(Product.PATRONI, 33.4, 1), kill(Product.PATRONI, 30, 2), kill(Product.PATRONI, 40, 0)));
+        assertEquals("here", lines.get(0));
+        assertEquals("| Primary's node killed | Time without writes | 2.5 s | 33 s | 0 / 3 |", lines.get(4));
+    }
+
+    @Test
+    void whatIsMissingIsNeverShownAsZero() {
+        List<String> lines = MarkdownTable.lines("here", results(3, kill(Product.MATRIARCH, 0.456, 0)));
+        assertEquals("| Primary's node killed | Time without writes | 0.46 s (1 of 3 rounds) | unknown | 0 / unknown |",
+                lines.get(4));
+        assertTrue(lines.contains("| Idle memory per node | Memory (PSS) | unknown | unknown |  |"), lines::toString);
+    }
+
+    @Test
+    void rowsThatWereNotCountedAreNotTakenForKept() {
+        Sample uncounted = Sample.of(Row.NODE_KILLED, Product.PATRONI, 1);
+        assertEquals("unknown",
+                results(2, uncounted, kill(Product.PATRONI, 1, 0)).lostRows(Row.NODE_KILLED, Product.PATRONI));
+        assertEquals("at least 4",
+                results(2, uncounted, kill(Product.PATRONI, 1, 4)).lostRows(Row.NODE_KILLED, Product.PATRONI));
+    }
+
+    @Test
+    void theNotesHaveTheConditionsAndNeedlessFailovers() {
+        String notes = String.join("\n",
+                results(1, new Sample(Row.STARVED_IDLE, Product.MATRIARCH, 7, OptionalLong.of(0), true)).notes());
+        for (String fact : List.of("Medians of 1 round;", "sync replication, one writer, 200 MB", "warm-up of 60 s",
+                "within 30 s", "no query: Matriarch had a failover or a restart in 1 of 1 rounds")) {
+            assertTrue(notes.contains(fact), notes);
+        }
+    }
+
+    @Test
+    void aPartThatWasNotChosenHasNoRows() {
+        assertEquals(List.of(Row.IDLE_CPU, Row.IDLE_MEMORY), plan(Set.of(Part.IDLE), 1).rows());
+        assertFalse(plan(Set.of(Part.IDLE), 1).conditions().toString().contains("WAL"));
+    }
+
+    @Test
+    void barsAreProportionalAndAMissingFigureHasNone() throws Exception {
+        Document chart = parse(BarChart.svg("here", results(1, kill(Product.MATRIARCH, 3, 0),
+                kill(Product.PATRONI, 30, 0), Sample.of(Row.IDLE_CPU, Product.PATRONI, 0))));
+        NodeList rectangles = chart.getElementsByTagName("rect");
+        int backgroundAndLegend = 3;
+        assertEquals(List.of("31", "310", "1"), IntStream.range(backgroundAndLegend, rectangles.getLength())
+                .mapToObj(i -> ((Element) rectangles.item(i)).getAttribute("width")).toList());
+        assertTrue(chart.getElementsByTagName("desc").item(0).getTextContent().startsWith(
+                "Primary's node killed: Matriarch 3.0 s, Patroni 30 s. Postmaster killed: Matriarch unknown,"));
+        assertEquals(1, chart.getElementsByTagName("title").getLength());
+    }
+
+    @Test
+    void textFromTheMachineIsEscaped() throws Exception {
+        Document chart = parse(BarChart.svg("A&B <script>\u0001]]>", results(1)));
+        assertEquals(0, chart.getElementsByTagName("script").getLength());
+        assertTrue(chart.getDocumentElement().getTextContent().contains("A&B <script> ]]>"));
+    }
+
+    @Test
+    void theFirstLineNamesTheMachineAndTheVersions() {
+        String cpu = Setting.field("model\t: 17\nmodel name\t: Fast: 2 GHz\n", "model name");
+        assertEquals("2030-01-02; CPU: Fast: 2 GHz, 2 cores; Matriarch 1, PostgreSQL 15.4, Patroni 4.0, etcd unknown.",
+                new Setting(LocalDate.of(2030, 1, 2), cpu, 2, "1", "15.4", "4.0", Setting.field("", "etcd")).line());
+    }
+
+    @Test
+    void theResultOfAnInterruptionSurvivesItsFile(@TempDir Path dir) throws IOException {
+        Path file = dir.resolve("result.json");
+        InterruptionTrial.write(file, Map.of(Product.PATRONI.key(),
+                new NetworkCost(1, 1, 0, 7, Duration.ZERO, Duration.ofMillis(250), Optional.empty())));
+        assertEquals(List.of(new Sample(Row.INTERRUPTION, Product.PATRONI, 0.25, OptionalLong.of(7), true)),
+                InterruptionTrial.read(file));
+    }
+
+    private static Sample kill(Product product, double seconds, long lost) {
+        return new Sample(Row.NODE_KILLED, product, seconds, OptionalLong.of(lost), false);
+    }
+
+    private static Results results(int rounds, Sample... samples) {
+        return new Results(plan(EnumSet.allOf(Part.class), rounds), List.of(samples));
+    }
+
+    private static HeadlinePlan plan(Set<Part> parts, int rounds) {
+        return new HeadlinePlan(parts, rounds, Replication.SYNC, 200, Duration.ofSeconds(30), Duration.ofSeconds(60));
+    }
+
+    private static Document parse(String svg) throws Exception {
+        return DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new InputSource(new StringReader(svg)));
+    }
+}

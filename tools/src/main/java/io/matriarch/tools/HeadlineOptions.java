@@ -1,0 +1,80 @@
+package io.matriarch.tools;
+
+import io.matriarch.tools.bench.Sandbox;
+import io.matriarch.tools.bench.headline.HeadlinePlan;
+import io.matriarch.tools.bench.headline.InterruptionTrial;
+import io.matriarch.tools.cli.UsageError;
+import io.matriarch.tools.drill.Replication;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+
+/** The options of {@code bench headline}. */
+final class HeadlineOptions {
+
+    static final int WAL = 200;
+    private static final int ROUNDS = 3;
+    private static final int STARVED_SECONDS = 30;
+    private static final int WARM_UP_SECONDS = 60;
+
+    @Option(names = "--chart", paramLabel = "FILE", description = "headline: also write the figures as an SVG chart.")
+    private Optional<Path> chart = Optional.empty();
+
+    @Option(names = "--part", paramLabel = "PART", split = ",",
+            description = "headline: what to measure: failover, network, overload or idle. Default: all.")
+    private List<HeadlinePlan.Part> parts = List.of();
+
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description =
+            "headline: how long idle clusters run before they are measured; " + WARM_UP_SECONDS + " by default.")
+    private Optional<Integer> warmUp = Optional.empty();
+
+    @Option(names = InterruptionTrial.OPTION, hidden = true, paramLabel = "FILE",
+            description = "headline: where the process in the network namespaces writes its result.")
+    private Optional<Path> networkResult = Optional.empty();
+
+    /** Refuses options that would have no effect, or would fail only after the run. */
+    void checkFor(String benchmark) {
+        if (networkResult.isPresent() && !Sandbox.isInside()) {
+            throw new UsageError(InterruptionTrial.OPTION + " is for internal use.");
+        }
+        if ((chart.isPresent() || !parts.isEmpty() || warmUp.isPresent()) && !benchmark.equals("headline")) {
+            throw new UsageError("--chart, --part and --warm-up work only with bench headline.");
+        }
+        if (warmUp.orElse(0) < 0) {
+            throw new UsageError("--warm-up must be at least 0.");
+        }
+        if (chart.isPresent() && !canWrite(chart.get().toAbsolutePath())) {
+            throw new UsageError("--chart: " + chart.get() + " cannot be written; name a file in a directory that"
+                    + " exists.");
+        }
+    }
+
+    private static boolean canWrite(Path file) {
+        if (Files.exists(file)) {
+            return !Files.isDirectory(file) && Files.isWritable(file);
+        }
+        return Files.isDirectory(file.getParent()) && Files.isWritable(file.getParent());
+    }
+
+    /** The options that all benchmarks share have other defaults here. */
+    HeadlinePlan plan(ParseResult given, Replication mode) {
+        Optional<Integer> seconds = given.matchedOptionValue("--seconds", Optional.empty());
+        return new HeadlinePlan(parts.isEmpty() ? EnumSet.allOf(HeadlinePlan.Part.class) : EnumSet.copyOf(parts),
+                given.matchedOptionValue("--rounds", ROUNDS), mode, given.matchedOptionValue("--wal", WAL),
+                Duration.ofSeconds(seconds.orElse(STARVED_SECONDS)),
+                Duration.ofSeconds(warmUp.orElse(WARM_UP_SECONDS)));
+    }
+
+    Optional<Path> chart() {
+        return chart;
+    }
+
+    Optional<Path> networkResult() {
+        return networkResult;
+    }
+}

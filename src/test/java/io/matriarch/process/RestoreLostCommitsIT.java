@@ -24,6 +24,8 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,9 +37,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Part.NEWEST)
 class RestoreLostCommitsIT {
 
-    private static final String TABLE = "CREATE TABLE orders (n serial PRIMARY KEY); INSERT INTO orders VALUES (1)";
-    private static final String ROWS = "SELECT string_agg(n::text, ' ' ORDER BY n) FROM orders";
+    private static final String TABLE = "CREATE TABLE events (n serial PRIMARY KEY); INSERT INTO events VALUES (1)";
+    private static final String ROWS = "SELECT string_agg(n::text, ' ' ORDER BY n) FROM events";
     private static final String SWITCH = "SELECT pg_switch_wal()";
+    private static final ManualPage PAGE = new ManualPage("lost-commits.md");
+    private static final String ADDRESS = "-h \\S+ -p \\d+";
+    private static final String SHOP = """
+            CREATE TABLE orders (id bigserial PRIMARY KEY, created_at timestamptz DEFAULT now(), customer text);
+            CREATE TABLE items (id bigserial PRIMARY KEY, order_id bigint REFERENCES orders ON DELETE CASCADE,
+                product text)""";
+    private static final int LOST_ORDERS = 58;
+    private static final int NEW_ORDERS = 20;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path temp;
@@ -58,14 +68,19 @@ class RestoreLostCommitsIT {
             cluster.succeed("edit-config", "--force", "-s", "maximum_lag_on_failover=1000000000");
             cluster.succeed("backup", "now");
             Path block = Files.createFile(BackedUpCluster.block(former, "archive-push"));
-            cluster.sql(TABLE, SWITCH, "INSERT INTO orders VALUES (2)");
+            cluster.sql(SHOP, order("old", 5));
+            cluster.sql(TABLE, SWITCH, "INSERT INTO events VALUES (2)");
             for (LocalAgent replica : cluster.replicas()) {
                 awaitRows(cluster, replica, "1 2");
             }
             shell(cluster, "kill -STOP " + cluster.sql("SELECT string_agg(pid::text, ' ') FROM pg_stat_replication"));
-            cluster.sql("INSERT INTO orders VALUES (3)", SWITCH, "INSERT INTO orders VALUES (4)");
+            cluster.sql(order("lost", LOST_ORDERS), "UPDATE orders SET customer = 'lost update' WHERE id IN (1, 2)",
+                    "DELETE FROM orders WHERE id = 3");
+            cluster.sql("INSERT INTO events VALUES (3)", SWITCH, "INSERT INTO events VALUES (4)");
             former.killNode();
-            assertEquals("1 2 5", cluster.sql("INSERT INTO orders VALUES (5)", ROWS));
+            assertEquals("1 2 5", cluster.sql("INSERT INTO events VALUES (5)", ROWS));
+            cluster.sql(order("new", NEW_ORDERS), "UPDATE orders SET customer = 'moved' WHERE id = 2",
+                    "DELETE FROM orders WHERE id = 4");
             Files.delete(block);
             former.start();
             awaitRows(cluster, former, "1 2 5");
@@ -84,7 +99,9 @@ class RestoreLostCommitsIT {
             cluster.fail("did not reach " + kept.manifest().end(), restore(former));
             Files.move(away, last);
 
-            saveRows(cluster, former, cluster.primary(), "1 2 3 4");
+            String copy = makeCopy(cluster, former, "1 2 3 4");
+            merge(cluster, copy);
+            loadAndFinish(cluster, copy, cluster.primary());
             assertEquals("1 2 3 4 5", cluster.sql(ROWS));
             for (Path segment : segments) {
                 assertEquals(List.of(), files(archive, segment.getFileName() + "-.*"));
@@ -105,14 +122,14 @@ class RestoreLostCommitsIT {
                     Matriarch.run("-c", other.site().configFile().toString(), "list").contains("Standby Leader"));
             Matriarch.run("-c", other.site().configFile().toString(), "promote-cluster", "--force");
             try (Connection connection = first.connect(other)) {
-                BackedUpCluster.run(connection, "INSERT INTO orders VALUES (3)");
+                BackedUpCluster.run(connection, "INSERT INTO events VALUES (3)");
             }
-            first.sql("INSERT INTO orders VALUES (2)");
+            first.sql("INSERT INTO events VALUES (2)");
             first.succeed("demote-cluster", "--force", "--host", other.site().host(), "--port",
                     Integer.toString(other.site().postgresPort()));
             awaitRows(first, former, "1 3");
             awaitKept(first, former);
-            saveRows(first, former, other, "1 2");
+            loadAndFinish(first, makeCopy(first, former, "1 2"), other);
             awaitRows(first, former, "1 2 3");
         }
     }
@@ -142,35 +159,90 @@ class RestoreLostCommitsIT {
         });
     }
 
-    /** Returns the command of the manual that has these first words, without them. */
-    private static String manual(String words) throws IOException {
-        String page = Files.readString(Path.of("packaging/docs/backup.md"));
-        return page.substring(page.indexOf("## Recover lost commits")).replace("\\\n", "").lines().map(String::strip)
-                .filter(line -> line.startsWith(words)).findFirst().orElseThrow().substring(words.length());
+    /** Returns a statement that adds orders. Each has one item, which is named after its customer. */
+    private static String order(String prefix, int count) {
+        return """
+                WITH added AS (INSERT INTO orders (customer) SELECT '%s' || generate_series(1, %d) RETURNING *)
+                INSERT INTO items (order_id, product) SELECT id, customer FROM added""".formatted(prefix, count);
     }
 
     private static String[] restore(LocalAgent keeper) throws IOException {
-        return manual("matriarch ").replace("node1", keeper.name()).split(" ", -1);
+        return PAGE.block("--lost-commits").replace("matriarch ", "").replace("node1", keeper.name()).split(" ", -1);
     }
 
-    private void saveRows(BackedUpCluster cluster, LocalAgent keeper, LocalAgent primary, String rows)
-            throws Exception {
+    /** Returns the options that connect to the copy. */
+    private static String makeCopy(BackedUpCluster cluster, LocalAgent keeper, String rows) throws Exception {
         String output = cluster.succeed(restore(keeper));
         assertTrue(output.contains("The copy has all"), output);
         assertEquals(rows, cluster.onCopy(output, ROWS));
-        assertTrue(cluster.onCopy(output, "DELETE FROM orders").contains("read-only"));
-        String address = "-h \\S+ -p \\d+";
-        String copy = Pattern.compile(address).matcher(output).results().findFirst().orElseThrow().group();
-        String live = "-h " + primary.site().host() + " -p " + primary.site().postgresPort();
-        shell(cluster, manual("sudo -u postgres ").replace("shop", "postgres").replaceFirst(address, copy));
+        assertTrue(cluster.onCopy(output, "DELETE FROM events").contains("read-only"));
+        return Pattern.compile(ADDRESS).matcher(output).results().findFirst().orElseThrow().group();
+    }
+
+    private void merge(BackedUpCluster cluster, String copy) throws Exception {
+        String present = "SELECT string_agg((o, i)::text, ' ' ORDER BY i.id) FROM orders o"
+                + " JOIN items i ON order_id = o.id WHERE product NOT LIKE 'lost%'";
+        String before = cluster.sql(present);
+        shell(cluster, commands("TO STDOUT", copy));
+        assertEquals("", paste(cluster, PAGE.block("CREATE SCHEMA")));
+        assertEquals("changed 2, collision 20, missing 39, same 1", cluster.sql("SELECT string_agg(verdict || ' ' || n,"
+                + " ', ' ORDER BY verdict) FROM (SELECT verdict, count(*) n FROM rescue.verdicts GROUP BY 1) counts"));
+        assertEquals("", paste(cluster, PAGE.block("DELETE FROM").replace("17, 18", "4")));
+
+        String insert = PAGE.block("BEGIN;");
+        cluster.sql("ALTER TABLE items ADD CONSTRAINT obstacle CHECK (product <> 'lost7')");
+        assertTrue(paste(cluster, insert).contains("obstacle"));
+        assertEquals("0", cluster.sql("SELECT count(*) FROM orders WHERE customer LIKE 'lost%'"));
+        // The failed attempt has advanced the sequence, which the next one must do by itself.
+        cluster.sql("ALTER TABLE items DROP CONSTRAINT obstacle",
+                "SELECT setval('orders_id_seq', max(id)) FROM orders");
+        assertEquals("", paste(cluster, insert));
+        assertTrue(paste(cluster, insert).contains("already exists"));
+
+        assertEachOnce(cluster, "lost", LOST_ORDERS);
+        assertEachOnce(cluster, "new", NEW_ORDERS);
+        assertEquals(before, cluster.sql(present));
+        assertEquals("old1 moved old3 old5", cluster.sql(
+                "SELECT string_agg(customer, ' ' ORDER BY id) FROM orders WHERE customer !~ '^(lost|new)[0-9]'"));
+        assertEquals("t", cluster.sql("SELECT min(new_id) > max(old_id) AND max(new_id) < nextval('orders_id_seq')"
+                + " FROM rescue.keys"));
+    }
+
+    /** Checks that each of these orders exists once, with its own item and no other. */
+    private static void assertEachOnce(BackedUpCluster cluster, String prefix, int count) throws SQLException {
+        String expected = IntStream.rangeClosed(1, count).mapToObj(n -> prefix + n + "=" + prefix + n)
+                .collect(Collectors.joining(" "));
+        assertEquals(expected, cluster.sql("""
+                SELECT string_agg(concat(customer, '=', product), ' ' ORDER BY length(customer), customer)
+                FROM orders LEFT JOIN items ON order_id = orders.id WHERE customer ^@ '%s'""".formatted(prefix)));
+    }
+
+    /** Runs SQL as if it were pasted into psql, which continues after an error. Returns the errors. */
+    private String paste(BackedUpCluster cluster, String sql) throws Exception {
+        Files.writeString(temp.resolve("pasted.sql"), sql);
+        shell(cluster, "psql -X " + address(cluster.primary()) + " -U postgres -f pasted.sql 2> errors");
+        return Files.readString(temp.resolve("errors"));
+    }
+
+    private void loadAndFinish(BackedUpCluster cluster, String copy, LocalAgent primary) throws Exception {
+        shell(cluster, commands("pg_dump", copy).replace("-h 10.0.0.12 -p 5432", address(primary)));
         assertFalse(Files.readString(temp.resolve("lost.sql")).contains("setval"));
-        shell(cluster, "psql " + manual("psql ").replace("shop", "postgres").replaceFirst(address, live));
         cluster.succeed("restore", "finish");
         cluster.await("the copy is removed", () -> cluster.leftovers().isEmpty());
     }
 
+    /** Returns the block of the manual that has this text, with its first command directed at the copy. */
+    private static String commands(String text, String copy) throws IOException {
+        return PAGE.block(text).replace("sudo -u postgres ", "").replace("shop", "postgres")
+                .replaceFirst(ADDRESS, copy);
+    }
+
+    private static String address(LocalAgent agent) {
+        return "-h " + agent.site().host() + " -p " + agent.site().postgresPort();
+    }
+
     private void shell(BackedUpCluster cluster, String command) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", command).directory(temp.toFile());
+        ProcessBuilder builder = new ProcessBuilder("sh", "-ec", command).directory(temp.toFile());
         builder.environment().put("PATH", Program.POSTGRES.path().getParent() + ":" + System.getenv("PATH"));
         builder.environment().put("PGPASSWORD", cluster.cluster().login().getProperty("password"));
         Process process = builder.redirectErrorStream(true).start();

@@ -117,7 +117,8 @@ class HeadlineOutputTest {
     }
 
     private static HeadlinePlan plan(Set<Part> parts, int rounds) {
-        return new HeadlinePlan(parts, rounds, Replication.SYNC, 200, Duration.ofSeconds(30), Duration.ofSeconds(60));
+        return new HeadlinePlan(parts, rounds, Replication.SYNC, 200, Duration.ofSeconds(30), Duration.ofSeconds(60),
+                Optional.empty());
     }
 
     private static Document parse(String svg) throws Exception {

@@ -11,6 +11,7 @@ import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Runs the parts one after the other. A failure ends only its own trial. One thread. */
 @Internal
@@ -30,6 +32,8 @@ public final class HeadlineBench {
     private final PatroniPrograms programs;
     private final Stage stage;
     private final Setting setting;
+    private final TimeBudget budget;
+    private final long began = System.nanoTime();
     private final List<Sample> samples = new ArrayList<>();
     private final List<String> failed = new ArrayList<>();
 
@@ -55,6 +59,7 @@ public final class HeadlineBench {
         this.plan = plan;
         this.programs = programs;
         this.stage = stage;
+        this.budget = new TimeBudget(plan.limit());
         this.setting = Setting.here(matriarch, postgres, programs);
     }
 
@@ -69,15 +74,13 @@ public final class HeadlineBench {
         }
         for (int round = 1; round <= plan.rounds(); round++) {
             if (plan.parts().contains(HeadlinePlan.Part.NETWORK)) {
-                String trial = "network-" + round;
-                attempt(trial,
-                        () -> InterruptionTrial.run(stage.launcher(), programs, stage.directory(trial), samples::add));
+                repeat(Row.INTERRUPTION, "network-" + round,
+                        trial -> InterruptionTrial.run(stage.launcher(), programs, stage.directory(trial),
+                                samples::add));
             }
             if (plan.parts().contains(HeadlinePlan.Part.OVERLOAD)) {
-                onClusters("starved-busy-" + round,
-                        ground -> starve(ground, Row.STARVED_BUSY, new Starvation(0.25, 40)));
-                onClusters("starved-idle-" + round,
-                        ground -> starve(ground, Row.STARVED_IDLE, new Starvation(0.05, 0)));
+                repeatStarved(Row.STARVED_BUSY, "starved-busy-" + round, new Starvation(0.25, 40));
+                repeatStarved(Row.STARVED_IDLE, "starved-idle-" + round, new Starvation(0.05, 0));
             }
         }
         stage.step("finished");
@@ -96,6 +99,24 @@ public final class HeadlineBench {
 
     private void onClusters(String trial, Consumer<StarvationBench.Clusters> work) {
         attempt(trial, () -> stage.withClusters(trial, work));
+    }
+
+    private void repeatStarved(Row row, String name, Starvation phase) {
+        repeat(row, name, trial -> stage.withClusters(trial, ground -> starve(ground, row, phase)));
+    }
+
+    private void repeat(Row row, String trial, Predicate<String> work) {
+        Duration before = elapsed();
+        if (!budget.allows(row, before)) {
+            stage.step("skipping the trial " + trial + " to finish in time; with --rounds, there is no time limit");
+            return;
+        }
+        attempt(trial, () -> work.test(trial));
+        budget.took(row, elapsed().minus(before));
+    }
+
+    private Duration elapsed() {
+        return Duration.ofNanos(System.nanoTime() - began);
     }
 
     private void attempt(String trial, BooleanSupplier work) {
@@ -132,7 +153,7 @@ public final class HeadlineBench {
     private void starve(StarvationBench.Clusters ground, Row row, Starvation phase) {
         StarvationBench bench = new StarvationBench(new StarvationBench.Plan(List.of(phase), plan.starved(),
                 Optional.empty(), Replication.ASYNC, false, false, Optional.empty(), Optional.of(programs)),
-                ground, stage::step);
+                new StaggeredStart(ground), stage::step);
         try {
             bench.run();
         } finally {

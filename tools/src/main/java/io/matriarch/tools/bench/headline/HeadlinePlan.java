@@ -5,6 +5,7 @@ import io.matriarch.tools.drill.Replication;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -14,14 +15,15 @@ import java.util.stream.Stream;
  * @param mode    of the failovers; the other parts use asynchronous replication, the default of both products
  * @param starved the length of a phase of starvation
  * @param warmUp  how long idle clusters run before they are measured
+ * @param limit   of the whole run; later rounds of the interruption and of starvation are left out to keep it
  */
 @Internal
 public record HeadlinePlan(Set<Part> parts, int rounds, Replication mode, int walMegabytes, Duration starved,
-        Duration warmUp) {
+        Duration warmUp, Optional<Duration> limit) {
 
     static final int INTERRUPTION_SECONDS = 5;
-    /** Two cycles of Patroni's loop. */
-    static final Duration IDLE_WINDOW = Duration.ofSeconds(20);
+    /** One cycle of Patroni's loop. */
+    static final Duration IDLE_WINDOW = Duration.ofSeconds(10);
 
     /** Rows that are measured together. */
     @Internal

@@ -41,6 +41,7 @@ public enum Program {
     PGBACKREST("pgbackrest", "pgbackrest"),
     PGBOUNCER("pgbouncer", "pgbouncer"),
     PG_LSCLUSTERS("pg_lsclusters", "postgresql-common"),
+    POSTGRES_EXPORTER("prometheus-postgres-exporter", "prometheus-postgres-exporter"),
     PROMETHEUS("prometheus", "prometheus"),
     PROMTOOL("promtool", "prometheus"),
     PYTHON("python3", "python3"),

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** A real Prometheus that asks the agents of a cluster for their figures once a second. */
+/** A real Prometheus that scrapes the agents of a cluster, or other targets, once a second. */
 final class PrometheusServer implements AutoCloseable {
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -27,13 +27,22 @@ final class PrometheusServer implements AutoCloseable {
 
     /** @param rules its alerts */
     PrometheusServer(LocalCluster cluster, Path rules, Path dir) throws IOException {
-        String targets = cluster.agents().stream().map(agent -> "'" + agent.site().host() + ":" + agent.site().restPort() + "'")
-                .collect(Collectors.joining(", "));
-        Path config = Files.writeString(dir.resolve("prometheus.yml"), "global: {scrape_interval: 1s, evaluation_interval: 1s}\nrule_files: ['"
-                + rules.toAbsolutePath() + "']\nscrape_configs:\n  - job_name: matriarch\n    static_configs: [{targets: [" + targets + "]}]\n");
+        this("rule_files: ['" + rules.toAbsolutePath() + "']\nscrape_configs:\n  - job_name: matriarch\n"
+                + "    static_configs: [{targets: [" + targets(cluster) + "]}]\n", dir);
+    }
+
+    /** @param settings the configuration, without the section {@code global} */
+    PrometheusServer(String settings, Path dir) throws IOException {
+        Path config = Files.writeString(dir.resolve("prometheus.yml"),
+                "global: {scrape_interval: 1s, evaluation_interval: 1s}\n" + settings);
         process = new ProcessBuilder(Program.PROMETHEUS.command(), "--config.file=" + config, "--storage.tsdb.path=" + dir.resolve("figures"),
                 "--web.listen-address=" + address).directory(dir.toFile()).redirectErrorStream(true)
                 .redirectOutput(dir.resolve("prometheus.log").toFile()).start();
+    }
+
+    private static String targets(LocalCluster cluster) {
+        return cluster.agents().stream().map(agent -> "'" + agent.site().host() + ":" + agent.site().restPort() + "'")
+                .collect(Collectors.joining(", "));
     }
 
     /** What an expression finds now; nothing while the server is not up. */

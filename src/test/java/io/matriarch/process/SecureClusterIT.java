@@ -148,6 +148,7 @@ class SecureClusterIT {
             strangersGetNowhere(before);
             strangersWithCertificatesGetNowhere(before, made);
             commandsAndAgentsReadWithCredentials();
+            pmmNeedsOnlyTheCa();
             switchOver();
             String after = await(list -> isWhole(list) && !leader(list).equals(before));
             // the votes of a failover are asked for over the REST APIs, which want a certificate for that
@@ -158,6 +159,15 @@ class SecureClusterIT {
         } finally {
             cluster.close();
         }
+    }
+
+    /** Requests the URL that the manual gives to PMM, from a node that does not listen on 127.0.0.1. */
+    private void pmmNeedsOnlyTheCa() throws Exception {
+        AgentSite site = cluster.agent(1).site();
+        String url = new ManualPage("monitoring.md").block("pmm-admin").replaceFirst("(?s).*--url=", "")
+                .replace("10.0.0.11:8008", site.host() + ":" + site.restPort());
+        String metrics = curl(url);
+        assertTrue(metrics.contains("patroni_postgres_running{"), metrics);
     }
 
     /** The console of one agent has the state of the others only if they accept its credentials. */

@@ -67,6 +67,14 @@ class HeadlineOutputTest {
     }
 
     @Test
+    void theChartNamesFailedTrialsAndLostRows() {
+        List<String> notes = new Results(plan(EnumSet.allOf(Part.class), 1), List.of(kill(Product.MATRIARCH, 2, 5)),
+                List.of("network-1")).notes();
+        assertTrue(notes.contains("These trials FAILED, so the figures are incomplete: network-1."), notes::toString);
+        assertTrue(notes.contains("Primary's node killed: Matriarch lost 5 rows."), notes::toString);
+    }
+
+    @Test
     void aPartThatWasNotChosenHasNoRows() {
         assertEquals(List.of(Row.IDLE_CPU, Row.IDLE_MEMORY), plan(Set.of(Part.IDLE), 1).rows());
         assertFalse(plan(Set.of(Part.IDLE), 1).conditions().toString().contains("WAL"));
@@ -113,7 +121,7 @@ class HeadlineOutputTest {
     }
 
     private static Results results(int rounds, Sample... samples) {
-        return new Results(plan(EnumSet.allOf(Part.class), rounds), List.of(samples));
+        return new Results(plan(EnumSet.allOf(Part.class), rounds), List.of(samples), List.of());
     }
 
     private static HeadlinePlan plan(Set<Part> parts, int rounds) {

@@ -44,6 +44,7 @@ public final class NetworkBench {
     private final Map<String, NetworkCost> totals = new LinkedHashMap<>();
     private final Map<String, List<String>> checkpointers = new LinkedHashMap<>();
     private int interruptions;
+    private boolean needsUsualLease;
 
     /** Takes clusters by product, not started, on that network. */
     public NetworkBench(Map<String, LocalCluster> clusters, ImpairedNetwork network, NetworkPlan plan,
@@ -54,11 +55,19 @@ public final class NetworkBench {
         this.narration = narration;
     }
 
+    /** Lets the first phase begin only when Matriarch's lease has recovered from the start. */
+    public void requireUsualLease() {
+        needsUsualLease = true;
+    }
+
     /** Runs all phases. Throws {@link DrillException}, which keeps the logs, unless Matriarch's cluster is unharmed. */
     public void run() {
         try {
             clusters.forEach(this::start);
             observed.forEach(this::settle);
+            if (needsUsualLease && !UsualLease.await(clusters.get(OURS).awaitPrimary(PATIENCE))) {
+                throw new DrillException(OURS + ": the lease stays longer than usual; is this machine idle?");
+            }
             observed.forEach(cluster -> checkpointers.put(cluster.product(), checkpointerOf(cluster)));
             observed.forEach(ObservedCluster::begin);
             plan.phases().forEach(this::play);

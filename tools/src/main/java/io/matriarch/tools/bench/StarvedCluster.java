@@ -54,12 +54,7 @@ final class StarvedCluster implements AutoCloseable {
 
     /** A slow start lengthens the lease for a minute or two. Returns whether that has ended in time. */
     boolean awaitUsualLease() {
-        return Wait.until(this::hasUsualLease, POLL.multipliedBy(4), PATIENCE);
-    }
-
-    private boolean hasUsualLease() {
-        Map<String, Object> status = primary.rest().object("/patroni").orElse(Map.of());
-        return status.get("matriarch") instanceof Map<?, ?> own && !own.containsKey("leader_lease_reason");
+        return UsualLease.await(primary);
     }
 
     /** Notes the state before the pressure. */

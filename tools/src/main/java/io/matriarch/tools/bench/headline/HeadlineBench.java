@@ -89,12 +89,12 @@ public final class HeadlineBench {
 
     /** Returns the lines of the table of what was measured. */
     public List<String> markdown() {
-        return MarkdownTable.lines(setting.line(), new Results(plan, samples));
+        return MarkdownTable.lines(setting.line(), new Results(plan, samples, failed));
     }
 
     /** Returns the same figures as SVG. */
     public String chart() {
-        return BarChart.svg(setting.line(), new Results(plan, samples));
+        return BarChart.svg(setting.line(), new Results(plan, samples, failed));
     }
 
     private void onClusters(String trial, Consumer<StarvationBench.Clusters> work) {

@@ -38,6 +38,7 @@ public record HeadlinePlan(Set<Part> parts, int rounds, Replication mode, int wa
         List<String> lines = new ArrayList<>();
         lines.add("Medians of " + rounds + (rounds == 1 ? " round" : " rounds")
                 + "; lower is better. Lost rows are sums. Both clusters have three nodes, and share this machine.");
+        lines.add("Both have ttl 30 and loop_wait 10. Matriarch's lock also has its default lease of 2.5 s.");
         Stream.of(Part.values()).filter(parts::contains).map(this::conditionsOf).forEach(lines::add);
         return lines;
     }
@@ -46,7 +47,8 @@ public record HeadlinePlan(Set<Part> parts, int rounds, Replication mode, int wa
         return switch (part) {
             case FAILOVER -> "Kills, switchover and rejoin: " + mode + " replication, one writer, "
                     + (walMegabytes == 0 ? "an idle database."
-                            : walMegabytes + " MB of WAL since the last checkpoint at each crash.");
+                            : walMegabytes + " MB of WAL since the last checkpoint at each crash. Before a kill"
+                                    + " of the postmaster, Matriarch's agent is restarted to forget earlier crashes.");
             case NETWORK -> "Interruption: async replication, new clusters in each round; no packet passes between"
                     + " any nodes.";
             case OVERLOAD -> "Starved nodes: async replication, new clusters in each round; the longest gap within "

@@ -64,6 +64,7 @@ public final class InterruptionTrial {
         ImpairedNetwork network = new ImpairedNetwork(Product.values().length);
         NetworkBench bench = new NetworkBench(Product.clusters(ground, network::ofCluster, Replication.ASYNC, programs),
                 network, PLAN, narration);
+        bench.requireUsualLease();
         try {
             bench.run();
         } finally {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.OptionalDouble;
 
 /** The medians and sums of all trials. Pure. */
-record Results(HeadlinePlan plan, List<Sample> samples) {
+record Results(HeadlinePlan plan, List<Sample> samples, List<String> failedTrials) {
 
     static final String UNKNOWN = "unknown";
 
@@ -36,11 +36,17 @@ record Results(HeadlinePlan plan, List<Sample> samples) {
         return String.valueOf(sum);
     }
 
-    /** Returns the conditions, and a sentence on each row with a needless failover or restart. */
+    /** Returns the conditions, and a sentence on failed trials, lost rows, and needless failovers or restarts. */
     List<String> notes() {
         List<String> notes = new ArrayList<>(plan.conditions());
+        if (!failedTrials.isEmpty()) {
+            notes.add("These trials FAILED, so the figures are incomplete: " + String.join(", ", failedTrials) + ".");
+        }
         for (Row row : plan.rows()) {
             for (Product product : Product.values()) {
+                if (of(row, product).stream().anyMatch(sample -> sample.lostRows().orElse(0) > 0)) {
+                    notes.add(row.title() + ": " + product.title() + " lost " + lostRows(row, product) + " rows.");
+                }
                 long harmed = of(row, product).stream().filter(Sample::harmed).count();
                 if (harmed > 0) {
                     notes.add(row.title() + ": " + product.title() + " had a failover or a restart in " + harmed

@@ -1,0 +1,26 @@
+package io.matriarch.tools.bench;
+
+import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.Wait;
+import java.time.Duration;
+import java.util.Map;
+
+/** A slow start lengthens the lease for a minute or two, which makes a fault easier to survive. */
+final class UsualLease {
+
+    private static final Duration POLL = Duration.ofSeconds(2);
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    private UsualLease() {
+    }
+
+    /** Returns whether the primary has its usual lease in time. */
+    static boolean await(LocalAgent primary) {
+        return Wait.until(() -> isHeldBy(primary), POLL, PATIENCE);
+    }
+
+    private static boolean isHeldBy(LocalAgent primary) {
+        Map<String, Object> status = primary.rest().object("/patroni").orElse(Map.of());
+        return status.get("matriarch") instanceof Map<?, ?> own && !own.containsKey("leader_lease_reason");
+    }
+}

@@ -37,13 +37,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Part.NEWEST)
 class RestoreLostCommitsIT {
 
-    private static final String TABLE = "CREATE TABLE events (n serial PRIMARY KEY); INSERT INTO events VALUES (1)";
+    private static final String TABLE = "CREATE TABLE events (n serial PRIMARY KEY); INSERT INTO events VALUES (1);"
+            + " ALTER SEQUENCE events_n_seq RENAME TO events_n_seq1";
     private static final String ROWS = "SELECT string_agg(n::text, ' ' ORDER BY n) FROM events";
     private static final String SWITCH = "SELECT pg_switch_wal()";
     private static final ManualPage PAGE = new ManualPage("lost-commits.md");
     private static final String ADDRESS = "-h \\S+ -p \\d+";
     private static final String SHOP = """
-            CREATE TABLE orders (id bigserial PRIMARY KEY, created_at timestamptz DEFAULT now(), customer text);
+            CREATE PUBLICATION everything FOR ALL TABLES;
+            CREATE TABLE orders (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+                created_at timestamptz DEFAULT now(), customer text);
             CREATE TABLE items (id bigserial PRIMARY KEY, order_id bigint REFERENCES orders ON DELETE CASCADE,
                 product text)""";
     private static final int LOST_ORDERS = 58;
@@ -185,6 +188,7 @@ class RestoreLostCommitsIT {
         String before = cluster.sql(present);
         shell(cluster, commands("TO STDOUT", copy));
         assertEquals("", paste(cluster, PAGE.block("CREATE SCHEMA")));
+        assertTrue(paste(cluster, PAGE.block("CREATE SCHEMA")).contains("duplicate key"));
         assertEquals("changed 2, collision 20, missing 39, same 1", cluster.sql("SELECT string_agg(verdict || ' ' || n,"
                 + " ', ' ORDER BY verdict) FROM (SELECT verdict, count(*) n FROM rescue.verdicts GROUP BY 1) counts"));
         assertEquals("", paste(cluster, PAGE.block("DELETE FROM").replace("17, 18", "4")));

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +31,7 @@ class SoakBenchmark {
     private static final int ROUNDS = Integer.getInteger("matriarch.soak.rounds", 12);
     private static final Duration ROUND = Duration.ofSeconds(Integer.getInteger("matriarch.soak.seconds", 600));
     private static final Duration STEP = Duration.ofSeconds(2);
+    private static final Duration LONGEST_GAP = Duration.ofSeconds(5);
     private static final int BUSY_SESSIONS = 8;
     private static final String BUSY_QUERY = "do $$ begin while clock_timestamp() < now() + interval '"
             + STEP.toSeconds() + " s' loop perform md5(random()::text); end loop; end $$";
@@ -38,6 +40,7 @@ class SoakBenchmark {
     private enum Load { NONE, SINGLE_ROWS, BATCHES, BUSY_QUERIES, BACKUP }
 
     private final Map<Node, List<Footprint>> footprints = new LinkedHashMap<>();
+    private final List<String> failedQueries = new CopyOnWriteArrayList<>();
     private ChaosCluster cluster;
 
     @Test
@@ -65,6 +68,9 @@ class SoakBenchmark {
             apply(load);
         }
         calm.endsInPlace("round " + round + " with its pause of the clients");
+        // Nobody reads this slot, and the WAL is in memory.
+        assertTrue(cluster.isTrueOnPrimary("select pg_replication_slot_advance('" + ChaosPlan.PHYSICAL_SLOT
+                + "', pg_current_wal_flush_lsn()) is not null"));
 
         List<Node> nodes = cluster.nodes();
         Node next = nodes.get((nodes.indexOf(primary()) + 1) % nodes.size());
@@ -78,6 +84,9 @@ class SoakBenchmark {
 
     private void apply(Load load) throws IOException {
         long end = System.nanoTime() + ROUND.dividedBy(Load.values().length).toNanos();
+        long resumed = System.nanoTime();
+        assertTrue(Await.until(() -> cluster.clients().wroteSince(resumed), Inspection.TIMEOUT), cluster::troubles);
+        long began = System.nanoTime();
         if (load == Load.NONE) {
             cluster.clients().pause();
         } else if (load == Load.BACKUP) {
@@ -96,12 +105,20 @@ class SoakBenchmark {
                 footprints.computeIfAbsent(node, any -> new ArrayList<>()).add(Footprint.of(node.agent().get(0)));
             }
         } while (System.nanoTime() - end < 0);
-        cluster.clients().resume();
+        if (load == Load.NONE) {
+            cluster.clients().resume();
+            return;
+        }
+        long ended = System.nanoTime();
+        assertTrue(Await.until(() -> cluster.clients().wroteSince(ended), Inspection.TIMEOUT), cluster::troubles);
+        Duration gap = cluster.ledger().longestGapSince(began);
+        assertTrue(gap.compareTo(LONGEST_GAP) < 0, "under the load " + load + ", writes stopped for " + gap);
+        assertEquals(List.of(), failedQueries);
     }
 
     private void compute() {
         try (Server session = new Server(primary().host(), ChaosPlan.POSTGRES_PORT, Clients.APP)) {
-            session.execute(BUSY_QUERY).ifPresent(error -> cluster.timeline().note("a busy query failed: " + error));
+            session.execute(BUSY_QUERY).ifPresent(failedQueries::add);
         }
     }
 

@@ -94,6 +94,11 @@ class HeadlineOutputTest {
     }
 
     @Test
+    void theLinesOfTheChartPassTheLinter() {
+        assertEquals(List.of(), BarChart.svg("here", results(3)).lines().filter(line -> line.length() > 120).toList());
+    }
+
+    @Test
     void textFromTheMachineIsEscaped() throws Exception {
         Document chart = parse(BarChart.svg("A&B <script>\u0001]]>", results(1)));
         assertEquals(0, chart.getElementsByTagName("script").getLength());

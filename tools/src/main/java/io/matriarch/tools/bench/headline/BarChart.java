@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The results as SVG. It has its own background, so that it is legible on any page. Pure. */
@@ -18,6 +19,7 @@ final class BarChart {
     private static final int BAR_HEIGHT = 13;
     private static final int LINE = 15;
     private static final int FOOTNOTE_COLUMNS = 115;
+    private static final Pattern LONG_LINE = Pattern.compile("(?m)^(?=.{121})(.{1,120}) ");
     private static final String BOLD = " font-weight=\"bold\"";
     /** They differ in lightness too, for readers who cannot tell the hues apart. */
     private static final Map<Product, String> COLORS = Map.of(Product.MATRIARCH, "#0b5cad", Product.PATRONI, "#e69f00");
@@ -32,7 +34,13 @@ final class BarChart {
     }
 
     static String svg(String setting, Results results) {
-        return new BarChart(results).draw(setting);
+        return wrap(new BarChart(results).draw(setting));
+    }
+
+    /** The file is kept with the sources, so its lines are as short as theirs. SVG ignores the added breaks. */
+    private static String wrap(String svg) {
+        String shorter = LONG_LINE.matcher(svg).replaceAll("$1\n ");
+        return shorter.equals(svg) ? svg : wrap(shorter);
     }
 
     private String draw(String setting) {

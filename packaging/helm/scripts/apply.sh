@@ -13,7 +13,7 @@ caution=()
 if [ "$ALLOW_OUTAGE" = false ]; then caution=(--refuse-hazards); fi
 retry 60 ctl edit-config --force "${caution[@]}" -s "synchronous_mode=$MODE" -s "synchronous_mode_strict=$STRICT" \
     -s "postgresql.parameters=$PARAMETERS" -s "postgresql.pg_hba=$HBA" -s "backup=$BACKUP" \
-    || die "The settings were not applied. Correct the values, or overrule a predicted failure with allowOutage=true."
+    || die "edit-config failed; see above. Only a predicted failure can be overruled, with allowOutage=true."
 
 for ((member = 0; member < MEMBERS; member++)); do
     echo "Waiting until $NAME-$member is ready"

@@ -40,17 +40,11 @@ class BenchCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"size --dimension tables|'tables' is not one of primary-sessions,",
         "size --dimension members=2|members takes a number from 3 to 15", "size --dimension files=x|files takes a",
-        "size --new-bin-dir /nonexistent|PostgreSQL was not found", "tick --dimension files|only with bench size"})
-    void anImpossibleSizeIsRefused(String arguments, String error) {
-        assertEquals(2, world.run("", ("bench " + arguments).split(" ", -1)));
-        assertTrue(world.err().contains(error), world::err);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"tick --chart a.svg|only with bench headline",
+        "size --new-bin-dir /nonexistent|PostgreSQL was not found", "tick --dimension files|only with bench size",
+        "tick --chart a.svg|only with bench headline",
         "headline --warm-up -1|--warm-up must be at least 0", "headline --chart /nonexistent/a.svg|cannot be written",
         "headline --chart /|cannot be written", "headline --network-result a.json|is for internal use"})
-    void anImpossibleHeadlineIsRefused(String arguments, String error) {
+    void impossibleOptionsAreRefused(String arguments, String error) {
         assertEquals(2, world.run("", ("bench " + arguments).split(" ", -1)));
         assertTrue(world.err().contains(error), world::err);
     }

@@ -104,8 +104,7 @@ final class BenchCommand implements Callable<Integer> {
 
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = {"store, router: the number of runs of each workload; 5 by default.",
         "failover, size: how often each fault is injected; 5 by default, and 3 for size.",
-        "headline: the number of trials behind each median. Default: 3, or fewer to finish in "
-                + HeadlineOptions.MINUTES + " minutes."})
+        "headline: the number of trials behind each median; 3 by default."})
     private int rounds;
 
     @Option(names = "--wal", paramLabel = "MB", defaultValue = "0", description = {"failover: measure a working database, with this much WAL since the last",

@@ -18,7 +18,6 @@ import picocli.CommandLine.ParseResult;
 final class HeadlineOptions {
 
     static final int WAL = 100;
-    static final int MINUTES = 22;
     private static final int ROUNDS = 3;
     private static final int STARVED_SECONDS = 30;
     private static final int WARM_UP_SECONDS = 60;
@@ -65,14 +64,10 @@ final class HeadlineOptions {
     /** The options that all benchmarks share have other defaults here. */
     HeadlinePlan plan(ParseResult given, Replication mode) {
         Optional<Integer> seconds = given.matchedOptionValue("--seconds", Optional.empty());
-        Optional<Duration> limit = Optional.of(Duration.ofMinutes(MINUTES));
-        if (given.hasMatchedOption("--rounds")) {
-            limit = Optional.empty();
-        }
         return new HeadlinePlan(parts.isEmpty() ? EnumSet.allOf(HeadlinePlan.Part.class) : EnumSet.copyOf(parts),
                 given.matchedOptionValue("--rounds", ROUNDS), mode, given.matchedOptionValue("--wal", WAL),
                 Duration.ofSeconds(seconds.orElse(STARVED_SECONDS)),
-                Duration.ofSeconds(warmUp.orElse(WARM_UP_SECONDS)), limit);
+                Duration.ofSeconds(warmUp.orElse(WARM_UP_SECONDS)));
     }
 
     Optional<Path> chart() {

@@ -130,8 +130,7 @@ class HeadlineOutputTest {
     }
 
     private static HeadlinePlan plan(Set<Part> parts, int rounds) {
-        return new HeadlinePlan(parts, rounds, Replication.SYNC, 200, Duration.ofSeconds(30), Duration.ofSeconds(60),
-                Optional.empty());
+        return new HeadlinePlan(parts, rounds, Replication.SYNC, 200, Duration.ofSeconds(30), Duration.ofSeconds(60));
     }
 
     private static Document parse(String svg) throws Exception {

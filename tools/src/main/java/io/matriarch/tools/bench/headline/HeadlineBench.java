@@ -11,7 +11,6 @@ import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.LocalNetwork;
 import io.matriarch.tools.drill.Replication;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +18,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** Runs the parts one after the other. A failure ends only its own trial. One thread. */
 @Internal
@@ -32,8 +30,6 @@ public final class HeadlineBench {
     private final PatroniPrograms programs;
     private final Stage stage;
     private final Setting setting;
-    private final TimeBudget budget;
-    private final long began = System.nanoTime();
     private final List<Sample> samples = new ArrayList<>();
     private final List<String> failed = new ArrayList<>();
 
@@ -59,7 +55,6 @@ public final class HeadlineBench {
         this.plan = plan;
         this.programs = programs;
         this.stage = stage;
-        this.budget = new TimeBudget(plan.limit());
         this.setting = Setting.here(matriarch, postgres, programs);
     }
 
@@ -74,13 +69,15 @@ public final class HeadlineBench {
         }
         for (int round = 1; round <= plan.rounds(); round++) {
             if (plan.parts().contains(HeadlinePlan.Part.NETWORK)) {
-                repeat(Row.INTERRUPTION, "network-" + round,
-                        trial -> InterruptionTrial.run(stage.launcher(), programs, stage.directory(trial),
-                                samples::add));
+                String trial = "network-" + round;
+                attempt(trial,
+                        () -> InterruptionTrial.run(stage.launcher(), programs, stage.directory(trial), samples::add));
             }
             if (plan.parts().contains(HeadlinePlan.Part.OVERLOAD)) {
-                repeatStarved(Row.STARVED_BUSY, "starved-busy-" + round, new Starvation(0.25, 40));
-                repeatStarved(Row.STARVED_IDLE, "starved-idle-" + round, new Starvation(0.05, 0));
+                onClusters("starved-busy-" + round,
+                        ground -> starve(ground, Row.STARVED_BUSY, new Starvation(0.25, 40)));
+                onClusters("starved-idle-" + round,
+                        ground -> starve(ground, Row.STARVED_IDLE, new Starvation(0.05, 0)));
             }
         }
         stage.step("finished");
@@ -99,24 +96,6 @@ public final class HeadlineBench {
 
     private void onClusters(String trial, Consumer<StarvationBench.Clusters> work) {
         attempt(trial, () -> stage.withClusters(trial, work));
-    }
-
-    private void repeatStarved(Row row, String name, Starvation phase) {
-        repeat(row, name, trial -> stage.withClusters(trial, ground -> starve(ground, row, phase)));
-    }
-
-    private void repeat(Row row, String trial, Predicate<String> work) {
-        Duration before = elapsed();
-        if (!budget.allows(row, before)) {
-            stage.step("skipping the trial " + trial + " to finish in time; with --rounds, there is no time limit");
-            return;
-        }
-        attempt(trial, () -> work.test(trial));
-        budget.took(row, elapsed().minus(before));
-    }
-
-    private Duration elapsed() {
-        return Duration.ofNanos(System.nanoTime() - began);
     }
 
     private void attempt(String trial, BooleanSupplier work) {

@@ -5,7 +5,6 @@ import io.matriarch.tools.drill.Replication;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -15,11 +14,10 @@ import java.util.stream.Stream;
  * @param mode    of the failovers; the other parts use asynchronous replication, the default of both products
  * @param starved the length of a phase of starvation
  * @param warmUp  how long idle clusters run before they are measured
- * @param limit   of the whole run; later rounds of the interruption and of starvation are left out to keep it
  */
 @Internal
 public record HeadlinePlan(Set<Part> parts, int rounds, Replication mode, int walMegabytes, Duration starved,
-        Duration warmUp, Optional<Duration> limit) {
+        Duration warmUp) {
 
     static final int INTERRUPTION_SECONDS = 5;
     /** One cycle of Patroni's loop. */

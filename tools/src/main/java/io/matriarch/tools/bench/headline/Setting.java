@@ -15,14 +15,14 @@ record Setting(LocalDate date, String cpu, int cores, String matriarch, String p
 
     /** Reads what it is not given from this machine. */
     static Setting here(String matriarch, String postgres, PatroniPrograms programs) {
-        String processors;
+        String cpuInfo;
         try {
-            processors = Files.readString(Path.of("/proc/cpuinfo"));
+            cpuInfo = Files.readString(Path.of("/proc/cpuinfo"));
         } catch (IOException e) {
             throw new DrillException("cannot read /proc/cpuinfo: " + e.getMessage(), e);
         }
         String etcd = Shell.output(List.of(programs.etcd().toString(), "--version"));
-        return new Setting(LocalDate.now(ZoneId.systemDefault()), field(processors, "model name"),
+        return new Setting(LocalDate.now(ZoneId.systemDefault()), field(cpuInfo, "model name"),
                 Runtime.getRuntime().availableProcessors(), matriarch, postgres, programs.version(),
                 field(etcd, "etcd Version"));
     }

@@ -1,6 +1,5 @@
 package io.matriarch.chaos;
 
-import io.matriarch.tools.drill.ProcessTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +13,14 @@ record Footprint(long mebibytes, long threads, long descriptors) {
     private static final Footprint TOLERANCE = new Footprint(8, 3, 5);
 
     static Footprint of(long pid) throws IOException {
-        return new Footprint(ProcessTable.proportionalKib(pid).orElseThrow() / 1024, count(pid, "task"),
-                count(pid, "fd"));
+        return new Footprint(anonymousKib(pid) / 1024, count(pid, "task"), count(pid, "fd"));
+    }
+
+    /** Leaves out mapped files, whose share depends on the other processes of the machine. */
+    private static long anonymousKib(long pid) throws IOException {
+        return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")).stream()
+                .filter(line -> line.startsWith("RssAnon:"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).findFirst().orElseThrow();
     }
 
     private static long count(long pid, String directory) throws IOException {

@@ -140,9 +140,9 @@ final class UpgradeCheck {
             DataDirectory.entries(location, DataExchange.ofVersion(order.to())).forEach(foreign ->
                     found.obstacle(foreign + " is in the way. Remove it, unless another cluster uses it."));
         }
-        if (data.toString().contains("/postgresql/" + order.from() + "/")) {
+        if (DebianClusters.LOCAL.mayDelete(order.from(), data)) {
             found.remark("The data stays in " + data + ". Do not purge the packages of PostgreSQL " + order.from()
-                    + " or run pg_dropcluster for it later, since both delete that directory.");
+                    + " or run pg_dropcluster for it later, since both can delete that directory.");
         }
         long needed = SPARE_BYTES + COPIES_OF_CATALOGS * has.catalogBytes();
         long free = Files.getFileStore(data).getUsableSpace();

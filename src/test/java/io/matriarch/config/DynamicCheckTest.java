@@ -68,6 +68,7 @@ class DynamicCheckTest {
         slots: {a: physical}                                  | slots.a: 'physical' is not valid; allowed: a mapping
         slots: {a: {type: logical, plugin: pgoutput}}         | slots.a.database: missing
         permanent_slots: {a: {type: phisical}}                | permanent_slots.a.type: 'phisical' is not valid
+        {slots: {a: {}}, permanent_slots: {b: {}}}            | slots: ignored, because permanent_slots takes precedence
         ignore_slots: {name: a}                               | ignore_slots: '{name=a}' is not valid; allowed: a list of mappings
         ignore_slots: [a]                                     | ignore_slots: '[a]' is not valid; allowed: a list of mappings
         standby_cluster: {host: x, port: five}                | standby_cluster.port: 'five' is not valid

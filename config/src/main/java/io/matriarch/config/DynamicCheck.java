@@ -33,6 +33,7 @@ public final class DynamicCheck {
         Findings findings = new Findings();
         Section read = judge(document, findings);
         MistakenKeys.in(document).forEach(findings::warn);
+        SlotSections.ignored(document).forEach(findings::warn);
         MistakenKeys.misplacedParameters(document, read).forEach(findings::warn);
         return Stream.concat(findings.problems().stream(), findings.warnings().stream()).map(DynamicCheck::plain).toList();
     }

@@ -2,6 +2,7 @@ package io.matriarch.doctor;
 
 import io.matriarch.cluster.LogicalSlots;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.config.SlotSections;
 import io.matriarch.doctor.DiskFacts.Volume;
 import io.matriarch.doctor.ServerFacts.Archiver;
 import io.matriarch.doctor.ServerFacts.Slot;
@@ -116,7 +117,7 @@ final class WalChecks {
     private static Remedy drop(ClusterFacts cluster, MemberName member, Slot slot) {
         String step = slot.status().equals("lost") ? "Its client needs a new slot, and a new copy of the data unless an archive has that WAL. Drop this slot"
                 : "Start its client. If no client needs it";
-        for (String key : List.of("permanent_replication_slots", "permanent_slots", "slots")) {
+        for (String key : SlotSections.KEYS) {
             if (cluster.dynamic().get(key) instanceof Map<?, ?> permanent && permanent.containsKey(slot.name()) && !slot.status().equals("lost")) {
                 return Remedy.run(step, "matriarch edit-config -s " + Words.shell(key + "." + slot.name() + "=null"));
             }

@@ -2,6 +2,7 @@ package io.matriarch.ha;
 
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.config.DynamicNumber;
+import io.matriarch.config.SlotSections;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -28,8 +29,6 @@ public record SlotSettings(Map<String, Optional<LogicalSlot>> permanent, List<Ma
     public static final SlotSettings NONE = new SlotSettings(Map.of(), List.of(), DynamicNumber.MEMBER_SLOTS_TTL.secondsIn(Map.of()));
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9_]{1,63}");
-    /** Later names win over earlier ones. */
-    private static final List<String> KEYS = List.of("permanent_replication_slots", "permanent_slots", "slots");
 
     public SlotSettings {
         permanent = Collections.unmodifiableMap(new TreeMap<>(permanent));
@@ -44,8 +43,7 @@ public record SlotSettings(Map<String, Optional<LogicalSlot>> permanent, List<Ma
     }
 
     public static SlotSettings of(Map<String, Object> dynamic) {
-        Map<?, ?> section = KEYS.stream().map(dynamic::get).filter(v -> v instanceof Map<?, ?> map && !map.isEmpty())
-                .map(v -> (Map<?, ?>) v).findFirst().orElse(Map.of());
+        Map<?, ?> section = dynamic.get(SlotSections.inEffect(dynamic)) instanceof Map<?, ?> map ? map : Map.of();
         String here = StandbyCluster.of(dynamic).isPresent() ? "standby" : "primary";
         Map<String, Optional<LogicalSlot>> permanent = new TreeMap<>();
         section.forEach((name, value) -> slot(value, here).filter(s -> NAME.matcher(String.valueOf(name)).matches())

@@ -2,6 +2,7 @@ package io.matriarch.tools.deploy.nodes;
 
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.SiteChange;
+import io.matriarch.config.SlotSections;
 import io.matriarch.tools.cli.ConfigEdits;
 import io.matriarch.tools.deploy.NodeFiles;
 import io.matriarch.tools.deploy.hosts.ClusterNode;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The configuration of a standby site, derived from that of the primary site. Pure.
@@ -29,9 +29,7 @@ record StandbySiteFiles(List<ClusterNode> first, List<ClusterNode> second, int p
     Map<String, Object> ofFirst(Map<String, Object> config, UnaryOperator<List<String>> admitting) {
         Map<String, Object> changes = new HashMap<>(Map.of(SiteChange.OTHER_SITE, section(second, config)));
         if (usesSlots(config)) {
-            String key = Stream.of("permanent_replication_slots", "permanent_slots")
-                    .filter(former -> config.get(former) instanceof Map<?, ?> slots && !slots.isEmpty())
-                    .findFirst().orElse("slots");
+            String key = SlotSections.inEffect(config);
             changes.put(key, Map.of(SLOT, Map.of("type", "physical", "cluster_type", "primary")));
         }
         return ConfigEdits.merge(NodeAdmission.inDynamic(config, admitting), changes);

@@ -4,6 +4,7 @@ import io.matriarch.config.AgentConfig;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Internal;
+import io.matriarch.config.SlotSections;
 import io.matriarch.rest.ClusterMode;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.Terminal;
@@ -161,8 +162,8 @@ public final class StandbySiteSetup {
         if (StandbySiteFiles.usesSlots(dynamic)) {
             terminal.line("Its slot " + StandbySiteFiles.SLOT + " retains WAL until they stream, up to"
                     + " max_slot_wal_keep_size, so start them soon."
-                    + " To give the site up: matriarch edit-config -s slots." + StandbySiteFiles.SLOT
-                    + "=null -s other_site=null");
+                    + " To give the site up: matriarch edit-config -s " + SlotSections.inEffect(dynamic) + "."
+                    + StandbySiteFiles.SLOT + "=null -s other_site=null");
         }
         if (BackupSettings.of(dynamic).isPresent()) {
             terminal.line("Backups follow the site that is primary: install pgBackRest on the new nodes, and give them"

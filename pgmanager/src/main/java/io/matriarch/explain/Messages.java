@@ -296,7 +296,8 @@ public final class Messages {
     public static String loss(LeaderChange.Loss loss) {
         return switch (loss.reason()) {
             case SAME_PRIMARY, HANDED_OVER -> "No acknowledged commit is lost.";
-            case SYNCHRONOUS -> "No acknowledged commit is lost that waited for a synchronous standby.";
+            case SYNCHRONOUS ->
+                    "No acknowledged commit is lost, provided that it waited for a synchronous standby.";
             case ASYNCHRONOUS -> loss.bytes() > 0 ? "At least " + Words.bytes(loss.bytes()) + " of WAL are lost, with any commits in them: replication is asynchronous."
                     : "The most recent commits may be lost: replication is asynchronous.";
             case RESTORED -> "The restore gave up the commits that the restored data does not contain.";

@@ -10,6 +10,7 @@ import com.sun.management.ThreadMXBean;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.BackupSamples;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.config.BackupAccess;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.postgres.Backups;
@@ -100,6 +101,30 @@ class PgBackRestListingTest {
         assertEquals(first, list(new Backups.Stored(Optional.of(first), List.of()).settled()));
         assertEquals(List.of(10L, 10L, 10L, 14L),
                 List.of(calls("/pg_data"), calls("--set="), calls(".history"), calls("00000000$")));
+    }
+
+    @Test
+    void aHistoryFileThatExpiresDuringTheListingIsLeftOut() throws Exception {
+        Files.delete(temp.resolve("00000002.history"));
+        Path expiring = Files.writeString(temp.resolve("expiring"), """
+                case "$*" in *2.history) sed -i 's/"00000002.history":{},//' "${0%/*}/archive" ;; esac
+                exec sh "${0%/*}/program" "$@"
+                """);
+        runThrough("sh", expiring.toString());
+
+        assertEquals(3, list(Optional.empty()).branches().get(0).timeline().value());
+        assertEquals(Optional.empty(), tool.historyUnlessExpired(new Timeline(2)));
+        assertEquals(Optional.of(tool.history(new Timeline(3))), tool.historyUnlessExpired(new Timeline(3)));
+    }
+
+    @Test
+    void anUnreadableHistoryFileIsNotTakenForExpired() throws Exception {
+        Files.delete(temp.resolve("00000002.history"));
+
+        assertThrows(Backups.Failure.class, () -> list(Optional.empty()));
+        assertThrows(Backups.Failure.class, () -> tool.historyUnlessExpired(new Timeline(2)));
+        write("archive", "{'.':{}}");
+        assertThrows(Backups.Failure.class, () -> tool.historyUnlessExpired(new Timeline(2)));
     }
 
     @Test

@@ -122,8 +122,17 @@ final class PgBackRest implements Repository, WalExpiry.Storage, PgBackRestListi
 
     @Override
     public String history(Timeline timeline) throws Failure {
-        JsonNode info = info().orElseThrow(() -> new Failure(Fault.OTHER_REPOSITORY, config.settings().location() + " has no stanza " + config.stanza()));
-        return file(PgBackRestListing.archiveId(info) + "/" + WalSegments.historyName(timeline.value()));
+        return file(archiveId() + "/" + WalSegments.historyName(timeline.value()));
+    }
+
+    @Override
+    public Optional<String> historyUnlessExpired(Timeline timeline) throws Failure {
+        return fileUnlessExpired(archiveId(), WalSegments.historyName(timeline.value()));
+    }
+
+    private String archiveId() throws Failure {
+        return PgBackRestListing.archiveId(info().orElseThrow(() -> new Failure(Fault.OTHER_REPOSITORY,
+                config.settings().location() + " has no stanza " + config.stanza())));
     }
 
     @Override

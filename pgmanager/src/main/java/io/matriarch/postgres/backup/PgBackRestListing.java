@@ -77,6 +77,23 @@ final class PgBackRestListing {
 
         String file(String name) throws Failure;
 
+        /** The primary expires files while other members read. Only a new listing proves that a file is gone. */
+        default Optional<String> fileUnlessExpired(String directory, String name) throws Failure {
+            try {
+                return Optional.of(file(directory + "/" + name));
+            } catch (Failure e) {
+                if (Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                SortedMap<String, JsonNode> remaining = sorted(list(directory));
+                boolean hasLaterFiles = !remaining.tailMap(name).isEmpty(); // unlike a volume that is not mounted
+                if (remaining.containsKey(name) || !hasLaterFiles) {
+                    throw e;
+                }
+                return Optional.empty();
+            }
+        }
+
         List<String> topFiles(String label) throws Failure;
 
         boolean lacksFiles(String label) throws Failure;
@@ -158,7 +175,7 @@ final class PgBackRestListing {
         Map<Timeline, WalRun> complete = completeAncestors();
         for (Map.Entry<String, JsonNode> entry : archive.entrySet()) {
             if (entry.getKey().matches(TIMELINE + "\\.history")) {
-                branches.add(branch(entry.getKey(), time(entry.getValue().path("time"))));
+                branch(entry.getKey(), time(entry.getValue().path("time"))).ifPresent(branches::add);
             } else if (entry.getKey().matches(DIRECTORY) && !described.isEmpty()) {
                 addDirectory(entry.getKey(), segmentBytes, complete, wal);
             }
@@ -301,13 +318,16 @@ final class PgBackRestListing {
         return USUAL_SEGMENT;
     }
 
-    private Branch branch(String file, Instant archived) throws Failure {
+    private Optional<Branch> branch(String file, Instant archived) throws Failure {
         Optional<Branch> listed = known.stream().flatMap(earlier -> earlier.branches().stream())
                 .filter(earlier -> earlier.timeline().equals(timeline(file)) && earlier.began().equals(archived)).findFirst();
         if (listed.isPresent()) {
-            return listed.get();
+            return listed;
         }
-        String text = tool.file(archiveId(info) + "/" + file);
+        return tool.fileUnlessExpired(archiveId(info), file).map(text -> parseBranch(file, archived, text));
+    }
+
+    private Branch parseBranch(String file, Instant archived, String text) {
         List<TimelineHistory.Entry> history = DataDirectory.parseHistory(text).entries();
         Optional<Instant> restoredAt = RestoreMark.in(text, timeline(file));
         boolean hadTarget = !history.isEmpty() && !history.get(history.size() - 1).reason().equals(FAILOVER);

@@ -45,6 +45,9 @@ interface Repository {
     /** Returns the content of an archived timeline history file. */
     String history(Timeline timeline) throws Failure;
 
+    /** Returns empty if the archive has lost the file since it was listed, as happens in an expiry. */
+    Optional<String> historyUnlessExpired(Timeline timeline) throws Failure;
+
     /** Copies an archived segment of the cluster in this data directory to a file. */
     void fetch(String segment, Path data, Path file) throws Failure;
 

@@ -395,8 +395,13 @@ final class RestoredCopy {
                     + " or a member without data");
         }
         for (BackupCatalog.Branch branch : catalog.branches()) {
-            if (!Files.exists(historyFile(data, branch.timeline().value()))) {
-                DurableFiles.write(historyFile(data, branch.timeline().value()), repository.history(branch.timeline()), false);
+            Path file = historyFile(data, branch.timeline().value());
+            if (Files.exists(file)) {
+                continue;
+            }
+            Optional<String> history = repository.historyUnlessExpired(branch.timeline());
+            if (history.isPresent()) {
+                DurableFiles.write(file, history.get(), false);
             }
         }
         Programs.Result synced = programs.run("initdb", List.of("--sync-only", "-D", data.toString()), Map.of(), Programs.UNLIMITED);

@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,6 +53,16 @@ class TlsIdentityIT {
         certificates = TestCertificates.in(directory);
         first = certificates.issue("first", "node1", List.of("10.0.0.11", "DB.example", "[2001:db8::1]"), Use.MEMBER);
         second = certificates.issue("second", "node1", List.of("10.0.0.11"), Use.CLIENT);
+    }
+
+    @Test
+    void aClientResumesASessionForTenMinutesAtMost() throws Exception {
+        try (TlsIdentity identity = TlsIdentity.open("ctl", Optional.of(first), Optional.empty())) {
+            for (SSLContext context : List.of(identity.context(), ChainTrust.lenient(identity, true),
+                    ChainTrust.anonymous())) {
+                assertEquals(600, context.getClientSessionContext().getSessionTimeout());
+            }
+        }
     }
 
     private static BigInteger serial(TlsIdentity identity) {

@@ -34,7 +34,7 @@ public class ChainTrust extends X509ExtendedTrustManager {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(new KeyManager[0], new TrustManager[] {new AnyTrust()}, null);
-            return context;
+            return TlsIdentity.limitSessions(context);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java has TLS", e);
         }

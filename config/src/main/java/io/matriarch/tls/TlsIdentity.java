@@ -258,14 +258,22 @@ public final class TlsIdentity implements AutoCloseable {
         return context(trust);
     }
 
+    /**
+     * Has certificates checked again after a while, since their authority may no longer be trusted. Only a client
+     * limits a series of resumptions, each of which Java keeps in memory while the first connection is open.
+     */
+    static SSLContext limitSessions(SSLContext context) {
+        context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
+        context.getClientSessionContext().setSessionTimeout(SESSION_SECONDS);
+        return context;
+    }
+
     /** For connections of which {@code judge} judges the certificates. */
     public SSLContext context(TrustManager judge) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(new KeyManager[] {keys}, new TrustManager[] {judge}, null);
-            // a client that comes back is judged anew after a while, since its authority may not be believed any more
-            context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
-            return context;
+            return limitSessions(context);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java has TLS", e);
         }

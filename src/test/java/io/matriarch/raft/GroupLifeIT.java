@@ -13,6 +13,7 @@ import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
 import io.matriarch.store.RangeRequest;
 import io.matriarch.store.Result;
+import io.matriarch.store.StoreLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,6 +133,51 @@ class GroupLifeIT {
             }
             TestPeers.put(peers.get(2).store(), "after", "1");
             assertEquals(Optional.of("1"), TestPeers.get(peers.get(2).store(), "first", Consistency.LINEARIZABLE));
+        }
+    }
+
+    @Test
+    void aPeerCatchesUpFromSegmentsThatHaveLeftTheCache() throws Exception {
+        try (TestPeers peers = new TestPeers(root, 3).startAll()) {
+            peers.leader();
+            peers.stop(2);
+            for (int i = 0; i < 100; i++) {
+                TestPeers.put(peers.get(0).store(), "k" + i, "v".repeat(i == 50 ? 600_000 : 16_000));
+            }
+            List<Long> sizes = segmentSizes(peers.directory(peers.leader()));
+            assertTrue(sizes.size() > 5, sizes::toString);
+
+            peers.start(2);
+            TestPeers.await("it has caught up", () ->
+                    TestPeers.get(peers.get(2).store(), "k99", Consistency.LOCAL).isPresent());
+            assertEquals(0, firstLogIndex(peers.directory(2)));
+            assertEquals(600_000, TestPeers.get(peers.get(2).store(), "k50", Consistency.LOCAL).orElseThrow().length());
+        }
+    }
+
+    /** Earlier releases gave agents the segments that only a standalone store has now. */
+    @Test
+    void aLargerOpenSegmentIsContinuedWithSmallOnes() throws Exception {
+        try (TestPeers peers = new TestPeers(root, 1).with(PeerOptions.standard().withLimits(StoreLimits.SHARED))
+                .startAll()) {
+            peers.leader();
+            for (int i = 0; i < 60; i++) {
+                TestPeers.put(peers.get(0).store(), "k" + i, "v".repeat(16_000));
+            }
+            assertEquals(1, segmentSizes(peers.directory(0)).size());
+
+            peers.stop(0);
+            peers.with(PeerOptions.standard()).start(0);
+            peers.leader();
+            TestPeers.put(peers.get(0).store(), "after", "1");
+            assertTrue(TestPeers.get(peers.get(0).store(), "k59", Consistency.LINEARIZABLE).isPresent());
+        }
+    }
+
+    private static List<Long> segmentSizes(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> file.getFileName().toString().startsWith("log_"))
+                    .map(file -> file.toFile().length()).toList();
         }
     }
 

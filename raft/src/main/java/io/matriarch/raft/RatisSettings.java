@@ -1,6 +1,7 @@
 package io.matriarch.raft;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.store.StoreLimits;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +17,7 @@ import org.apache.ratis.util.TimeDuration;
 /**
  * How Ratis is set up: small buffers and few threads, fsync on, pre-vote on, a log that stays small.
  *
- * <p>The log directory is bounded by segments of 2 MiB, a snapshot after so many entries or bytes, and a purge up to
+ * <p>The log directory is bounded by small segments, a snapshot after so many entries or bytes, and a purge up to
  * the snapshot; what a slow peer then misses it gets as a snapshot.
  */
 final class RatisSettings {
@@ -42,7 +43,7 @@ final class RatisSettings {
         File dir = storage.toFile();
         RaftServerConfigKeys.setStorageDir(p, List.of(dir));
         RaftServerConfigKeys.setRemovedGroupsDir(p, storage.resolveSibling("removed").toFile());
-        RaftServerConfigKeys.Log.setSegmentSizeMax(p, SizeInBytes.valueOf("2MB"));
+        RaftServerConfigKeys.Log.setSegmentSizeMax(p, segmentSize(options.limits()));
         RaftServerConfigKeys.Log.setPreallocatedSize(p, SizeInBytes.valueOf("256KB"));
         RaftServerConfigKeys.Log.setWriteBufferSize(p, SizeInBytes.valueOf("2MB"));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, ENTRY_LIMIT);
@@ -72,6 +73,15 @@ final class RatisSettings {
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(p, 2);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(p, true);
         RaftServerConfigKeys.RetryCache.setExpiryTime(p, seconds(12));
+    }
+
+    /**
+     * Ratis keeps the entries of three segments on the heap, small ones at four times their size, and purges only closed
+     * segments. An agent fills a small segment in minutes, and so reaches its final size early.
+     */
+    private static SizeInBytes segmentSize(StoreLimits limits) {
+        boolean isOfAgents = limits.storeBytes() <= StoreLimits.OF_AGENTS.storeBytes();
+        return SizeInBytes.valueOf(isOfAgents ? "256KB" : "2MB");
     }
 
     private static void timing(RaftProperties p, PeerOptions options) {

@@ -30,6 +30,7 @@ class SoakBenchmark {
 
     private static final int ROUNDS = Integer.getInteger("matriarch.soak.rounds", 12);
     private static final Duration ROUND = Duration.ofSeconds(Integer.getInteger("matriarch.soak.seconds", 600));
+    private static final Duration WARM_UP_ROUND = Duration.ofSeconds(30);
     private static final Duration STEP = Duration.ofSeconds(2);
     private static final Duration LONGEST_GAP = Duration.ofSeconds(5);
     private static final int BUSY_SESSIONS = 8;
@@ -42,6 +43,7 @@ class SoakBenchmark {
     private final Map<Node, List<Footprint>> footprints = new LinkedHashMap<>();
     private final List<String> failedQueries = new CopyOnWriteArrayList<>();
     private ChaosCluster cluster;
+    private int switchovers;
 
     @Test
     void onlySwitchoversChangeThePrimaryAndNothingGrows() throws Exception {
@@ -51,8 +53,9 @@ class SoakBenchmark {
             try {
                 cluster.start();
                 inspect();
+                warmUp();
                 for (int round = 1; round <= ROUNDS; round++) {
-                    play(round);
+                    play("round " + round, ROUND);
                 }
                 assertNoGrowth();
             } catch (AssertionError | RuntimeException e) {
@@ -62,28 +65,37 @@ class SoakBenchmark {
         }
     }
 
-    private void play(int round) throws IOException {
+    /** Each agent is once the primary and once the Raft leader, since a role loads code and fills pools of threads. */
+    private void warmUp() throws IOException {
+        List<Node> nodes = cluster.nodes();
+        for (int i = 0; i < nodes.size(); i++) {
+            succeed("raft", "transfer-leader", successor().host() + ":" + ChaosPlan.RAFT_PORT);
+            play("the warm-up", WARM_UP_ROUND);
+        }
+        footprints.clear();
+    }
+
+    private void play(String round, Duration length) throws IOException {
         Outage calm = new Outage(cluster);
         for (Load load : Load.values()) {
-            apply(load);
+            apply(load, length.dividedBy(Load.values().length));
         }
-        calm.endsInPlace("round " + round + " with its pause of the clients");
+        calm.endsInPlace(round + " with its pause of the clients");
         // Nobody reads this slot, and the WAL is in memory.
         assertTrue(cluster.isTrueOnPrimary("select pg_replication_slot_advance('" + ChaosPlan.PHYSICAL_SLOT
                 + "', pg_current_wal_flush_lsn()) is not null"));
 
-        List<Node> nodes = cluster.nodes();
-        Node next = nodes.get((nodes.indexOf(primary()) + 1) % nodes.size());
         Outage switchover = new Outage(cluster);
-        succeed("switchover", "--force", "--candidate", next.name());
-        switchover.endsWithSuccessor("switchover " + round);
+        succeed("switchover", "--force", "--candidate", successor().name());
+        switchover.endsWithSuccessor("the switchover after " + round);
+        switchovers++;
         inspect();
-        assertEquals(round + 1, cluster.timeline().events().stream()
+        assertEquals(switchovers + 1, cluster.timeline().events().stream()
                 .filter(event -> event.moment() == Moment.FIRST_COMMIT).count(), "primaries");
     }
 
-    private void apply(Load load) throws IOException {
-        long end = System.nanoTime() + ROUND.dividedBy(Load.values().length).toNanos();
+    private void apply(Load load, Duration length) throws IOException {
+        long end = System.nanoTime() + length.toNanos();
         long resumed = System.nanoTime();
         assertTrue(Await.until(() -> cluster.clients().wroteSince(resumed), Inspection.TIMEOUT), cluster::troubles);
         long began = System.nanoTime();
@@ -126,6 +138,11 @@ class SoakBenchmark {
         return cluster.node(cluster.clients().lastPrimary());
     }
 
+    private Node successor() {
+        List<Node> nodes = cluster.nodes();
+        return nodes.get((nodes.indexOf(primary()) + 1) % nodes.size());
+    }
+
     private void succeed(String... words) {
         String result = cluster.command(primary(), words);
         assertTrue(result.matches("(?s)0\\b.*"), result);
@@ -135,7 +152,7 @@ class SoakBenchmark {
         assertEquals(List.of(), new Inspection(cluster, Inspection.TIMEOUT).all(System.nanoTime(), false));
     }
 
-    /** Compares the last quarter with the second. In the first, each agent gets to know each role. */
+    /** Compares the last quarter with the second. In the first, Java still compiles much code. */
     private void assertNoGrowth() {
         List<String> grown = new ArrayList<>();
         footprints.forEach((node, samples) -> {

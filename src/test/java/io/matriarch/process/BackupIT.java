@@ -146,6 +146,8 @@ class BackupIT {
             backedUp.fail("backup.passphrase", "backup", "test");
             assertEquals(List.of(), backedUp.leftovers());
 
+            // The damage may have triggered a backup, which would wait for the WAL that is discarded next.
+            backedUp.succeed("backup", "now", "--full");
             backedUp.sql("ALTER SYSTEM SET archive_command = '/bin/true'", "SELECT pg_reload_conf()");
             backedUp.fail("another archive_command", "backup", "now");
             assertTrue(backedUp.attempt("doctor").output().contains("archive_command"));

@@ -62,7 +62,9 @@ class FailedCallbackIT {
             replica.start();
             running.await("the next agent knows the failure", () -> output(other, "doctor").contains(ERROR));
 
-            running.awaitWhole();
+            running.awaitWhole(); // the store may still describe the killed agent
+            running.await("the next agent has seen its server",
+                    () -> replica.rest().get("/replica").filter(reply -> reply.status() == 200).isPresent());
             Files.createFile(home.resolve("repaired"));
             replica.rest().post("/restart", Map.of());
             running.await("the success", () -> output(other, "events").contains("on_restart succeeded"));

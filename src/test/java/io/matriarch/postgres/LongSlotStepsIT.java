@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Steps of logical slots that take as long as the test wants. */
 class LongSlotStepsIT {
@@ -115,10 +117,11 @@ class LongSlotStepsIT {
         awaitAnswer(a, "SELECT count(confirmed_flush_lsn) FROM pg_replication_slots", "1");
     }
 
-    @Test
-    void waitingCreationsEndWhenTheirSlotsLeaveTheConfiguration() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"slots", "permanent_slots"})
+    void waitingCreationsEndWhenTheirSlotsLeaveTheConfiguration(String key) throws Exception {
         Map<String, Object> listed = new HashMap<>(DYNAMIC);
-        listed.put("slots", Map.of("slow1", Map.of("database", "postgres", "plugin", "test_decoding")));
+        listed.put(key, Map.of("slow1", Map.of("database", "postgres", "plugin", "test_decoding")));
         assertTrue(a.postgres.applySettings(listed));
         try (Connection open = a.connect()) {
             open.setAutoCommit(false);

@@ -11,6 +11,7 @@ import io.matriarch.config.BootstrapConfig;
 import io.matriarch.config.HbaRules;
 import io.matriarch.config.OwnThread;
 import io.matriarch.config.PostgresqlConfig;
+import io.matriarch.config.SlotSections;
 import io.matriarch.ha.ArchiveAdvice;
 import io.matriarch.ha.CallbackAction;
 import io.matriarch.ha.CutVote;
@@ -265,7 +266,7 @@ public final class LocalPostgres implements Postgres {
 
     @Override
     public boolean applySettings(Map<String, Object> dynamicConfig) {
-        core.slots.configure(dynamicConfig.get("slots"));
+        core.slots.configure(dynamicConfig.get(SlotSections.inEffect(dynamicConfig)));
         return applied.setDynamic(dynamicConfig);
     }
 

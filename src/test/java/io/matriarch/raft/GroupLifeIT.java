@@ -167,10 +167,19 @@ class GroupLifeIT {
             assertEquals(1, segmentSizes(peers.directory(0)).size());
 
             peers.stop(0);
+            try (Stream<Path> files = Files.walk(peers.directory(0))) { // the values have to come from the log
+                for (Path file : files.filter(path -> path.getParent().endsWith("sm")).toList()) {
+                    Files.delete(file);
+                }
+            }
             peers.with(PeerOptions.standard()).start(0);
             peers.leader();
-            TestPeers.put(peers.get(0).store(), "after", "1");
-            assertTrue(TestPeers.get(peers.get(0).store(), "k59", Consistency.LINEARIZABLE).isPresent());
+            for (int i = 0; i < 60; i++) {
+                assertTrue(TestPeers.get(peers.get(0).store(), "k" + i, Consistency.LINEARIZABLE).isPresent());
+                TestPeers.put(peers.get(0).store(), "after" + i, "v".repeat(16_000));
+            }
+            List<Long> sizes = segmentSizes(peers.directory(0));
+            assertEquals(1, sizes.stream().filter(size -> size > 300_000).count(), sizes::toString);
         }
     }
 

@@ -73,6 +73,8 @@ public final class FakeWorld {
     public final List<String> nofailover = new ArrayList<>();
     final List<String> paused = new ArrayList<>();
     public Optional<String> leader = Optional.of("a");
+    /** The members whose keys have expired. */
+    public List<MemberName> expired = List.of();
     public PostgresRole leaderRole = PostgresRole.PRIMARY;
     public Optional<SyncState> sync = Optional.empty();
     TimelineHistory history = TimelineHistory.ABSENT;
@@ -263,6 +265,7 @@ public final class FakeWorld {
     public ClusterView view() {
         TreeMap<MemberName, Member> members = new TreeMap<>();
         List.of("a", "b", "c").forEach(name -> members.put(new MemberName(name), member(name)));
+        expired.forEach(members::remove);
         ClusterView stored = dcs.view(Duration.ZERO, Duration.ofSeconds(5)).orElseThrow();
         return new ClusterView(new Revision(7), Optional.of("42"),
                 leader.map(l -> new LeaderLock(new MemberName(l), new LeaseId(1), new Revision(2))), members,

@@ -133,8 +133,11 @@ public final class LeaderPlan {
             remarks.add("WAL that only " + silent + " has is also lost. To lose nothing, "
                     + Remedy.run("start the agent there", "systemctl start matriarch")
                             .inPod(Chore.LOOK_AT_POD, "bring that pod back").in(Pod.local(), Optional.empty()).text());
+        } else if (!lossless) {
+            remarks.add("If a member is missing from 'matriarch list', WAL that only it has is also lost.");
         }
-        boolean isUnknown = !lossless && !silent.isEmpty() && ground.behind(to) == 0;
+        // The key of a dead member expires, so even the answers of all listed members prove nothing.
+        boolean isUnknown = !lossless && ground.behind(to) == 0;
         OptionalLong atRisk = isUnknown ? OptionalLong.empty() : OptionalLong.of(lossless ? 0 : ground.behind(to));
         return new Plan(Optional.empty(), to + " takes the free leader lock",
                 new Plan.Outcome(Optional.of(to), Optional.of(gap(ground, to)), atRisk),

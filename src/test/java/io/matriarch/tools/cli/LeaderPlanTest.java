@@ -187,6 +187,16 @@ class LeaderPlanTest {
     }
 
     @Test
+    void theLossStaysUnknownWhenTheFormerPrimaryHasLeftTheStore() {
+        world.leader = Optional.empty();
+        world.expired = List.of(new MemberName("a"));
+        world.replies.put("b", FakeWorld.replica(FakeWorld.POSITION, FakeWorld.POSITION, ""));
+        String plan = plan("failover", "--candidate", "b", "--plan");
+        assertTrue(plan.contains("The possible data loss is unknown."), plan);
+        assertTrue(plan.contains("If a member is missing from 'matriarch list'"), plan);
+    }
+
+    @Test
     void whatWasTypedStaysAsItWas() {
         assertEquals("matriarch -c '/etc/my file.yml' restart main b --force", TypedCommand.of(
                 List.of("matriarch", "-c", "/etc/my file.yml", "restart", "main", "b", "--plan", "--format", "json"), List.of(List.of("--force"))));

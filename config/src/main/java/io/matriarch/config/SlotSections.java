@@ -21,7 +21,8 @@ public final class SlotSections {
     /** Returns a warning for each key whose slots are ignored. */
     static List<String> ignored(Map<String, Object> dynamic) {
         return filled(dynamic).stream().skip(1).map(key -> key + ": ignored, because " + inEffect(dynamic)
-                + " takes precedence; list all permanent slots under one of these keys").toList();
+                + " takes precedence, so the agents drop the slots that only " + key + " lists."
+                + " List all permanent slots under one of these keys").toList();
     }
 
     private static List<String> filled(Map<String, Object> dynamic) {

@@ -114,8 +114,10 @@ public final class LeaderPlan {
             remarks.add(from + " does not answer: the request waits in the store until it does, or until its lock expires.");
         }
         Duration gap = past.median().orElse(MOVE).plus(replaysFirst ? MOVE : replayTime(ground, to));
+        // A primary that is dead hands nothing over, so an ordinary failover follows.
+        OptionalLong atRisk = ground.reports().containsKey(from) ? OptionalLong.of(0) : OptionalLong.empty();
         return new Plan(Optional.empty(), to + " takes over from " + from + when,
-                new Plan.Outcome(Optional.of(to), Optional.of(gap), OptionalLong.of(0)), steps, remarks);
+                new Plan.Outcome(Optional.of(to), Optional.of(gap), atRisk), steps, remarks);
     }
 
     /** Nobody leads: what the candidate lacks is lost, unless the votes of a synchronous cluster can prove that it lacks nothing. */
@@ -137,8 +139,10 @@ public final class LeaderPlan {
             remarks.add("If a member is missing from 'matriarch list', WAL that only it has is also lost.");
         }
         // The key of a dead member expires, so even the answers of all listed members prove nothing.
-        boolean isUnknown = !lossless && ground.behind(to) == 0;
-        OptionalLong atRisk = isUnknown ? OptionalLong.empty() : OptionalLong.of(lossless ? 0 : ground.behind(to));
+        OptionalLong atRisk = lossless ? OptionalLong.of(0) : OptionalLong.empty();
+        if (!lossless && ground.behind(to) > 0) {
+            remarks.add("At least " + Words.bytes(ground.behind(to)) + " of WAL are lost.");
+        }
         return new Plan(Optional.empty(), to + " takes the free leader lock",
                 new Plan.Outcome(Optional.of(to), Optional.of(gap(ground, to)), atRisk),
                 List.of(to + " takes the leader lock", to + " is promoted, and accepts writes", "the other members follow " + to), remarks);

@@ -167,12 +167,13 @@ class LeaderPlanTest {
         world.replies.put("b", FakeWorld.replica(FakeWorld.POSITION - 700, FakeWorld.POSITION - 700, ""));
         assertEquals("""
                 Would be done: b takes the free leader lock
-                b leads afterwards. No writes for about 0.5 s. Up to 700 bytes of WAL are lost.
+                b leads afterwards. No writes for about 0.5 s. The possible data loss is unknown.
                   1. b takes the leader lock
                   2. b is promoted, and accepts writes
                   3. the other members follow b
                 There is no primary, so writes already fail.
                 WAL that only a has is also lost. To lose nothing, start the agent there: systemctl start matriarch
+                At least 700 bytes of WAL are lost.
                 matriarch failover --candidate b --force
                 """, plan("failover", "--candidate", "b", "--plan"));
     }
@@ -194,6 +195,13 @@ class LeaderPlanTest {
         String plan = plan("failover", "--candidate", "b", "--plan");
         assertTrue(plan.contains("The possible data loss is unknown."), plan);
         assertTrue(plan.contains("If a member is missing from 'matriarch list'"), plan);
+    }
+
+    @Test
+    void theLossIsUnknownWhileASilentPrimaryHoldsTheLock() {
+        world.replies.put("a", SILENCE);
+        String plan = plan("failover", "--candidate", "b", "--plan");
+        assertTrue(plan.contains("The possible data loss is unknown."), plan);
     }
 
     @Test

@@ -4,6 +4,7 @@
  * <ul>
  * <li>The entry point and its directory: {@link LocalUpgradeSite}, {@link UpgradeHome}
  * <li>The check: {@link UpgradeCheck}, {@link UpgradeInventory}, {@link UpgradeFindings}, {@link UpgradeRehearsal},
+ *     {@link DebianClusters},
  * {@link UnrehearsedCheck}, {@link StaleValues}, {@link ScratchCluster}
  * <li>The conversion: {@link UpgradeSteps}, {@link UpgradeSettings}, {@link PgUpgrade}, {@link PgUpgradeOutput},
  * {@link StrayWrites}, {@link DataExchange}, {@link CatalogPack}, {@link FileNames}

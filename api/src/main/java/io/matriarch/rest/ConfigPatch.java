@@ -1,5 +1,6 @@
 package io.matriarch.rest;
 
+import io.matriarch.config.SlotSections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +14,6 @@ import java.util.Map;
  * new section of permanent slots, which is stored as given, as in Patroni: there a name with {@code null} is a physical slot.
  */
 public final class ConfigPatch {
-
-    private static final List<String> SLOT_SECTIONS = List.of("slots", "permanent_slots", "permanent_replication_slots");
 
     private ConfigPatch() {
     }
@@ -30,7 +29,7 @@ public final class ConfigPatch {
     public static Outcome apply(Map<String, Object> document, Map<String, Object> patch) {
         Map<String, Object> result = new LinkedHashMap<>(document);
         boolean changed = merge(result, patch);
-        for (String section : SLOT_SECTIONS) {
+        for (String section : SlotSections.KEYS) {
             if (patch.get(section) instanceof Map<?, ?> slots && !(document.get(section) instanceof Map)) {
                 result.put(section, copy(slots));
                 changed = true;

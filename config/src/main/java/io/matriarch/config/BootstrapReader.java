@@ -17,7 +17,7 @@ final class BootstrapReader {
     static BootstrapConfig read(Section written, boolean present) {
         Section section = present ? written : written.quietly();
         Map<String, Object> dcs = section.plain("dcs", (key, value) ->
-            DynamicSettings.SLOTS.contains(key) && value instanceof Setting.Block slots ? slots(slots) : PlainValue.of(value));
+            SlotSections.KEYS.contains(key) && value instanceof Setting.Block slots ? slots(slots) : PlainValue.of(value));
         String method = section.text("method", "initdb");
         Optional<CustomMethod> custom = custom(section, method);
         List<String> initdb = ToolOptions.read(section, "initdb", ToolOptions.INITDB_OWN);

@@ -12,8 +12,6 @@ import java.util.OptionalLong;
  */
 final class DynamicSettings {
 
-    /** The keys of permanent replication slots. */
-    static final List<String> SLOTS = List.of("slots", "permanent_slots", "permanent_replication_slots");
     private static final List<String> FLAGS = List.of("use_slots", "remove_data_directory_on_rewind_failure",
         "remove_data_directory_on_diverged_timelines");
     private static final List<String> OTHER_POSTGRESQL = List.of("callbacks", "create_replica_methods", "custom_conf",
@@ -56,7 +54,7 @@ final class DynamicSettings {
         syncPlacement();
         memberSlotsTtl();
         SlotsCheck slots = new SlotsCheck(section);
-        SLOTS.forEach(slots::permanent);
+        SlotSections.KEYS.forEach(slots::permanent);
         slots.ignored();
         slots.otherCluster("standby_cluster", "this is not a standby cluster");
         slots.otherCluster("other_site", "the section is ignored");

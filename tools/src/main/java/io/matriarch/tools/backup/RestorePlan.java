@@ -9,6 +9,7 @@ import io.matriarch.cluster.RestoreOperation;
 import io.matriarch.cluster.RestoreOperation.Kept;
 import io.matriarch.cluster.RestoreOperation.TargetKind;
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.SlotSections;
 import io.matriarch.rest.Plan;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,7 +92,7 @@ final class RestorePlan {
     }
 
     private static List<String> consequences(BackupView cluster) {
-        List<String> slots = Stream.of("slots", "permanent_slots", "permanent_replication_slots").map(cluster.view().config().document()::get)
+        List<String> slots = SlotSections.KEYS.stream().map(cluster.view().config().document()::get)
                 .flatMap(section -> section instanceof Map<?, ?> map ? map.entrySet().stream() : Stream.empty())
                 .filter(slot -> slot.getValue() instanceof Map<?, ?> fields && fields.containsKey("plugin")).map(slot -> String.valueOf(slot.getKey())).sorted().toList();
         String logical = "Logical replication slots lose their positions" + (slots.isEmpty() ? "" : " (configured: " + String.join(", ", slots) + ")")

@@ -155,7 +155,7 @@ class CheckedLinkTest {
 
     private void serve(UUID peer) throws IOException {
         byte[] hello = new Hello(peer, address, new TreeSet<>(), Stage.FORMED, Optional.empty(),
-                new TreeSet<>(Set.of(peer)), true, Optional.empty()).encode();
+                new TreeSet<>(Set.of(peer)), true, Optional.empty(), Set.of()).encode();
         byte[] withoutIdentity = Arrays.copyOf(hello, hello.length - 1);
         endpoint = new PeerEndpoint("test", peer, Optional.empty());
         endpoint.attach((rpc, message) -> {

@@ -337,7 +337,8 @@ class FormationDecisionTest {
         }
 
         Hello build() {
-            return new Hello(id, HostPort.parse(address, 0), list, stage, charter, members, false, Optional.empty());
+            return new Hello(id, HostPort.parse(address, 0), list, stage, charter, members, false, Optional.empty(),
+                    Set.of());
         }
     }
 

@@ -198,7 +198,7 @@ final class FormationPlay {
             TreeSet<UUID> known = stage == Stage.FORMED ? new TreeSet<>(members.get(group).values()) : new TreeSet<>();
             return new Hello(id, HostPort.parse(address, 0), new TreeSet<>(list()), stage, charter, known,
                     stage == Stage.FORMED && isLive(group, this),
-                    Optional.empty());
+                    Optional.empty(), Set.of());
         }
 
         /** Does something while this process lives. */

@@ -101,7 +101,7 @@ class FormationRaceTest {
     private Map<String, Reply> answer(Stage stage) {
         Optional<Charter> agreed = stage == Stage.FORMED ? Optional.of(charter) : Optional.empty();
         Hello hello = new Hello(founder, other, formation.self().list(), stage, agreed, new TreeSet<>(Set.of()), false,
-                Optional.empty());
+                Optional.empty(), Set.of());
         return Map.of(other.toString(), new Reply.Present(hello));
     }
 }

@@ -75,6 +75,6 @@ class GroupChoiceTest {
 
     private static Hello hello(HostPort address, int group, List<HostPort> list) {
         return new Hello(new UUID(group, 5), address, new TreeSet<>(list.stream().map(HostPort::toString).toList()),
-                Stage.FORMED, Optional.empty(), new TreeSet<>(), true, Optional.of(new UUID(0, group)));
+                Stage.FORMED, Optional.empty(), new TreeSet<>(), true, Optional.of(new UUID(0, group)), Set.of());
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,8 @@ import io.matriarch.contract.FreeAddresses;
 import io.matriarch.dcs.ReplicatedStore.Consistency;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Store;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,6 +73,58 @@ class LoneSurvivorIT {
             TestPeers.await("it comes back into the group of three", () -> again.status().voters().size() == 3
                     && again.status().peers().stream().anyMatch(GroupStatus.PeerStatus::raftLeader));
             assertEquals(Optional.of("1"), TestPeers.get(again.store(), "after", Consistency.LINEARIZABLE));
+        }
+    }
+
+    @Test
+    void aSecondGroupOfFormerPeersEndsWhenItMeetsTheSurvivor() throws Exception {
+        try (TestPeers peers = new TestPeers(root, 3).startAll()) {
+            stopAndForce(peers);
+            peers.start(1);
+            TestPeers.put(peers.start(2).store(), "k", "of the former peers");
+            RatisPeer survivor = peers.start(0);
+            TestPeers.await("both stop", () -> peers.get(1).ended().isDone() && peers.get(2).ended().isDone());
+            assertEquals(Optional.of("before"), TestPeers.get(survivor.store(), "k", Consistency.LINEARIZABLE));
+            assertEquals(Optional.of("before"), TestPeers.get(peers.get(1).store(), "k", Consistency.LINEARIZABLE));
+        }
+    }
+
+    @Test
+    void aPeerThatJoinedLaterAlsoTurnsAwayTheFormerPeers() throws Exception {
+        try (TestPeers peers = new TestPeers(root, 4).startAll()) {
+            stopAndForce(peers);
+            RatisPeer survivor = peers.start(0);
+            Files.move(peers.directory(1), root.resolve("lost1"));
+            peers.start(1);
+            TestPeers.await("it is taken in", () -> survivor.status().voters().size() == 2);
+            Path record = peers.directory(1).resolve("peer.properties");
+            TestPeers.await("it has the record", () -> text(record).contains("recovery="));
+            peers.stop(0);
+            peers.stop(1);
+            peers.start(1);
+            RatisPeer former = peers.start(2);
+            TestPeers.await("the former peer stops", () -> former.ended().isDone());
+            assertFalse(peers.get(1).ended().isDone());
+        }
+    }
+
+    private static void stopAndForce(TestPeers peers) throws RaftStartException {
+        TestPeers.put(peers.get(0).store(), "k", "before");
+        Path record = peers.directory(0).resolve("peer.properties");
+        TestPeers.await("the group has its identity", () -> text(record).contains("group="));
+        for (int i = 0; i < peers.addresses().size(); i++) {
+            peers.stop(i);
+        }
+        try (LoneSurvivor survivor = LoneSurvivor.open(peers.config(0))) {
+            survivor.found();
+        }
+    }
+
+    private static String text(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,7 +50,7 @@ class MessagesFuzzTest {
         return List.of(
                 message("hello", new Hello(ID, ADDRESS, new TreeSet<>(List.of("a:1", "b:1")), Stage.ACCEPTED,
                         Optional.of(charter), new TreeSet<>(List.of(ID)), true,
-                        Optional.of(ID)).encode(), Hello::decode),
+                        Optional.of(ID), Set.of(new UUID(7, 8))).encode(), Hello::decode),
                 message("charter", charterBytes.done(), bytes -> Charter.read(new WireIn(bytes))),
                 message("call", new Call(ID, 7, new byte[] {1, 2, 3}).encode(), bytes -> Call.decode(new WireIn(bytes))),
                 message("done", new Answer.Done(7, new byte[] {1, 2}).encode(), Answer::decode),

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ class MessagesTest {
     void aHelloWithACharter() {
         Hello hello = new Hello(ID, ADDRESS, new TreeSet<>(List.of("a:1", "b:1")), Stage.ACCEPTED,
                 Optional.of(Charter.of(new UUID(3, 4), Map.of(ADDRESS, ID))), new TreeSet<>(List.of(ID)), true,
-                Optional.of(ID));
+                Optional.of(ID), Set.of(new UUID(7, 8)));
         assertEquals(hello, Hello.decode(hello.encode()));
     }
 

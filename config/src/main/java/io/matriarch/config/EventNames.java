@@ -56,6 +56,11 @@ public final class EventNames {
     public static final String REMOVAL_REFUSED = "REMOVAL_REFUSED";
     /** A directory with data, or a damaged Raft log, was renamed. The fact {@code path} has the new name. */
     public static final String DATA_SET_ASIDE = "DATA_SET_ASIDE";
+    /**
+     * The Raft peer has learnt that [{@code raft force-new-cluster}](group.md#recover-from-quorum-loss) ran
+     * {@code age_ms} earlier.
+     */
+    public static final String RAFT_RECOVERED = "RAFT_RECOVERED";
     /** {@code pg_wal} is now in the data directory, because its former {@code path} cannot be used. */
     public static final String WAL_LINK_LOST = "WAL_LINK_LOST";
     /** The retention has removed backups. The fact {@code backups} has their labels. */

@@ -97,7 +97,7 @@ final class Formation implements AutoCloseable {
         SortedSet<UUID> members = new TreeSet<>(server.roster().ids());
         boolean led = server.leading() || server.leader().isPresent();
         return new Hello(record.id(), server.address(), list, record.stage(), record.charter(), members, led,
-                identity.known().id());
+                identity.known().id(), identity.givenUp());
     }
 
     /** Somebody asks to accept a charter. The answer is empty for yes, otherwise the objection. */
@@ -259,6 +259,9 @@ final class Formation implements AutoCloseable {
 
     /** Once this peer has begun to join a group, the peers of other groups count as absent. */
     private FormationDecision.Reply reply(Hello hello) {
+        if (identity.givenUp().contains(hello.id())) {
+            return new FormationDecision.Reply.Absent(GroupIdentity.GIVEN_UP);
+        }
         if (identity.known().isOther(hello.lineage())) {
             return new FormationDecision.Reply.Absent("belongs to " + hello.lineage().describe());
         }

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +20,8 @@ import org.slf4j.event.Level;
 
 /** Knows the Raft group of this process, and judges who answers at an address. Threads: any; nothing blocks. */
 final class GroupIdentity {
+
+    static final String GIVEN_UP = "was given up by raft force-new-cluster";
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupIdentity.class);
     private static final Duration REPORTED = Duration.ofSeconds(30);
@@ -31,6 +35,8 @@ final class GroupIdentity {
     private final AtomicReference<Lineage> known = new AtomicReference<>(Lineage.NONE);
     private final ForeignAnswers sightings;
     private volatile Chooser chooser = (address, hello) -> CompletableFuture.completedFuture(null);
+    private volatile Set<UUID> givenUp = Set.of();
+    private volatile BiConsumer<HostPort, Hello> listener = (address, hello) -> { };
     private volatile boolean isLed;
     private volatile Level level = Level.ERROR;
     private volatile Optional<Path> source = Optional.empty();
@@ -46,6 +52,20 @@ final class GroupIdentity {
 
     void learn(Lineage own) {
         known.updateAndGet(before -> before.with(own));
+    }
+
+    Set<UUID> givenUp() {
+        return givenUp;
+    }
+
+    /** Names all peers that a {@link Recovery} has given up. They have this group's identity, but are not called. */
+    void giveUp(Set<UUID> peers) {
+        givenUp = peers;
+    }
+
+    /** Passes each greeting, with the address that was called, to a listener that must not block. */
+    void passGreetingsTo(BiConsumer<HostPort, Hello> next) {
+        listener = next;
     }
 
     /** Adopts a group in place of {@code former}, unless that has changed meanwhile. */
@@ -93,6 +113,10 @@ final class GroupIdentity {
 
     /** Judges a greeting, and returns why its sender must not be called. */
     CompletableFuture<Optional<String>> objectionTo(HostPort address, Hello hello) {
+        listener.accept(address, hello);
+        if (givenUp.contains(hello.id())) {
+            return CompletableFuture.completedFuture(Optional.of("the peer at " + address + " " + GIVEN_UP));
+        }
         return chooser.heard(address, hello).thenApply(chosen -> judge(address, hello));
     }
 

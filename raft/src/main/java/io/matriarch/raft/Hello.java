@@ -2,6 +2,7 @@ package io.matriarch.raft;
 
 import io.matriarch.config.HostPort;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -15,13 +16,15 @@ import java.util.UUID;
  * @param members identities in the group's present configuration as it knows it; empty before it belongs to one
  * @param led     it hears of a Raft leader that is ready, or is one
  * @param group   the identity of its group; empty while it is unknown, and from a peer before 0.4.0
+ * @param givenUp the peers that a {@link Recovery} of its group has given up
  */
 record Hello(UUID id, HostPort address, SortedSet<String> list, Stage stage, Optional<Charter> charter,
-             SortedSet<UUID> members, boolean led, Optional<UUID> group) {
+             SortedSet<UUID> members, boolean led, Optional<UUID> group, Set<UUID> givenUp) {
 
     Hello {
         list = java.util.Collections.unmodifiableSortedSet(new TreeSet<>(list));
         members = java.util.Collections.unmodifiableSortedSet(new TreeSet<>(members));
+        givenUp = Set.copyOf(givenUp);
     }
 
     Lineage lineage() {
@@ -45,6 +48,10 @@ record Hello(UUID id, HostPort address, SortedSet<String> list, Stage stage, Opt
         members.forEach(out::uuid);
         out.flag(led).flag(group.isPresent());
         group.ifPresent(out::uuid);
+        if (!givenUp.isEmpty()) {
+            out.i32(givenUp.size());
+            new TreeSet<>(givenUp).forEach(out::uuid);
+        }
         return out.done();
     }
 
@@ -58,6 +65,7 @@ record Hello(UUID id, HostPort address, SortedSet<String> list, Stage stage, Opt
         SortedSet<UUID> members = new TreeSet<>(in.list(WireIn::uuid));
         boolean led = in.flag();
         Optional<UUID> group = in.more() && in.flag() ? Optional.of(in.uuid()) : Optional.empty();
-        return new Hello(id, address, list, stage, charter, members, led, group);
+        Set<UUID> givenUp = in.more() ? Set.copyOf(in.list(WireIn::uuid)) : Set.of();
+        return new Hello(id, address, list, stage, charter, members, led, group, givenUp);
     }
 }

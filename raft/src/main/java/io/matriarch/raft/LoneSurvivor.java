@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>It keeps everything it has on disk, also what it never learnt to be committed. It gets a new identity: the former
  * peers, should they come back, cannot reach it under the old one, so that they can neither overrule it nor count on it.
+ * They stop when they hear of the {@link Recovery}.
  */
 public final class LoneSurvivor implements AutoCloseable {
 
@@ -167,10 +170,12 @@ public final class LoneSurvivor implements AutoCloseable {
      */
     public void found() throws RaftStartException {
         UUID fresh = UUID.randomUUID();
+        Set<UUID> former = directory.lineage().with(new Lineage(Optional.empty(), log.roster().ids())).peers();
+        Recovery recovery = directory.recovery().with(new Recovery(Instant.now(), former));
         try {
             log.giveTo(EmbeddedServer.peer(fresh, self.toString()));
             directory.save(new PeerDirectory.Record(fresh, Stage.FORMED, Optional.of(Charter.of(UUID.randomUUID(),
-                    Map.of(self, fresh))), true, Optional.of(self.toString()), Optional.empty()));
+                    Map.of(self, fresh))), true, Optional.of(self.toString()), Optional.empty()), recovery);
         } catch (IOException e) {
             throw new RaftStartException("Cannot write to the Raft data directory " + config.dataDir() + ": " + e, e);
         }

@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.HostPort;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.dcs.Background;
 import java.io.IOException;
@@ -35,6 +36,7 @@ final class Lookout implements AutoCloseable {
     private final ContactWatch contact;
     private final CompletableFuture<RatisPeer.End> ended = new CompletableFuture<>();
     private volatile boolean closed;
+    private volatile boolean givenUp;
     private volatile String trouble = "";
     private DiskSpace.Level level = DiskSpace.Level.ENOUGH;
     private boolean haltedForSpace;
@@ -64,7 +66,8 @@ final class Lookout implements AutoCloseable {
             server.division().filter(division -> !closed && division.getInfo().isAlive() && !division.getInfo().isLeader())
                     .ifPresent(VoteChannels::endBackoff);
             checkPromotion();
-            if (!closed && !ended.isDone() && (space.isDue() || haltedForSpace || isOpenable() && standing.isDoubtful())) {
+            if (!closed && !ended.isDone() && (givenUp || space.isDue() || haltedForSpace
+                    || isOpenable() && standing.isDoubtful())) {
                 lookNow();
             }
         });
@@ -126,6 +129,17 @@ final class Lookout implements AutoCloseable {
         return ended.isDone();
     }
 
+    /**
+     * Learns from a greeting whether a recovery has given up this peer, which may have a leader among the others that
+     * were given up. A peer at another address than the called one may belong to a recovered clone of the cluster.
+     */
+    void hear(HostPort called, Hello hello) {
+        if (hello.givenUp().contains(server.id()) && hello.address().equals(called) && !ended.isDone()) {
+            givenUp = true;
+            lookNow();
+        }
+    }
+
     /** Completes when this peer takes part no more. */
     CompletableFuture<RatisPeer.End> ended() {
         return ended;
@@ -146,7 +160,10 @@ final class Lookout implements AutoCloseable {
             return;
         }
         noteSpace(space.look());
-        if (level == DiskSpace.Level.EXHAUSTED) {
+        if (givenUp) {
+            LOG.error("Raft: this peer {}.", GroupIdentity.GIVEN_UP);
+            remove();
+        } else if (level == DiskSpace.Level.EXHAUSTED) {
             halt();
         } else if (haltedForSpace) {
             haltedForSpace = !reopen("Disk space is available again");

@@ -83,6 +83,7 @@ final class PeerDirectory implements AutoCloseable {
     /** Ending of a log that is hidden from Ratis. */
     static final String PARKED = ".parked";
     private static final String GROUP = "group";
+    private static final String RECOVERY = "recovery";
     private static final String ASIDE = "set-aside";
     private static final int KEPT_ASIDE = 2;
     private static final String LOCK = "in_use.lock";
@@ -93,6 +94,7 @@ final class PeerDirectory implements AutoCloseable {
     /** Read without the monitor, which a write holds for as long as the disk takes. */
     private volatile Record record;
     private volatile Optional<UUID> group = Optional.empty();
+    private volatile Recovery recovery = Recovery.NONE;
 
     private PeerDirectory(Path root, FileChannel lockChannel, FileLock lock, Record record) {
         this.root = root;
@@ -112,6 +114,7 @@ final class PeerDirectory implements AutoCloseable {
         try {
             directory.record = read(root);
             directory.group = readGroup(root);
+            directory.recovery = Recovery.parse(readProperty(root, RECOVERY));
             if (directory.record.stage() == Stage.EMPTY) {
                 requireSpace(root);
             }
@@ -239,7 +242,18 @@ final class PeerDirectory implements AutoCloseable {
 
     synchronized void saveGroup(UUID id) throws IOException {
         if (lock.isValid()) {
-            save(record, Optional.of(id));
+            save(record, Optional.of(id), recovery);
+        }
+    }
+
+    /** Returns the recorded recoveries of the group. A version before 0.4.0 drops them when it writes the file. */
+    Recovery recovery() {
+        return recovery;
+    }
+
+    synchronized void saveRecovery(Recovery next) throws IOException {
+        if (lock.isValid()) {
+            save(record, next);
         }
     }
 
@@ -258,13 +272,17 @@ final class PeerDirectory implements AutoCloseable {
         }
     }
 
-    /** Takes a damaged value for none, because the store has the original. */
-    private static Optional<UUID> readGroup(Path root) throws IOException {
+    private static String readProperty(Path root, String name) throws IOException {
         Properties properties = new Properties();
         if (Files.exists(root.resolve(FILE))) {
             properties.load(new ByteArrayInputStream(Files.readAllBytes(root.resolve(FILE))));
         }
-        String text = properties.getProperty(GROUP, "");
+        return properties.getProperty(name, "");
+    }
+
+    /** Takes a damaged value for none, because the store has the original. */
+    private static Optional<UUID> readGroup(Path root) throws IOException {
+        String text = readProperty(root, GROUP);
         boolean isUuid = text.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
         return isUuid ? Optional.of(UUID.fromString(text)) : Optional.empty();
     }
@@ -281,11 +299,18 @@ final class PeerDirectory implements AutoCloseable {
 
     /** Replaces the record; returns when it is on disk. */
     synchronized void save(Record next) throws IOException {
-        save(next, group);
+        save(next, recovery);
     }
 
-    private void save(Record next, Optional<UUID> nextGroup) throws IOException {
+    synchronized void save(Record next, Recovery nextRecovery) throws IOException {
+        save(next, group, nextRecovery);
+    }
+
+    private void save(Record next, Optional<UUID> nextGroup, Recovery nextRecovery) throws IOException {
         Properties properties = new Properties();
+        if (!nextRecovery.equals(Recovery.NONE)) {
+            properties.setProperty(RECOVERY, nextRecovery.text());
+        }
         nextGroup.ifPresent(id -> properties.setProperty(GROUP, id.toString()));
         properties.setProperty("id", next.id().toString());
         properties.setProperty("stage", next.stage().name());
@@ -302,6 +327,7 @@ final class PeerDirectory implements AutoCloseable {
                 out -> properties.store(out, "Identity of this Raft peer. Belongs to this directory: never copy it."));
         record = next;
         group = nextGroup;
+        recovery = nextRecovery;
     }
 
     Path storage() {

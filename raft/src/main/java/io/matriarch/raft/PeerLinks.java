@@ -81,6 +81,12 @@ final class PeerLinks implements AutoCloseable {
         return asked.stream().flatMap(answer -> answer.join().stream()).toList();
     }
 
+    /** Makes a call to each address, only for the greeting that precedes it. Does not wait, and ignores failures. */
+    void greet(String group, List<HostPort> addresses) {
+        byte[] message = PeerEndpoint.frame(group, new byte[0]);
+        addresses.forEach(address -> to(address).call(Rpc.STATUS, message, CheckedLink.UNAWAITED));
+    }
+
     @Override
     public void close() {
         closed = true;

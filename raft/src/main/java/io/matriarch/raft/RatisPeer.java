@@ -11,6 +11,7 @@ import io.matriarch.store.Store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -84,6 +85,7 @@ public final class RatisPeer implements AutoCloseable {
         this.security = security;
         this.identity = new GroupIdentity(config.group(), System::nanoTime);
         identity.learn(directory.lineage());
+        identity.giveUp(directory.recovery().givenUp());
         identity.recordedIn(directory.root());
         this.links = new PeerLinks(threads.replies(), security, identity, threads.timers());
         this.endpoint = new PeerEndpoint(config.group(), directory.record().id(), security);
@@ -169,7 +171,7 @@ public final class RatisPeer implements AutoCloseable {
         if (initial.isPresent() && !record.started()) {
             markStarted(record);
         }
-        keepIdentity();
+        keepIdentity(options.clock());
         formation = new Formation(directory, server, links, config, identity);
         membership = new Membership(server, links, config.group(), expectations, threads.submit());
         administration = new Administration(server, links, config.group(), membership, expectations);
@@ -188,6 +190,11 @@ public final class RatisPeer implements AutoCloseable {
         store.majorityFrom(route::reachesMajority);
         store.ageFrom(() -> age.get(server));
         lookout.start(threads);
+        identity.passGreetingsTo(lookout::hear);
+        if (record.stage() == Stage.FORMED) {
+            // A peer that was given up is to hear of it before an election.
+            links.greet(config.group(), route.others());
+        }
         departures.start(threads);
         expirer.start();
         formation.start();
@@ -196,16 +203,18 @@ public final class RatisPeer implements AutoCloseable {
         LOG.info("Raft peer {} of the group '{}' listens on {}.", record.id(), config.group(), parts.bind());
     }
 
-    private void keepIdentity() {
+    private void keepIdentity(InstantSource clock) {
         if (directory.record().stage() == Stage.REMOVED) {
             // A peer that a version before 0.4.0 removed has no record of its group, but still uses the store.
             identity.chooseBy(new ClientPin(identity, links, config.partnerAddrs()).forAgent());
         }
         IdentityKeeper keeper = new IdentityKeeper(identity, server, state, directory);
+        RecoveryKeeper recoveries = new RecoveryKeeper(identity, server, state, directory, clock);
         ChannelCheck channels = new ChannelCheck(identity, server, threads.submit());
         keeper.check();
         threads.repeat("check the identity of the Raft group", IDENTITY_MILLIS, () -> {
             keeper.check();
+            recoveries.check();
             channels.check();
         });
     }

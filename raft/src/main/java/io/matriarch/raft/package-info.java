@@ -30,6 +30,7 @@
  * <li>The directory of a peer (and the files in it): {@link PeerDirectory}, {@link ClosedDirectory}, {@link DiskSpace},
  * {@link StoredLog}, {@link StoredState}, {@link VoteFile}, {@link SnapshotConfiguration}, {@link LoneSurvivor}
  * <li>Who a peer is: {@link AddressCheck}, {@link IdentityGuard}
+ * <li>Who was given up: {@link Recovery}, {@link RecoveryKeeper}
  * <li>Which group answers: {@link Lineage}, {@link GroupIdentity}, {@link IdentityKeeper}, {@link CheckedLink},
  * {@link ConnectionGate}, {@link ChannelCheck}; for clients {@link NodeClients}, {@link ClientPin},
  * {@link GroupChoice}, {@link PinnedGroup}

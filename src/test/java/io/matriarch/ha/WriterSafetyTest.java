@@ -224,7 +224,13 @@ class WriterSafetyTest {
         assertEquals(Optional.of(NOW), foreignSince(cutAt(700, Situation.following())));
         assertEquals(Optional.of(ago(5)), foreignSince(cutAt(700, doubted.get())));
         assertEquals(Optional.of(ago(5)), foreignSince(cutAt(700, doubted.get().storeSilent())));
-        assertEquals(Optional.empty(), foreignSince(cutAt(10, doubted.get())));
+        assertEquals(Optional.empty(), foreignSince(cutAt(doubted.get().leader.orElseThrow().epoch().value(),
+                doubted.get())));
+    }
+
+    @Test
+    void aLockFromBeforeTheCutShowsAnotherStoreWhateverItsRevision() {
+        assertEquals(Optional.of(NOW), foreignSince(cutAt(10, Situation.following())));
     }
 
     @Test

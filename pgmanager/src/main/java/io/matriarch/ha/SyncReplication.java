@@ -316,9 +316,10 @@ final class SyncReplication {
         sync.ready = ready;
     }
 
+    /** The revisions of a new or recovered store pass the cut some time, while its lock keeps an earlier epoch. */
     private static void foreign(Facts f, SyncMemory.Draft sync) {
-        boolean isForeign = f.view().filter(view ->
-                view.revision().compareTo(f.postgres().cutEpoch()) < 0).isPresent();
+        boolean isForeign = f.view().map(view -> view.leader().map(LeaderLock::epoch).orElse(view.revision()))
+                .filter(reached -> reached.compareTo(f.postgres().cutEpoch()) < 0).isPresent();
         if (f.view().isPresent() && isForeign != sync.foreign.isPresent()) {
             sync.foreign = isForeign ? Optional.of(f.now()) : Optional.empty();
         }

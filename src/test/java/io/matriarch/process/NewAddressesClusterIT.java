@@ -4,14 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.harness.Part;
-import io.matriarch.tools.drill.AgentLaunch;
 import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.FreePorts;
 import io.matriarch.tools.drill.LocalAgent;
-import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.drill.YamlSettings;
-import io.matriarch.users.Processes;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,17 +48,18 @@ class NewAddressesClusterIT {
             running.await("the agent exits", () -> !primary.isAlive());
             assertTrue(Files.readString(primary.site().log()).contains("Change all addresses"), primary::lastWords);
 
-            AgentLaunch launch = AgentLaunch.find(ServerAccount.choose(), dir, text -> { });
+            NodeCommands commands = new NodeCommands(dir);
             List<LogEnd> ends = new ArrayList<>();
             for (LocalAgent agent : agents) {
-                Matcher end = END.matcher(force(launch, agent));
+                Matcher end = END.matcher(commands.run(agent, "raft", "force-new-cluster"));
                 assertTrue(end.find());
                 ends.add(new LogEnd(agent, Long.parseLong(end.group(1)), Long.parseLong(end.group(2)), end.group(3)));
             }
             ends.sort(Comparator.comparingLong(LogEnd::term).thenComparingLong(LogEnd::entry));
             assertEquals(behind, ends.get(0).agent());
             LogEnd newest = ends.remove(ends.size() - 1);
-            assertTrue(force(launch, newest.agent(), "--confirm", newest.confirmation()).startsWith("0 "));
+            assertTrue(commands.run(newest.agent(), "raft", "force-new-cluster", "--confirm", newest.confirmation())
+                    .startsWith("0 "));
             for (LogEnd other : ends) {
                 Path raft = other.agent().site().dir().resolve("raft");
                 Files.move(raft, raft.resolveSibling("raft.old"));
@@ -91,14 +88,5 @@ class NewAddressesClusterIT {
             YamlSettings.edit(agent, settings -> settings.change("raft.self_addr", addresses.get(agent))
                     .change("raft.partner_addrs", partners).put("tags", Map.of("nofailover", agent != primary)));
         }
-    }
-
-    /** Returns the exit code and the output. Without a confirmation, the command changes nothing. */
-    private static String force(AgentLaunch launch, LocalAgent agent, String... options) throws IOException {
-        List<String> command = new ArrayList<>(ServerAccount.choose().prefix());
-        command.addAll(launch.command());
-        command.addAll(List.of("-c", agent.site().configFile().toString(), "raft", "force-new-cluster"));
-        command.addAll(List.of(options));
-        return Processes.run(command);
     }
 }

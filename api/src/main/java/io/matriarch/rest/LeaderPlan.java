@@ -11,6 +11,7 @@ import io.matriarch.doctor.Remedy;
 import io.matriarch.doctor.Words;
 import io.matriarch.explain.Assessment;
 import io.matriarch.explain.Messages;
+import io.matriarch.explain.StoreRecoveries;
 import io.matriarch.explain.Truth;
 import io.matriarch.ha.Forecast;
 import io.matriarch.ha.PeerReport;
@@ -35,11 +36,13 @@ public final class LeaderPlan {
     private final PlanGround ground;
     private final FailoverOrder order;
     private final PastSwitchovers past;
+    private final boolean isAfterRecovery;
 
-    private LeaderPlan(PlanGround ground, FailoverOrder order, PastSwitchovers past) {
+    private LeaderPlan(PlanGround ground, FailoverOrder order, List<JournalEvent> events) {
         this.ground = ground;
         this.order = order;
-        this.past = past;
+        this.past = PastSwitchovers.among(events);
+        this.isAfterRecovery = StoreRecoveries.awaitsLeader(events);
     }
 
     /**
@@ -55,7 +58,7 @@ public final class LeaderPlan {
             if (order.at().isEmpty()) {
                 new Eligibility((urls, needed, welcome, patience) -> answers(ground, urls)).check(order, ground.view());
             }
-            return new LeaderPlan(ground, order, PastSwitchovers.among(events)).plan();
+            return new LeaderPlan(ground, order, events).plan();
         } catch (Refusal e) {
             return Plan.refused(e.reply().body(), silent(ground));
         }
@@ -120,31 +123,30 @@ public final class LeaderPlan {
                 new Plan.Outcome(Optional.of(to), Optional.of(gap), atRisk), steps, remarks);
     }
 
-    /** Nobody leads: what the candidate lacks is lost, unless the votes of a synchronous cluster can prove that it lacks nothing. */
+    /** Nobody leads. The loss is unknown even in a synchronous mode, since a commit need not wait for a standby. */
     private Plan taken(MemberName to) {
         Assessment state = ground.assessment();
-        Assessment.Outlook outlook = state.outlook();
-        boolean lossless = outlook.successors().contains(to) && outlook.cost().filter(Succession.Cost::lossless).isPresent();
         List<String> remarks = warnings(to);
         remarks.add(state.writes().value() == Truth.NO ? "There is no primary, so writes already fail." : new Messages(state,
                 Instant::toString).headline(false));
         replay(to).ifPresent(remarks::add);
         ClusterView view = ground.view();
         String silent = String.join(", ", view.members().keySet().stream().filter(name -> !ground.reports().containsKey(name)).map(MemberName::value).toList());
-        if (!silent.isEmpty() && !lossless) {
+        if (isAfterRecovery) {
+            remarks.add("WAL on the nodes that raft force-new-cluster gave up is also lost. Before you start one of"
+                    + " them, move its raft.data_dir aside.");
+        } else if (!silent.isEmpty()) {
             remarks.add("WAL that only " + silent + " has is also lost. To lose nothing, "
                     + Remedy.run("start the agent there", "systemctl start matriarch")
                             .inPod(Chore.LOOK_AT_POD, "bring that pod back").in(Pod.local(), Optional.empty()).text());
-        } else if (!lossless) {
+        } else {
             remarks.add("If a member is missing from 'matriarch list', WAL that only it has is also lost.");
         }
-        // The key of a dead member expires, so even the answers of all listed members prove nothing.
-        OptionalLong atRisk = lossless ? OptionalLong.of(0) : OptionalLong.empty();
-        if (!lossless && ground.behind(to) > 0) {
+        if (ground.behind(to) > 0) {
             remarks.add("At least " + Words.bytes(ground.behind(to)) + " of WAL are lost.");
         }
         return new Plan(Optional.empty(), to + " takes the free leader lock",
-                new Plan.Outcome(Optional.of(to), Optional.of(gap(ground, to)), atRisk),
+                new Plan.Outcome(Optional.of(to), Optional.of(gap(ground, to)), OptionalLong.empty()),
                 List.of(to + " takes the leader lock", to + " is promoted, and accepts writes", "the other members follow " + to), remarks);
     }
 

@@ -96,6 +96,14 @@ final class Advisor {
         }
     }
 
+    private Advice start(MemberName name) {
+        if (StoreRecoveries.gaveUp(seen, name)) {
+            return new Advice(Kind.REJOIN_GIVEN_UP, Optional.of(name), Optional.empty(), Optional.empty(),
+                    Optional.empty());
+        }
+        return Advice.about(Kind.START_AGENT, name, START, seen.host(name));
+    }
+
     private Advice checkStore() {
         return seen.survey().group().external() ? CHECK_ETCD : CHECK_RAFT;
     }
@@ -108,7 +116,7 @@ final class Advisor {
             steps.add(WAIT);
             return;
         }
-        steps.add(Advice.about(Kind.START_AGENT, name, START, seen.host(name)));
+        steps.add(start(name));
         open.withoutMember().flatMap(Remedy::command).ifPresent(command -> steps.add(Advice.about(
                 open.stage() == RestoreStatus.Stage.STOPPING ? Kind.ABORT_RESTORE : Kind.UNDO_RESTORE, name, command, Optional.empty())));
     }
@@ -119,7 +127,7 @@ final class Advisor {
         boolean isThere = seen.reports().containsKey(name) || !seen.survey().whoReaches(name).isEmpty()
                 || seen.isCutOff(name);
         if (situation == Situation.UPGRADING) {
-            steps.add(isThere || open.stage() != UpgradeStatus.Stage.OPENING ? WAIT : Advice.about(Kind.START_AGENT, name, START, seen.host(name)));
+            steps.add(isThere || open.stage() != UpgradeStatus.Stage.OPENING ? WAIT : start(name));
         }
         boolean isLeaderless = situation == Situation.UPGRADING || situation == Situation.NO_LEADER;
         boolean isCommitted = open.stage() == UpgradeStatus.Stage.OPENING || open.stage() == UpgradeStatus.Stage.AWAITS_FINISH;
@@ -134,7 +142,7 @@ final class Advisor {
             case FINDING -> fault.finding().map(Finding::fix).ifPresent(fix -> steps.add(new Advice(Kind.REMEDY, member, fix.command(),
                     fix.node().map(name -> seen.host(name).orElse(name.value())), fault.finding())));
             case UNREACHABLE -> member.ifPresent(name -> steps.add(isLockHolder(name) || (seen.reports().isEmpty() && seen.current()) ? checkAccess(name)
-                    : Advice.about(Kind.START_AGENT, name, START, seen.host(name))));
+                    : start(name)));
             case UNREACHABLE_FROM_HERE -> member.ifPresent(name -> steps.add(checkAccess(name)));
             case BROKEN_LINK -> {
                 if (!hasFinding(Check.NET_PARTIAL)) {

@@ -172,10 +172,12 @@ public final class Assessor {
                 "its PostgreSQL " + (seen.isLockedOut(name) ? "refuses" : "does not respond to") + " its agent");
     }
 
-    /** The election protects only the commits that waited for a standby. */
+    /** The election protects only the commits that waited for a standby, and only if the sync key is current. */
     private Succession.Cost withWeakCommits(Succession.Cost cost) {
         boolean allWait = seen.findings().stream().noneMatch(finding -> finding.check() == Check.SYNC_COMMIT);
-        return new Succession.Cost(cost.lease(), cost.replay(), cost.start(), cost.atRisk(), cost.lossless() && allWait);
+        boolean isKeyTrusted = seen.primary().isPresent() || !StoreRecoveries.awaitsLeader(seen.events());
+        return new Succession.Cost(cost.lease(), cost.replay(), cost.start(), cost.atRisk(),
+                cost.lossless() && allWait && isKeyTrusted);
     }
 
     private Truth majorityWithout(MemberName primary) {

@@ -81,7 +81,7 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
     public record Loss(Truth lost, Reason reason, long bytes) {
 
         public enum Reason { SAME_PRIMARY, HANDED_OVER, SYNCHRONOUS, ASYNCHRONOUS, FORCED, JOURNAL_INCOMPLETE, RESTORED, RESTORE_UNCERTAIN, BY_HAND,
-            UPGRADE_UNDONE, UPGRADE_UNCERTAIN, SITE_PROMOTED, SITE_CAUGHT_UP }
+            UPGRADE_UNDONE, UPGRADE_UNCERTAIN, SITE_PROMOTED, SITE_CAUGHT_UP, STORE_RECOVERED }
     }
 
     public boolean isFailover() {
@@ -200,6 +200,9 @@ public record LeaderChange(Optional<MemberName> from, MemberName to, Instant beg
         }
         if (isUpgrade() && isFailover()) {
             return new Loss(Truth.UNKNOWN, Loss.Reason.UPGRADE_UNCERTAIN, 0);
+        }
+        if (events.stream().anyMatch(StoreRecoveries::isRecovery)) {
+            return new Loss(Truth.UNKNOWN, Loss.Reason.STORE_RECOVERED, 0);
         }
         boolean isOnlyPromotion = during(Rule.PROMOTE).allMatch(event -> event.member().equals(to));
         if (hasFinalWal("own")) {

@@ -71,7 +71,8 @@ public final class LeaderChanges {
         }
         Instant start = began.or(() -> firstSign(between, from)).orElse(leads.at());
         List<JournalEvent> window = events.stream().filter(event -> event.at().isAfter(after) && !event.at().isAfter(leads.at().plus(AFTERWARDS))
-                && !event.at().isBefore(isRequest(event) ? start.minus(BEFORE) : start)).toList();
+                && (StoreRecoveries.isRecovery(event) ? StoreRecoveries.isRecoveryAfter(event, after)
+                : !event.at().isBefore(isRequest(event) ? start.minus(BEFORE) : start))).toList();
         List<JournalEvent> recent = between.stream().filter(event -> event.at().isAfter(start.minus(STARTUP))).toList();
         List<JournalEvent> later = Stream.concat(recent.stream(), events.stream().filter(event -> event.at().isAfter(leads.at())))
                 .filter(event -> event.member().equals(from.get())).takeWhile(event -> !event.at().isAfter(leads.at())

@@ -165,6 +165,8 @@ public final class Messages {
                     : "check " + Remedy.CAUSES_OF_SILENCE + ";")
                     + " start " + (name.isEmpty() ? "each agent" : name)
                     + " if it is down, which loses nothing";
+            case REJOIN_GIVEN_UP -> "raft force-new-cluster gave up " + name + ": keep it off until you have moved its"
+                    + " raft.data_dir aside, or it could help to elect a second primary";
             case CHECK_ACCESS -> "run this command on another node; if " + name
                     + " responds there, check the network path and the TLS settings from here to its REST API";
             case CHECK_NETWORK -> "check the network between these members";
@@ -308,6 +310,8 @@ public final class Messages {
                     + " a promotion with --after.";
             case SITE_CAUGHT_UP -> "No commit is lost up to the final position that was given for the other site.";
             case FORCED -> "Acknowledged commits may be lost: an operator forced the promotion.";
+            case STORE_RECOVERED -> "Acknowledged commits may be lost: the nodes that raft force-new-cluster gave up"
+                    + " may have had more.";
             case BY_HAND -> "Acknowledged commits may be lost: the new primary was promoted by hand.";
             case JOURNAL_INCOMPLETE -> "It is unknown whether commits are lost: another member may have been the primary in between.";
         };

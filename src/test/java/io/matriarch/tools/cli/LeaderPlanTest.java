@@ -188,6 +188,28 @@ class LeaderPlanTest {
     }
 
     @Test
+    void synchronousStandbysDoNotProveThatEveryCommitWaited() {
+        world.leader = Optional.empty();
+        world.replies.put("a", SILENCE);
+        world.config.put("synchronous_mode", true);
+        world.sync = Optional.of(
+                new SyncState(Optional.of(new MemberName("a")), 0, Set.of(new MemberName("b")), new Revision(4)));
+        String plan = plan("failover", "--candidate", "b", "--plan");
+        assertTrue(plan.contains("The possible data loss is unknown."), plan);
+    }
+
+    @Test
+    void afterARecoveryOfTheStoreTheLostNodesAreNotSimplyStarted() {
+        world.leader = Optional.empty();
+        world.replies.put("a", SILENCE);
+        world.journals.put("b", new MemberApi.Reply(200, """
+                [{"time": "2026-11-19T06:00:00Z", "member": "b", "event": "RAFT_RECOVERED", "text": "",
+                "facts": {"age_ms": 9000}}]"""));
+        String plan = plan("failover", "--candidate", "b", "--plan");
+        assertTrue(plan.contains("move its raft.data_dir aside") && !plan.contains("systemctl"), plan);
+    }
+
+    @Test
     void theLossStaysUnknownWhenTheFormerPrimaryHasLeftTheStore() {
         world.leader = Optional.empty();
         world.expired = List.of(new MemberName("a"));

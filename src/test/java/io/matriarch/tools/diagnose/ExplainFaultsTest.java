@@ -187,6 +187,36 @@ class ExplainFaultsTest {
     }
 
     @Test
+    void aRecoveredStoreProvesNothingAboutEarlierCommits() {
+        event(900, "b", "LEADING", Map.of());
+        event(65, "a", "RAFT_RECOVERED", Map.of("age_ms", 20_000));
+        event(61, "a", "ACQUIRE", Map.of("position", "0/3000060", "synchronous", true));
+        event(59, "a", "LEADING", Map.of());
+        assertExplains(0, List.of("may be lost: the nodes that raft force-new-cluster gave up"), "commit is lost");
+    }
+
+    @Test
+    void aRecoveryThatANewPeerReportsLateDoesNotCountForALaterFailover() {
+        event(900, "b", "LEADING", Map.of());
+        event(61, "a", "ACQUIRE", Map.of("position", "0/3000060", "synchronous", true));
+        event(60, "c", "RAFT_RECOVERED", Map.of("age_ms", 5_000_000));
+        event(59, "a", "LEADING", Map.of());
+        assertExplains(0, List.of("No acknowledged commit is lost"), "force-new-cluster");
+    }
+
+    @Test
+    void aMemberThatWasGivenUpIsNotSimplyStarted() {
+        unreachable("c");
+        event(900, "c", "FOLLOW", Map.of());
+        event(65, "a", "RAFT_RECOVERED", Map.of("age_ms", 20_000));
+        assertExplains(1, List.of("start c"), "gave up");
+        for (String member : List.of("a", "b")) {
+            facts(member, peer(member, member.equals("b"), true).replaceFirst(",\\s*\\{[^{]*c:2380[^}]*}", ""));
+        }
+        assertExplains(1, List.of("gave up c"), "systemctl", "loses nothing");
+    }
+
+    @Test
     void aPrimaryThatWasFoundStoppedAfterTheLockExpiredDidNotExitByItself() {
         event(900, "a", "LEADING", Map.of());
         event(61, "a", "ACQUIRE", Map.of());
